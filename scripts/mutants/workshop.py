@@ -57,7 +57,7 @@ class Workshop:
     def run(self, program, *arguments, patience=86_400, **environment):
         """The first complaint of a program, which is ended then; None if it has none."""
         with subprocess.Popen([self.products / program, *map(str, arguments)], cwd=self.tree, text=True, errors="replace",
-                              env={**os.environ, "SWIFT_BACKTRACE": "enable=no", **environment},
+                              env={**os.environ, "SWIFT_BACKTRACE": "enable=no", "NO_COLOR": "1", **environment},
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT) as process:
             timer = threading.Timer(patience, process.kill)
             timer.start()

@@ -15,6 +15,16 @@ struct GossipSilenceTests {
             CoreCluster(Array(names.prefix(count)), mode: mode, seed: seed, configure), count: brokers, seed: seed)
     }
 
+    @Test("a peer that compares, and leaves questions about signs of life unanswered, is not waited for")
+    func mutePeer() {
+        let machines = Self.machines(3)
+        machines.cluster.dropped = ["c \(GossipMessage.Kind.signs.rawValue)"]
+        machines.run(.seconds(40))
+        machines.powerOff(1)
+        machines.run(.seconds(40))
+        #expect(machines.isAside(1, at: "a") && machines.isAside(1, at: "b"))
+    }
+
     @Test("power loss: gone everywhere within 36 s, at whatever moment", arguments: [3, 5, 7], 1...3)
     func powerLoss(nodes: Int, seed: Int) throws {
         let machines = Self.machines(nodes, brokers: 5, seed: UInt64(seed))

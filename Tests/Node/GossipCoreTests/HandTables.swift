@@ -38,9 +38,14 @@ struct HandTables: FirstHandTables, HandoverTables {
     func encodeImages(of replicas: [ReplicaToken], into output: inout ByteWriter) {
         for replica in replicas { encodeImage(of: rows[replica.number]?.summary, into: &output) }
     }
+    private static let zeros = [UInt8](repeating: 0, count: 4_096)
+
     private func encodeImage(of summary: RegistrationSummary?, into output: inout ByteWriter) {
         output.append(bigEndian: summary?.registrationHash ?? 0)
-        output.append([UInt8](repeating: 0, count: imageBytes - 8))
+        // In blocks: unoptimised code takes a minute to fill the longest image byte by byte.
+        let (blocks, rest) = (imageBytes - 8).quotientAndRemainder(dividingBy: Self.zeros.count)
+        for _ in 0..<blocks { output.append(Self.zeros) }
+        output.append(Array(Self.zeros[..<rest]))
     }
 
     private var served: [ServedRegistration] {

@@ -61,4 +61,34 @@ import Testing
     @Test func noSilenceIsToldAsLongerThanItIs() {
         #expect(SilenceBound.reported(since: .zero, now: .zero + .microseconds(999)) == .zero)
     }
+
+    @Test func stampsEndInTheYear4199() {
+        var log = OperationLog()
+        let outcomes = [1 << 62, 1 << 62 - 1].map { (stamp: UInt64) in
+            log.join(PermissionOperation(brokerName: "b", grants: true, hlc: stamp, node: "a", registrationHash: 1))
+        }
+        #expect(outcomes == [.refused, .adopted])
+    }
+
+    @Test func aHandoverThatNobodyAskedForIsCounted() throws {
+        let cluster = CoreCluster(["a", "b"], mode: .protect)
+        cluster.run(.seconds(3))
+        let a = cluster["a"]
+        let link = a.core.peers[0].link
+        cluster.hand(
+            .handover(.init(echo: 1, clock: .zero, nextCursor: 0, entries: [], images: [])), to: a,
+            on: try #require(link))
+        #expect(a.core.counters.unsolicitedAnswers == 1)
+    }
+
+    @Test func aNodeOnItsOwnIsNotReadyWhileBrokersStillCome() {
+        let cluster = CoreCluster(["a", "b"], mode: .protect, ready: false)
+        cluster["b"].isDown = true
+        cluster.run(.seconds(30))
+        cluster.register(1, at: cluster["a"])
+        cluster.run(.seconds(9))
+        #expect(cluster["a"].states == [])
+        cluster.run(.seconds(2))
+        #expect(cluster["a"].states == [.ready])
+    }
 }

@@ -42,4 +42,92 @@ import Testing
         node.close(1)
         #expect(node.clusterInfo() == empty)
     }
+
+    @Test func theMasterOfAnActingGroupHadAPlaceWhenItLeaves() {
+        let node = CoreNode()
+        node.register(Registration().with { $0.actingMaster = "true" })
+        node.register(.slave(acting: "true"), from: 2)
+        _ = node.takeDirectives()
+        node.close(1)
+        let lines = node.takeDirectives().compactMap { if case .event(let event) = $0 { event.text } else { nil } }
+        #expect(lines == ["broker-a:0 at 10.0.0.1:10911 removed: its connection closed"])
+    }
+
+    @Test func aHoldIsToldOfThoughAScanCameAtTheVeryDeadline() throws {
+        let node = CoreNode(tracking: KeyedHash(low: 1, high: 2))
+        node.register()
+        node.pass(.seconds(30))
+        node.register()
+        let (token, until) = (try #require(node.token()), node.now + .seconds(200))
+        node.core.hold(token, until: until)
+        _ = node.takeDirectives()
+        for seconds in [120, 1] {
+            node.pass(.seconds(seconds))
+            node.scan()
+        }
+        #expect(node.eventKinds == [.held])
+    }
+
+    @Test func aPermissionBelongsToEveryPartOfADataVersion() {
+        let node = CoreNode(tracking: KeyedHash(low: 1, high: 2))
+        let bases = [(1, 1, 0), (2, 1, 0), (1, 2, 0), (1, 1, 1)].map { (counter: Int64, time: Int64, state: Int64) in
+            node.register(
+                Registration().with { $0.version = DataVersion(counter: counter, timestamp: time, stateVersion: state) }
+            )
+            return node.core.permissionBasis(ofGroup: "broker-a")
+        }
+        #expect(Set(bases).count == 4)
+    }
+
+    @Test func aHandoverWaitsOnlyForTheRegistrationThatIsUnderWay() {
+        var limits = NameServerLimits()
+        limits.inlineBodyBytes = 0
+        let node = CoreNode(limits: limits, tracking: KeyedHash(low: 1, high: 2))
+        node.register()
+        var seen: [Bool?] = []
+        node.stepTopics = 1
+        node.betweenSteps = { [unowned node] in seen = [0, 1].map { node.core.served(from: $0)?.isUnderWay } }
+        node.register(Registration().with { ($0.name, $0.address) = ("broker-b", "10.0.0.2:10911") }, from: 2)
+        #expect(seen == [false, true])
+    }
+
+    @Test(arguments: [0, 1]) func aCompressedBodyCountsSixteenTimes(above: Int) {
+        let command = Registration().with { $0.compressed = true }.command
+        var limits = NameServerLimits()
+        limits.inlineBodyBytes = 16 * command.body.count - above
+        #expect((CoreNode(limits: limits).handle(command).answer == nil) == (above > 0))
+    }
+
+    @Test func aKeptRouteCountsWithItsSlot() {
+        let node = CoreNode()
+        node.register()
+        let (body, now) = (node.route("A").body, node.now)
+        let figures = node.core.figures(now: now)
+        #expect(figures.routeCacheBytes == body.count + 96)
+    }
+
+    @Test func anImageKnowsUnderWhichVersionItHasATopic() throws {
+        let node = CoreNode(tracking: KeyedHash(low: 1, high: 2))
+        node.register()
+        let images = node.core.firstHand?.images
+        let image = try #require(images?.first)
+        let entry = image.entries[0]
+        #expect(
+            [0, 1].map { image.holds(entry.value, of: entry.topic, version: entry.version + $0) } == [true, false])
+    }
+
+    /// protocol.md 5.1 and 5.2; tools show them, though most mean nothing here.
+    @Test func settingsHaveRocketMQsDefaults() {
+        let lines = Set(CoreNode().call(RequestCode.getNameServerConfig).text.split(separator: "\n"))
+        let defaults = """
+            clientRequestThreadPoolNums=8 defaultThreadPoolNums=16 clientRequestThreadPoolQueueCapacity=50000
+            defaultThreadPoolQueueCapacity=10000 unRegisterBrokerQueueCapacity=3000 waitSecondsForService=45
+            clusterTest=false enableControllerInNamesrv=false listenPort=9876 serverWorkerThreads=8
+            serverCallbackExecutorThreads=0 serverSelectorThreads=3 serverOnewaySemaphoreValue=256
+            serverAsyncSemaphoreValue=64 serverChannelMaxIdleTimeSeconds=120 serverSocketSndBufSize=0
+            serverSocketRcvBufSize=0 writeBufferHighWaterMark=0 writeBufferLowWaterMark=0 serverSocketBacklog=1024
+            serverPooledByteBufAllocatorEnable=true useEpollNativeSelector=false serverNettyWorkerGroupEnable=true
+            """
+        #expect(defaults.split(whereSeparator: \.isWhitespace).filter { !lines.contains($0) } == [])
+    }
 }

@@ -29,6 +29,19 @@ import Testing
         #expect(journal.wakesAt == written + .milliseconds(rest))
     }
 
+    @Test("it is full with its limit, and not a byte before", arguments: [0, 1])
+    func full(less: Int) {
+        let size = 1 << 20
+        var record = ByteWriter()
+        KeyValueRecord.change(change("a", String(repeating: "v", count: size))).encode(into: &record)
+        let value = String(repeating: "v", count: 2 * size - record.count)
+        let changes = Array(repeating: change("a", value), count: KeyValueJournal.limit / size - 1)
+        var journal = KeyValueJournal(recover(nil, nil), isDamaged: false)
+        _ = journal.begin(changes + [change("a", String(value.dropLast(less)))], now: .zero)
+        journal.end(hasFailed: false, now: .zero)
+        #expect(journal.isFull == (less == 0))
+    }
+
     private func change(_ key: String, _ value: String?, replacing old: String? = nil, stamp: UInt64 = 0)
         -> KeyValueChange
     {

@@ -1,0 +1,60 @@
+import Basics
+import Testing
+
+@testable import GossipCore
+
+@Suite("Gossip: when links end, and what outlives them")
+struct GossipLinkTests {
+    private func hello(from name: String, life: UInt64) -> GossipMessage.Hello {
+        GossipMessage.Hello(
+            label: "test", node: name, incarnation: life, clock: .zero, uptime: .zero, mode: .observe, state: .ready,
+            salt: 7,
+            timings: NodeTimings(
+                heartbeat: .seconds(30), scan: .seconds(10), expiry: .seconds(120), period: .seconds(1)), software: "")
+    }
+
+    @Test func theThirdExchangeWithoutAnAnswerEndsTheLink() {
+        let cluster = CoreCluster(["a", "b"])
+        cluster.run(.seconds(5))
+        cluster["b"].isDown = true
+        #expect(cluster.run(until: { cluster["a"].core.peers[0].link == nil }, limit: .seconds(30)))
+        #expect(cluster["a"].core.counters.missedExchanges == 3)
+    }
+
+    @Test func otherTimingsOutliveTheLinkAndMissingBrokersDoNot() {
+        let cluster = CoreCluster(["a", "b"]) { if $0.node == "b" { $0.scan = .seconds(3) } }
+        let a = cluster["a"]
+        cluster.register(1, at: a, timeout: .seconds(600))
+        cluster.run(.seconds(45))
+        #expect(a.core.divergences.sorted.map(\.kind) == [.missingThere, .configuration])
+        cluster["b"].isDown = true
+        cluster.run(.seconds(20))
+        #expect(a.core.divergences.sorted.map(\.kind) == [.configuration])
+        #expect(DivergenceKind.allCases.filter(\.outlivesLink) == [.duplicateID, .configuration])
+    }
+
+    /// Else it would be dialled again and again beside the link that there is.
+    @Test(arguments: [nil, HelloRefusal.busy])
+    func anAddressThatWasFoundIsKnownByItsAnswer(refusal: HelloRefusal?) {
+        let cluster = CoreCluster(["a"]) { $0.acceptsUnlistedPeers = true }
+        let (a, now) = (cluster["a"], cluster.now)
+        a.core.addContact(now: now)
+        a.core.linkOpened(LinkID(1), contact: 0, now: now)
+        cluster.hand(.helloAck(.init(hello: hello(from: "b", life: 1), refusal: refusal)), to: a, on: LinkID(1))
+        #expect(a.core.contacts.map(\.name) == ["b"])
+    }
+
+    @Test func theLinkOfAFormerLifeIsWatchedForFivePeriods() {
+        let cluster = CoreCluster(["a"]) { $0.acceptsUnlistedPeers = true }
+        let (a, now) = (cluster["a"], cluster.now)
+        for life in 1...2 as ClosedRange<UInt64> {
+            a.core.linkOpened(LinkID(life), contact: nil, now: now)
+            cluster.hand(.hello(hello(from: "b", life: life)), to: a, on: LinkID(life))
+        }
+        let links = [5_000, 5_001].map { milliseconds in
+            a.core.dial(now: now + .milliseconds(milliseconds))
+            return a.core.links.keys.sorted()
+        }
+        #expect(links == [[LinkID(1), LinkID(2)], [LinkID(2)]])
+    }
+}
