@@ -12,12 +12,22 @@ final class Watchdog: Sendable {
         var stuckSince: Int?
     }
 
-    /// Seconds of processor time for one simulated second; a thousand nodes take less than one.
-    private static let patience = 30
+    private let patience: Int
+    private let onHang: @Sendable (String) -> Void
 
     private let runs = Mutex<[UInt64: Run]>([:])
 
-    init() { lookLater() }
+    /// - Parameter patience: seconds of processor time for one simulated second; a thousand nodes take less than one.
+    init(
+        patience: Int = 30,
+        onHang: @escaping @Sendable (String) -> Void = {
+            printError($0)
+            exit(1)
+        }
+    ) {
+        (self.patience, self.onHang) = (patience, onHang)
+        lookLater()
+    }
 
     func run(_ simulation: Simulation) -> SimulationResult {
         let seed = simulation.options.cluster.seed
@@ -45,11 +55,10 @@ final class Watchdog: Sendable {
                 }
                 let since = run.stuckSince ?? used.seconds
                 runs[seed]?.stuckSince = since
-                guard used.seconds - since > Self.patience else { continue }
-                printError(
-                    "seed \(seed): hangs; simulated time stood still for \(Self.patience) s. --seed \(seed) --trace shows where"
+                guard used.seconds - since > patience else { continue }
+                onHang(
+                    "seed \(seed): hangs; simulated time stood still for \(patience) s. --seed \(seed) --trace shows where"
                 )
-                exit(1)
             }
         }
     }
