@@ -55,11 +55,14 @@ public final class NameServerNode {
     private var nextScan = Instant.distantFuture
     /// When it was last noticed that this node had stood still.
     private var awakeSince = Instant.zero
-    /// For when the removal timer is set, whether the sockets have had a turn since it came late, and when it last did its work.
-    private var removalDue = Instant.distantFuture
-    private var socketsCameFirst = false
-    private var removedAt = Instant.zero
-    private lazy var removalTimer = platform.makeTimer { [unowned self] in removeDue() }
+    private lazy var removalTimer = RemovalTimer(node: self) {
+        $0.hot.pointee.core.removeDue(
+            now: $0.platform.now, wallTime: $0.platform.wallTime, directives: &$0.hot.pointee.directives)
+    }
+    /// Apart from that one, whose pauses would else move with what only a node that gossips keeps: mode observe changes no answer.
+    private lazy var imageTimer = RemovalTimer(node: self) {
+        $0.hot.pointee.core.expireImageTopics(now: $0.platform.now, &$0.hot.pointee.directives)
+    }
     private(set) lazy var machines = MachineWatch(node: self)
     private lazy var scanTimer = platform.makeTimer { [unowned self] in scan() }
     private lazy var shutdownTimer = platform.makeTimer { [unowned self] in shutdownPhaseEnded() }
@@ -200,7 +203,8 @@ public final class NameServerNode {
         case .running, .stopped: break
         case .leaving:
             scanTimer.cancel()
-            removalTimer.cancel()
+            removalTimer.stop()
+            imageTimer.stop()
             machines.stop()
             tls?.stop()
             access.stop()
@@ -274,35 +278,10 @@ public final class NameServerNode {
     /// How late a timer of a node without gossip may be.
     private static let standstillPatience = Duration.seconds(1)
 
-    /// Lets go whoever is due.
-    private func removeDue() {
-        removalDue = .distantFuture
-        if noticeStandstill() { return }
-        // Of a process that was stopped or very busy the signs of life wait in the sockets.
-        if !socketsCameFirst {
-            socketsCameFirst = true
-            return removalTimer.start(at: platform.now)
-        }
-        socketsCameFirst = false
-        removedAt = platform.now
-        hot.pointee.core.removeDue(
-            now: platform.now, wallTime: platform.wallTime, directives: &hot.pointee.directives)
-        carryOut()
-        scheduleRemovals()
-    }
-
-    /// The least time between two looks for who is due: with 10,000 brokers somebody would always be.
-    private static let removalPause = Duration.milliseconds(50)
-
     func scheduleRemovals() {
-        guard isKeepingTables, let due = hot.pointee.core.nextRemoval else {
-            removalDue = .distantFuture
-            return removalTimer.cancel()
-        }
-        let next = max(due, removedAt + Self.removalPause)
-        guard next != removalDue else { return }
-        removalDue = next
-        removalTimer.start(at: max(next, platform.now))
+        guard isKeepingTables else { return }
+        removalTimer.schedule(after: options.removesAsStock ? nil : hot.pointee.core.nextDeadline)
+        imageTimer.schedule(after: hot.pointee.core.nextImageDeadline)
     }
 
     func gossipStateChanged(to state: NodeState) {

@@ -192,8 +192,11 @@ extension NameServer {
         firstHand?.images[live.index].confirmAll(at: arrival.now)
     }
 
+    /// After this `expireImageTopics` has something to do; nil for never.
+    public var nextImageDeadline: Instant? { firstHand?.unconfirmed.first?.due }
+
     /// Drops from images what nothing has confirmed for long enough.
-    mutating func expireImageTopics(now: Instant, _ directives: inout [Directive]) {
+    public mutating func expireImageTopics(now: Instant, _ directives: inout [Directive]) {
         while let (due, live) = firstHand?.unconfirmed.first, due < now {
             expireImageTopics(of: live, now, &directives)
         }

@@ -107,7 +107,7 @@ extension NameServer {
     /// The instant by which `removeDue` must run at the latest; may be in the past. Nil for nothing.
     public var nextRemoval: Instant? {
         let removal = removesAsStock ? nil : nextDeadline
-        let due = min(removal ?? .distantFuture, firstHand?.unconfirmed.first?.due ?? .distantFuture)
+        let due = min(removal ?? .distantFuture, nextImageDeadline ?? .distantFuture)
         return due == .distantFuture ? nil : due.advanced(byNanoseconds: 1)
     }
 
