@@ -1,6 +1,8 @@
 import Basics
 import GossipCore
+import NameServerCore
 import NameServerNode
+import Remoting
 import Simulator
 import Testing
 
@@ -55,5 +57,48 @@ struct InvariantTests {
         scenario.at(113, .partition(.node(0), .broker(0), for: 300_000_000_000))
         scenario.run(until: 600)
         #expect(scenario.changes(node: 0, broker: 0, after: 60).isEmpty)
+    }
+
+    /// Many fall silent together. While node 3 stands still they come back, and one of them dies alone.
+    @Test func whoWasBackUnseenIsSparedNoLonger() {
+        var options = ClusterOptions(seed: 1)
+        options.mode = .protect
+        let scenario = ScriptedCluster(options)
+        let second: Int64 = 1_000_000_000
+        for broker in 0..<5 { scenario.at(70, .powerLoss(.broker(broker), restartAfter: 60 * second)) }
+        scenario.at(
+            120, .pause(.node(2), .machine(clockRuns: true), for: 60 * second, timersFirst: true, wallCatchesUp: true))
+        scenario.at(168, .powerLoss(.broker(0), restartAfter: nil))
+        scenario.run(until: 225)
+        #expect(scenario.cluster.truth.views.map { $0[0].isServed } == [false, false, false])
+    }
+
+    /// A topic leaves a registration image, which only a node that gossips keeps, 20 ms before another broker's timeout is over.
+    @Test(arguments: [GossipMode.off, .observe]) func imagesPutNoRemovalOff(mode: GossipMode) {
+        var options = ClusterOptions(seed: 1)
+        (options.mode, options.nodes, options.brokers, options.clients, options.hasUnevenClocks) = (
+            mode, 1, 0, 0, false
+        )
+        let scenario = ScriptedCluster(options)
+        func register(_ name: String, topics: Int, timeout: Int) {
+            let body = RegistrationBody.encode(
+                topics: (0..<topics).map { TopicConfig(topicName: "t\($0)", readQueueNums: 4, writeQueueNums: 4) },
+                dataVersion: DataVersion(counter: Int64(topics), timestamp: 1), filterServers: [], compressed: false,
+                version: 479)
+            let fields: KeyValuePairs = [
+                "clusterName": "C", "brokerName": name, "brokerId": "0", "brokerAddr": "\(name):1",
+                "heartbeatTimeoutMillis": "\(timeout)",
+            ]
+            scenario.cluster.administrator.send(
+                RemotingCommand(request: RequestCode.registerBroker, fields: fields, body: body), to: 0)
+        }
+        register("a", topics: 3, timeout: 120_000)
+        register("a", topics: 2, timeout: 120_000)
+        register("b", topics: 2, timeout: 65_020)
+        let served = [65.01, 65.03].map { time in
+            scenario.run(until: time)
+            return scenario.cluster.nodes[0].node?.inspectTables { $0.served.count }
+        }
+        #expect(served == [2, 1])
     }
 }

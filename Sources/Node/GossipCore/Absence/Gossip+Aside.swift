@@ -84,7 +84,14 @@ extension Gossip {
         guard massSilence != nil || !look.condemned.isEmpty || absences.values.contains(where: { $0.verdict != nil })
         else { return }
         let fallen = fallen(tables, now: now)
-        if !planted(.sparedForEver) { massSilence?.replicas.formIntersection(fallen.map(\.replica)) }
+        if let spared = massSilence?.replicas, !planted(.sparedForEver) {
+            let silent = Set(fallen.map(\.replica))
+            // One may have been back, and have died alone, while this node did not look.
+            let left = spared.filter { hash, since in
+                silent.contains(hash) && suspect(hash, tables).map { lastSign(of: $0, .processHung) <= since } == true
+            }
+            massSilence?.replicas = left
+        }
         if let mass = massSilence, mass.replicas.isEmpty {
             massSilence = nil
             log(
@@ -97,9 +104,10 @@ extension Gossip {
         if !many.isEmpty {
             if massSilence == nil { tellOfMany(many.count) }
             massSilence = MassSilence(
-                since: massSilence?.since ?? now, replicas: (massSilence?.replicas ?? []).union(many))
+                since: massSilence?.since ?? now,
+                replicas: (massSilence?.replicas ?? [:]).merging(many.map { ($0, now) }, uniquingKeysWith: min))
         }
-        guard let spared = massSilence?.replicas else { return }
+        guard let spared = massSilence?.replicas.keys else { return }
         look.condemned.removeAll { spared.contains($0.suspect.hash) }
         for hash in spared.sorted() where absences[hash]?.verdict != nil {
             absences[hash]?.verdict = nil

@@ -7,8 +7,8 @@ struct MassSilence {
 
     /// When it was found.
     let since: Instant
-    /// Those spared, by hash; each until it is heard again or its own timeout ends it.
-    var replicas: Set<UInt64>
+    /// Since when each is spared, by hash: until it is heard again or its own timeout ends it.
+    var replicas: [UInt64: Instant]
 
     /// Those that fell silent within one span with more than the share of all.
     ///

@@ -201,7 +201,7 @@ extension Gossip {
         }
         return GossipStatus.Absence(
             reason: absence.verdict?.reason, since: absence.verdict.map { now - $0.at },
-            isSpared: massSilence?.replicas.contains(replica) ?? false,
+            isSpared: massSilence?.replicas[replica] != nil,
             account: account(of: suspect, reason, now: now), nodes: nodes)
     }
 }

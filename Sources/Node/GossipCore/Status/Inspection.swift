@@ -183,7 +183,7 @@ extension Gossip {
 
     /// Since when it is spared because too many others fell silent with it.
     public func inspectSparedSince(_ replica: UInt64) -> Instant? {
-        massSilence.flatMap { $0.replicas.contains(replica) ? $0.since : nil }
+        massSilence?.replicas[replica]
     }
 
     /// When the connection closed of a replica whose removal was put off.
