@@ -25,7 +25,10 @@ public final class Hearsay {
     var administered: Set<String> = []
     /// When a broker last said goodbye to some node.
     var goodbyes: [String: [BrokerPlace: Instant]] = [:]
-    /// What was ever registered, by broker and topic; permissions are left out.
+    /// What the replicas of each group ever said of it.
+    private var zones: [String: Set<String?>] = [:]
+    private var acting: [String: Set<Bool>] = [:]
+    /// What was ever registered, by broker and topic.
     private var queues: [String: [String: Set<QueueData>]] = [:]
     private var lastTables: [String: RegisteredTable] = [:]
 
@@ -42,6 +45,8 @@ public final class Hearsay {
             Claim(
                 id: registration.id, address: place.address, cluster: place.cluster, timeout: registration.timeout,
                 heardAt: time))
+        zones[name, default: []].insert(registration.zone)
+        acting[name, default: []].insert(registration.actingMaster == true)
         let sender = "\(name) \(place.address)"
         if lastTables[sender] === registration.table { return }
         lastTables[sender] = registration.table
@@ -50,7 +55,7 @@ public final class Hearsay {
 
     /// From a broker or an operator: a node that starts is handed both.
     func note(_ said: QueueData, of topic: String, at name: String) {
-        queues[name, default: [:]][topic, default: []].insert(Self.withoutPermission(said))
+        queues[name, default: [:]][topic, default: []].insert(said)
     }
 
     func noteLife(of name: String?, at address: String) {
@@ -110,6 +115,21 @@ public final class Hearsay {
         let all = self.queues[name]?[topic] ?? []
         return all.contains { ($0.readQueueNums, $0.writeQueueNums) == (queues.readQueueNums, queues.writeQueueNums) }
             && all.contains { $0.topicSysFlag == queues.topicSysFlag }
+    }
+
+    /// Whether a topic may have this permission: as registered, without writing where slaves act, or as an operator has set it.
+    func allows(permission: Int32, of topic: String, by name: String) -> Bool {
+        let isSet = administered.contains(name)
+        var all = (queues[name]?[topic] ?? []).map(\.perm)
+        if isSet { all.append(PermissionBits.read | PermissionBits.write) }
+        if isSet || acting[name]?.contains(true) == true { all += all.map { $0 & ~PermissionBits.write } }
+        return all.contains(permission)
+    }
+
+    /// Whether some replica has said this of its group.
+    func hasSaid(_ data: BrokerData) -> Bool {
+        zones[data.brokerName]?.contains(data.zoneName) == true
+            && acting[data.brokerName]?.contains(data.enableActingMaster == true) == true
     }
 
     /// Topics of brokers that are alive.
@@ -182,7 +202,9 @@ public struct HearsayRules {
 
     func allows(_ said: BrokerData?, of name: String, instead group: BrokerGroup, at now: Instant) -> Bool {
         guard allows(said?.brokerAddrs ?? [:], of: name, instead: group, at: now) else { return false }
-        return said.map { $0.cluster == group.data?.cluster || hearsay.isCluster($0.cluster, of: name) } ?? true
+        guard let said else { return true }
+        return hearsay.hasSaid(said)
+            && (said.cluster == group.data?.cluster || hearsay.isCluster(said.cluster, of: name))
     }
 
     /// What a topic's route says of a broker.
@@ -192,7 +214,9 @@ public struct HearsayRules {
         guard let queues = said.queues else {
             return group.topics[topic] == nil || allows(nil as BrokerData?, of: name, instead: group, at: now)
         }
-        guard said.data != nil, allows(said.data, of: name, instead: group, at: now) else { return false }
+        guard said.data != nil, allows(said.data, of: name, instead: group, at: now),
+            hearsay.allows(permission: queues.perm, of: topic, by: name)
+        else { return false }
         return group.topics[topic].map(Hearsay.withoutPermission) == Hearsay.withoutPermission(queues)
             || mayLearn && hearsay.hasRegistered(queues, of: topic, by: name)
     }

@@ -47,6 +47,8 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     case noMassGuard
     /// Who was spared once for falling silent with many is never put aside again.
     case sparedForEver
+    /// A process whose heartbeat is late is never asked.
+    case neverAsked
 
     // Departures
     /// Evictions are not remembered.
@@ -79,6 +81,8 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     case emptyIsComplete
     /// What is handed on from node to node is as good as new each time.
     case handoverRenews
+    /// A handover leaves out every second broker.
+    case handoverSkips
 
     // Protection
     /// A hold moves the time stamp of the last heartbeat.
@@ -91,6 +95,8 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     case oneWitness
     /// The second scan does not see the hold.
     case scanForgetsHold
+    /// A broker whose connection closes goes, though peers are connected to it.
+    case closeIsDeath
     /// Mode observe puts removals off.
     case observeHolds
 
@@ -103,6 +109,10 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     case learnedBesideFirstHand
     /// What was learned stays when its evidence has run out.
     case learnedForEver
+    /// Only masters are learned.
+    case slavesUnlearned
+    /// What was learned is not fetched again when it changes.
+    case learnedOnce
 
     // Comparing
     /// A changed registration leaves its former item in the sketch.
@@ -115,12 +125,18 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     case residueInImage
     /// Divergences never end.
     case divergenceForEver
+    /// That a broker has registered other topics at a peer is not reported.
+    case contentUntold
 
     // Operators' writes
     /// Writes are taken over whether or not `replicate:` says so.
     case replicateUnasked
     /// Of two writes the one that arrives last wins.
     case lastArrivalWins
+    /// A deletion loses against the value that it deletes.
+    case deletionsUndone
+    /// A peer's change of a permission is noted, and not put into force.
+    case permissionsUnapplied
 
     // Links
     /// The digest of an answer that nothing asked for is believed.
@@ -145,6 +161,8 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     case changesMissed
     /// Slaves are not told who their master is.
     case masterUntold
+    /// The status shows the usual timeout for every broker.
+    case usualTimeoutShown
 
     #if PLANTED_BUGS
     /// The bug that this task runs with; nil = none. A task's own, as other tests run at the same time.

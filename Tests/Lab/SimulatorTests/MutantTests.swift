@@ -48,10 +48,15 @@ struct MutantTests {
             case .snapshotAtOnce:
                 (cluster.nodes, cluster.brokers, cluster.topicsPerBroker, cluster.hasShadows) = (2, 100, 300, false)
             case .trustDuplicates: cluster.nodes = 4
+            // Where all compare with all, 33 finds it first.
+            case .divergenceForEver: (cluster.nodes, cluster.degree, cluster.nameServersPerBroker) = (4, 2, 4)
             // Of two nodes one alone never takes a silent broker for dead, and its own timeout must end it.
             case .provisionalForEver, .openIsForEver, .learnedForEver: cluster.nodes = 2
             case .oneWitness: cluster.adjustNode = { options, _ in options.gossip?.settings.witnesses = 2 }
-            case .lastArrivalWins:
+            case .usualTimeoutShown: (cluster.nomads, cluster.brokerTimeout) = (1, .seconds(150))
+            case .permissionsUnapplied:
+                cluster.adjustNode = { options, _ in options.gossip?.settings.replicatesPermissions = true }
+            case .lastArrivalWins, .deletionsUndone:
                 cluster.adjustNode = { options, _ in options.gossip?.settings.replicatesKeyValues = true }
             default: break
             }
@@ -87,6 +92,7 @@ struct MutantTests {
         Catch(.observePutsAside, 5, .observe, written: WrittenRuns.brokerDies, stopAt: 160),
         Catch(.noMassGuard, 31, .protect, written: WrittenRuns.manyDieTogether, stopAt: 160),
         Catch(.sparedForEver, 30, .protect, written: WrittenRuns.oneOfManyDiesAgain, stopAt: 360),
+        Catch(.neverAsked, 30, .protect, written: WrittenRuns.troubleAfterCalm, stopAt: 200),
         // Departures
         Catch(.forgetFloor, 10, .replicate, 4, 600, 38),
         Catch(.forgetTombstones, 8, .protect, 5, 300, 10),
@@ -103,27 +109,34 @@ struct MutantTests {
         Catch(.snapshotAtOnce, 27, .protect, written: WrittenRuns.largeSnapshot, stopAt: 50),
         Catch(.emptyIsComplete, 11, .protect, written: WrittenRuns.restartInTurn, stopAt: 75),
         Catch(.handoverRenews, 28, .protect, written: WrittenRuns.restartInTurn, stopAt: 75),
+        Catch(.handoverSkips, 11, .protect, written: WrittenRuns.nodeRestarts, stopAt: 135),
         // Protection
         Catch(.observeHolds, 5, .observe, 87, 300, 192),
         Catch(.holdRefreshes, 6, .protect, 4, 300, 50),
         Catch(.openIsForEver, 4, .protect, written: WrittenRuns.openElsewhere, stopAt: 300),
-        Catch(.beforeCloseCounts, 4, .protect, 35, 300, 190),
+        Catch(.beforeCloseCounts, 4, .protect, 35, 300, 195),
         Catch(.oneWitness, 4, .protect, written: WrittenRuns.heardByOneNodeForLong, stopAt: 170),
         Catch(.scanForgetsHold, 19, .protect, 108, 300, 283),
+        Catch(.closeIsDeath, 34, .protect, written: WrittenRuns.troubleAfterCalm, stopAt: 200),
         // Learning
         Catch(.learnedInDigest, 7, .protect, 1, 300, 60),
         Catch(.learnedAnswersQuery, 25, .protect, 1, 300, 60),
         Catch(.learnedBesideFirstHand, 20, .protect, 19, 300, 37),
         Catch(.learnedForEver, 3, .replicate, written: WrittenRuns.learnedBrokerDies, stopAt: 400),
+        Catch(.slavesUnlearned, 34, .replicate, written: WrittenRuns.nodeHearsNobody, stopAt: 180),
+        Catch(.learnedOnce, 34, .replicate, written: WrittenRuns.nodeHearsNobody, stopAt: 130),
         // Comparing
         Catch(.sketchKeepsOld, 7, .protect, 1, 300, 11),
         Catch(.compareEquals, 17, .protect, 1, 300, 2),
         Catch(.decodeUnchecked, 16, .protect, written: WrittenRuns.twoNodesLackOthers, stopAt: 40),
         Catch(.residueInImage, 21, .protect, written: WrittenRuns.droppedTopic, stopAt: 280),
         Catch(.divergenceForEver, 18, .protect, 4, 300, nil),
+        Catch(.contentUntold, 33, .observe, written: WrittenRuns.changeIsMissed, stopAt: 90),
         // Operators' writes
         Catch(.replicateUnasked, 24, .replicate, 3, 300, 112),
         Catch(.lastArrivalWins, 24, .replicate, 3, 300, 182),
+        Catch(.deletionsUndone, 24, .replicate, written: WrittenRuns.writesAtOneNode, stopAt: 90),
+        Catch(.permissionsUnapplied, 24, .replicate, written: WrittenRuns.writesAtOneNode, stopAt: 90),
         // Links
         Catch(.lateDigestCounts, 22, .protect, 21, 300, 124),
         Catch(.oldLinkSpeaks, 12, .protect, written: WrittenRuns.twoLives, seed: 2, stopAt: 200),
@@ -135,6 +148,7 @@ struct MutantTests {
         Catch(.staleOrder, 32, .off, 49, 300, 102),
         Catch(.foreignTopics, 32, .off, 2, 300, 60),
         Catch(.changesMissed, 32, .off, written: WrittenRuns.permissionWiped, stopAt: 260),
+        Catch(.usualTimeoutShown, 32, .off, 1, 300, 300),
         Catch(.masterUntold, 32, .off, 1, 300, 10),
     ]
 

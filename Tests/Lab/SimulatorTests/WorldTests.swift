@@ -34,10 +34,16 @@ import Testing
         #expect(Simulation(options).run().violation == nil)
     }
 
-    /// Gossip's timer shows a standstill as longer than the other timers do.
-    @Test func aNodeThatObservesSparesNobodyForLonger() {
-        var options = SimulationOptions(cluster: world(116, .observe))
-        (options.only, options.stopAt) = ([33, 34, 57, 62, 64], .seconds(660))
+    /// Seed, mode, the faults that matter, seconds.
+    @Test(arguments: [
+        // Gossip's timer shows a standstill as longer than the other timers do.
+        (116, GossipMode.observe, [33, 34, 57, 62, 64], 660),
+        // An answer meets a connection that is reset: what stands behind its request is read by neither node nor shadow.
+        (1_599, .observe, [34, 36, 37, 38], 320),
+    ])
+    func allHoldsWithSomeFaults(seed: UInt64, mode: GossipMode, faults: [Int], seconds: Int) {
+        var options = SimulationOptions(cluster: world(seed, mode))
+        (options.only, options.stopAt) = (Set(faults), .seconds(seconds))
         #expect(Simulation(options).run().violation == nil)
     }
 

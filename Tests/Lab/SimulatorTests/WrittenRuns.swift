@@ -106,6 +106,34 @@ enum WrittenRuns {
         run.at(125, .dropTopic(broker: 0))
     }
 
+    /// Node 1 knows all brokers by hearsay only; one of them changes a topic.
+    static func nodeHearsNobody(_ run: Simulation) {
+        for broker in 0..<6 { run.at(0, .partition(.broker(broker), .node(0), for: 600 * second)) }
+        run.at(70, .topics(broker: 0, creates: false))
+    }
+
+    /// Node 1 misses a change of broker 1.
+    static func changeIsMissed(_ run: Simulation) {
+        run.at(20, .partition(.broker(0), .node(0), for: 60 * second))
+        run.at(21, .topics(broker: 0, creates: true))
+    }
+
+    /// An operator reaches node 1 only.
+    static func writesAtOneNode(_ run: Simulation) {
+        run.at(40, .command(.putKeyValue("key", "value"), nodes: 1))
+        run.at(60, .command(.deleteKeyValue("key"), nodes: 1))
+        run.at(70, .command(.wipeWritePermission(broker: "broker-1"), nodes: 1))
+    }
+
+    /// After a long calm, the connection of broker 1 to node 1 is reset just after a heartbeat, and the process of broker 4 stands still.
+    static func troubleAfterCalm(_ run: Simulation) {
+        run.at(130, .pause(.broker(3), .process, for: 80 * second, timersFirst: false, wallCatchesUp: true))
+        run.when(node: 0, hears: 0, after: 160) { run.at($0 + 1, .reset(.broker(0), .node(0))) }
+    }
+
+    /// Node 1 is restarted when all brokers have long been there.
+    static func nodeRestarts(_ run: Simulation) { run.at(130, .restart(node: 0, after: second)) }
+
     /// Node 4 calls itself ns-2, as node 2 does.
     static func twoOfOneName(_ run: Simulation) {
         run.cluster.nodes[3].adjust = { options in

@@ -397,4 +397,20 @@ struct GossipProtectTests {
             #expect(node.core.counters.exchanges > 5)
         }
     }
+
+    @Test(
+        "an open connection elsewhere buys the time for a heartbeat, and for a peer to tell of it",
+        arguments: [(30, 120, 35), (1, 4, 3), (12, 120, 35)])
+    func timeForAHeartbeat(interval: Int, timeout: Int, bought: Int) {
+        let cluster = CoreCluster(["a", "b"], mode: .protect)
+        let a = cluster["a"]
+        cluster.run(.seconds(3))
+        for node in cluster.nodes { cluster.register(1, at: node, timeout: .seconds(timeout)) }
+        a.tables.rows[1]?.hearing.interval = .seconds(interval)
+        cluster.run(.milliseconds(100))
+        let closed = cluster.clock(a)
+        cluster.disconnect(1, at: a)
+        cluster.run(.milliseconds(100))
+        #expect(a.held[1] == closed + .seconds(bought))
+    }
 }

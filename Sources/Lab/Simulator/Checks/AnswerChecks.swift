@@ -152,7 +152,8 @@ final class AnswerChecks: Invariant {
     private func patience(for broker: SilentBroker, at node: SimulatedNode) -> Duration {
         let forEver = Duration.seconds(1 << 32)
         let resumed = cluster.truth.resumedAt[node.host.index]
-        if cluster.maySpare(node.host) { return forEver }
+        // In its last second a node that stops lets nobody go.
+        if cluster.maySpare(node.host) || node.isStopping { return forEver }
         guard cluster.options.mode >= .protect else {
             // A machine that lost its power while all was calm answers no more.
             let isOff = cluster.brokers.contains {
@@ -170,7 +171,7 @@ final class AnswerChecks: Invariant {
 
     /// One question in some five seconds to each node.
     private func ask(_ node: SimulatedNode) {
-        guard questions.next() % 5 == 0, let server = node.node, node.host.pause == nil else { return }
+        guard questions.next() % 5 == 0, let server = node.node, node.isUp, node.host.pause == nil else { return }
         if lives[node.index]?.number != node.starts { begin(node, server) }
         endTurn(node.index)
         let request = questions.question(about: cluster)

@@ -94,13 +94,9 @@ final class GossipLiveness: Invariant {
             if let peer = watch.peers[node.index].first(where: { !$0.isLinked }) {
                 return "\(node.host.name) has lost \(peer.name)"
             }
-            let now = node.host.now
-            let status = server.inspectTables { tables in
-                server.inspectGossip { $0.status(tables: tables, now: now) }
+            if let found = node.reportedDivergences.first(where: { kinds.contains($0.kind) }) {
+                return "\(node.host.name) still reports: \(found.text)"
             }
-            guard let status else { continue }
-            let open = status.divergences.filter { $0.isReported && kinds.contains($0.kind) }
-            if let found = open.first { return "\(node.host.name) still reports: \(found.text)" }
         }
         return nil
     }

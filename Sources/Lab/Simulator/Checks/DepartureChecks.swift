@@ -20,7 +20,7 @@ final class DepartureChecks: Invariant {
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         if let node {
-            return watch.looks[node.index]?.tableTick == watch.before[node.index]?.tableTick
+            return watch.looks[node.index]?.revision == watch.before[node.index]?.revision
                 ? nil : checkOne(cluster, node)
         }
         var suspects: Set<Int> = []

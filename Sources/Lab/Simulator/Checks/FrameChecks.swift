@@ -12,7 +12,7 @@ final class FrameChecks: Invariant {
     /// By node: fingerprints of the digests that its present life has sent.
     private var digests: [(life: Int, last: UInt64, all: Set<UInt64>)]
     /// By node: the root and the tables when a digest was last compared with what the tables hold.
-    private var compared: [(life: Int, root: SketchSymbol, tableTick: UInt64)]
+    private var compared: [(life: Int, root: SketchSymbol, revision: UInt64)]
 
     init(_ watch: GossipWatch) {
         self.watch = watch
@@ -80,7 +80,7 @@ final class FrameChecks: Invariant {
             return fail(7, "first-hand only", "a digest of something else than what it heard")
         }
         guard digest.root == look.root else { return nil }
-        let state = (look.life, look.root, look.tableTick)
+        let state = (look.life, look.root, look.revision)
         if compared[frame.from] == state { return nil }
         compared[frame.from] = state
         // XOR over what the tables hold themselves, made anew.

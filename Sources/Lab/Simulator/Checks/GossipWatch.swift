@@ -6,89 +6,6 @@ import NameServerNode
 /// What the checks of gossip see: each node's gossip before and after the last event, every frame that the event sent,
 /// and when each node really heard each broker.
 final class GossipWatch {
-    /// A frame as it was sent.
-    struct Frame {
-        var from: Int
-        var to: Int
-        /// The sender's life, from 1.
-        var life: Int
-        var size: Int
-        var message: GossipMessage
-        /// The sender's set at that moment: one event may change it several times.
-        var root: SketchSymbol?
-    }
-
-    /// For how long heartbeats are remembered: longer than any timeout.
-    static let memory: Int64 = 900_000_000_000
-
-    /// A heartbeat that a node processed.
-    struct Heard {
-        /// True time.
-        var time: Int64
-        /// The node's life.
-        var life: Int
-        /// What its clock showed.
-        var reading: Instant
-    }
-
-    /// When a node first measured a peer's clock.
-    struct Contact {
-        var peerLife: Int
-        /// True time when the answer came.
-        var time: Int64
-        /// What the peer's clock had shown.
-        var reading: Instant
-    }
-
-    /// A node's gossip and tables at one moment. A class, as it is handed around and too large to be copied.
-    final class Look {
-        let life: Int
-        let tick: Int
-        let requests: Int
-        let tableTick: UInt64
-        let state: NodeState
-        let counters: GossipCounters
-        let tables: Counters
-        /// By broker.
-        let evidence: [[InspectedEvidence]]
-        /// Whether there is any.
-        let hasEvidence: Bool
-        let evidenceRevision: Int
-        let learned: [InspectedLearned]
-        /// By broker.
-        let hearings: [Hearing?]
-        /// How often they had been read by then: many events may have one time.
-        let hearingsRead: Int
-        /// True time when they were read.
-        let hearingsReadAt: Int64
-        /// Connections open then.
-        let streams: Int
-        let root: SketchSymbol
-        let stall: Duration
-
-        var hasAside: Bool { hearings.contains { $0?.aside != nil } }
-
-        init(
-            life: Int, state: TableState, streams: Int, hearings: [Hearing?], hearingsRead: Int, hearingsReadAt: Int64,
-            gossip: borrowing Gossip, evidence: [[InspectedEvidence]]
-        ) {
-            (self.life, tick, requests) = (life, gossip.inspectionTick, state.requests)
-            (tableTick, tables, self.streams) = (state.tick, state.counters, streams)
-            (self.state, counters) = (gossip.state, gossip.counters)
-            (self.evidence, hasEvidence) = (evidence, gossip.hasInspectedEvidence)
-            evidenceRevision = gossip.inspectedEvidenceRevision
-            (self.hearings, self.hearingsRead, self.hearingsReadAt) = (hearings, hearingsRead, hearingsReadAt)
-            (learned, root, stall) = (gossip.inspectedLearned, gossip.inspectedRoot, gossip.inspectedStall)
-        }
-    }
-
-    /// The state of a node's tables, in numbers.
-    struct TableState {
-        var tick: UInt64
-        var counters: Counters
-        var requests: Int { counters.requestsOfBrokers }
-    }
-
     unowned let cluster: Cluster
     private let world: World
     private let truth: Truth
@@ -124,6 +41,12 @@ final class GossipWatch {
     private(set) var aged: [Int64]
     /// Names that a node goes by that is not the host of that name.
     private(set) var sharedNames: Set<String> = []
+    /// How often a node's set has changed.
+    private(set) var setChanges = 0
+    /// How often a peer has begun or ceased to be a witness.
+    private(set) var linkChanges = 0
+    /// As of the last look at everything.
+    private(set) var calm = Calm()
     private let numbers: [String: Int]
     /// The nodes whose `isFresh` is to be reset.
     private var freshNodes: [Int] = []
@@ -177,6 +100,9 @@ final class GossipWatch {
         for node in touched { look(at: cluster.nodes[node]) }
     }
 
+    /// A second has passed.
+    func beginLook() { calm.look(at: self) }
+
     /// The checks have seen the event.
     func endEvent() {
         if !frames.isEmpty { frames.removeAll(keepingCapacity: true) }
@@ -204,8 +130,8 @@ final class GossipWatch {
         }
         if let life = looks[index]?.life, life != node.starts { forget(index) }
         let last = looks[index]
-        let (requests, tableTick) = server.inspectTables { ($0.counters.requestsOfBrokers, $0.revision) }
-        if let last, last.requests == requests, last.tableTick == tableTick,
+        let (requests, revision) = server.inspectTables { ($0.counters.requestsOfBrokers, $0.revision) }
+        if let last, last.requests == requests, last.revision == revision,
             last.tick == server.inspectGossip({ $0.inspectionTick })
         {
             return
@@ -215,6 +141,7 @@ final class GossipWatch {
         if last == nil, let name = server.inspectGossip({ $0.settings.node }), name != node.host.name {
             sharedNames.insert(name)
         }
+        if look.root != last?.root { setChanges += 1 }
         before[index] = last
         looks[index] = look
         isFresh[index] = true
@@ -224,7 +151,7 @@ final class GossipWatch {
         if lost > .zero { aged[index] += lost.wholeNanoseconds }
         if let last {
             notePeers(index)
-            if look.tableTick != last.tableTick || look.tables.unregistrations != last.tables.unregistrations {
+            if look.revision != last.revision || look.tables.unregistrations != last.tables.unregistrations {
                 noteRemovals(index, look, last)
             }
         } else {
@@ -237,7 +164,7 @@ final class GossipWatch {
 
     private func makeLook(_ node: SimulatedNode, _ server: NameServerNode, _ last: Look?) -> Look? {
         let index = node.index
-        let state = server.inspectTables { TableState(tick: $0.revision, counters: $0.counters) }
+        let state = server.inspectTables { TableState(revision: $0.revision, counters: $0.counters) }
         let streams = node.platform?.streamCount ?? 0
         let only = onlyPeer(of: index)
         return server.inspectGossip { gossip in
@@ -247,7 +174,7 @@ final class GossipWatch {
                     hashes.map { gossip.inspectEvidence(of: $0) }
                 }
             // A hearing changes with a request, with the tables, a connection or a hold; and all are read once a second.
-            if let last, last.tableTick == state.tick, last.streams == streams, last.requests == state.requests,
+            if let last, last.revision == state.revision, last.streams == streams, last.requests == state.requests,
                 last.counters.holds == gossip.counters.holds, time - last.hearingsReadAt < 1_000_000_000
             {
                 return Look(
@@ -349,6 +276,7 @@ final class GossipWatch {
     }
 
     private func note(_ peer: InspectedPeer, _ old: InspectedPeer?, _ node: Int, _ other: Int) {
+        if peer.isWitness != old?.isWitness { linkChanges += 1 }
         if peer.offsetWidth != old?.offsetWidth {
             widths[node][other] = max(widths[node][other], peer.offsetWidth.wholeNanoseconds)
         }

@@ -98,7 +98,7 @@ extension UnionBound {
         else { return nil }
         let now = node.host.now
         let waited = now - closed.at
-        guard waited > max(hearing.interval * 5 / 4, hearing.timeout / 4) + .seconds(2) else { return nil }
+        guard waited > max(hearing.interval, hearing.timeout / 4) * 5 / 4 + .seconds(2) else { return nil }
         let isVouchedFor = look.evidence[broker].contains { record in
             guard let life = record.trusted else { return false }
             if life.earliest > closed.at { return true }
@@ -204,8 +204,30 @@ final class WarmUpChecks: Invariant {
         let isEqual =
             cluster.options.mode == .observe
             && watch.peers[node.index].contains { $0.isWitness && $0.digest?.root == look.root }
-        if isFilled || isEqual { return nil }
+        if isFilled { return lacking(cluster, node) }
+        if isEqual { return nil }
         return "\(node.host.name) is ready \(seconds(uptime)) after its start, filled by nobody"
+    }
+
+    /// A broker that all peers have served since before the node's start, and have heard of late, was handed over.
+    private func lacking(_ cluster: Cluster, _ node: SimulatedNode) -> String? {
+        let peers = cluster.peers[node.index].map { cluster.nodes[$0] }
+        // Time lost, or believed to be, makes all that is told older.
+        guard watch.time - node.startedAt < 3_000_000_000, watch.aged.allSatisfy({ $0 == 0 }) else { return nil }
+        for broker in cluster.brokers where broker.isUp && !cluster.truth.views[node.index][broker.index].isServed {
+            let isHeard = peers.allSatisfy { peer in
+                watch.hearing(of: broker.index, at: peer).map { $0.isConnected && !$0.isLate(at: peer.host.now) }
+                    == true
+            }
+            let isSettled = !cluster.truth.changes.contains {
+                $0.broker == broker.index && $0.node != node.index
+                    && $0.time > node.startedAt - broker.timeout.wholeNanoseconds
+            }
+            if isHeard, isSettled {
+                return "\(node.host.name) is ready without \(broker.replica.label), which all its peers serve"
+            }
+        }
+        return nil
     }
 
     private func provisional(_ cluster: Cluster, _ node: SimulatedNode) -> String? {

@@ -3,23 +3,6 @@ import GossipCore
 import NameServerCore
 import NameServerNode
 
-/// What has been so for how long, looked at once a second.
-private struct Lasting {
-    private var since: [Int64?] = []
-
-    /// For how many nanoseconds the thing of this number has been so.
-    mutating func note(_ number: Int, _ isSo: Bool, at time: Int64) -> Int64 {
-        while since.count <= number { since.append(nil) }
-        guard isSo else {
-            since[number] = nil
-            return 0
-        }
-        let start = since[number] ?? time
-        since[number] = start
-        return time - start
-    }
-}
-
 /// 29: who is put aside has been silent for a majority that listened, or left their questions unanswered; and no node that answers
 /// hears it.
 final class PutAsideByMajority: Invariant {
@@ -128,18 +111,13 @@ final class DeadBrokersLeave: Invariant {
     let number = 30
     let name = "dead brokers leave"
     private let watch: GossipWatch
-    private var calm = Lasting()
-    /// What all clocks seem to have lost: a node whose wall clock jumps ahead takes that for a standstill, and listens anew.
-    private var stalled = Duration.zero
 
     init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         guard node == nil, cluster.options.mode >= .protect, cluster.nodes.count > 2 else { return nil }
         let limit = (cluster.options.heartbeat * 34 / 30 + .seconds(3)).wholeNanoseconds
-        let before = stalled
-        stalled = watch.looks.reduce(.zero) { $0 + ($1?.stall ?? .zero) }
-        guard calm.note(0, stalled == before && isCalm(cluster), at: watch.time) > 2 * limit else { return nil }
+        guard watch.calm.duration > 2 * limit else { return nil }
         for broker in cluster.brokers {
             // What the network held back may come after its death.
             guard let down = broker.downSince, watch.time - down > limit, isMissed(broker, cluster),
@@ -154,15 +132,6 @@ final class DeadBrokersLeave: Invariant {
             }
         }
         return nil
-    }
-
-    private func isCalm(_ cluster: Cluster) -> Bool {
-        cluster.nodes.allSatisfy { node in
-            node.node != nil && node.host.pause == nil && watch.looks[node.index]?.state == .ready
-                && watch.peers[node.index].allSatisfy { peer in
-                    peer.isWitness && (peer.lastExchange.map { node.host.now - $0 < .seconds(3) } ?? false)
-                }
-        }
     }
 
     /// Whether a majority still listens to it. (One that said goodbye to the others is silent for a single node.)
@@ -185,28 +154,91 @@ final class DeadBrokersLeave: Invariant {
     }
 }
 
+/// 30, of processes: one that stands still is in nobody's answers 10 s after its heartbeat is late everywhere, when the nodes compare and
+/// all have heard its machine for so long that no late close can come; but for one of many.
+final class HungBrokersLeave: Invariant {
+    let number = 30
+    let name = "dead brokers leave"
+    private let watch: GossipWatch
+    private var reachable = Lasting()
+    private var late = Lasting()
+
+    /// Linux sends again for two minutes at most.
+    private static let lateClose: Int64 = 135_000_000_000
+
+    init(_ watch: GossipWatch) { self.watch = watch }
+
+    func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
+        guard node == nil, cluster.options.mode >= .protect, cluster.nodes.count > 1 else { return nil }
+        for broker in cluster.brokers {
+            let reached = reachable.note(
+                broker.index, cluster.nodes.allSatisfy { hearsMachine($0, broker.index) }, at: watch.time)
+            let isLate =
+                broker.host.pause == .process
+                && cluster.nodes.allSatisfy { node in
+                    cluster.world.isSound(node.host, broker.host)
+                        && watch.hearing(of: broker.index, at: node)?.isLate(at: node.host.now) == true
+                        && node.node?.inspectGossip { $0.inspectSparedSince(watch.hashes[broker.index]) == nil } == true
+                }
+            guard late.note(broker.index, isLate, at: watch.time) > 10_000_000_000,
+                min(reached, watch.calm.duration) > Self.lateClose,
+                let node = cluster.nodes.first(where: { cluster.truth.views[$0.index][broker.index].isServed })
+            else { continue }
+            return "\(node.host.name) serves \(broker.replica.label), whose process stands still"
+        }
+        return nil
+    }
+
+    private func hearsMachine(_ node: SimulatedNode, _ broker: Int) -> Bool {
+        watch.looks[node.index]?.hearings[broker]?.hearsMachine(at: node.host.now) == true
+    }
+}
+
 /// 31: brokers that fell silent together are put aside only while they are few.
 final class ManyAreSpared: Invariant {
     let number = 31
     let name = "many are spared"
     private let watch: GossipWatch
     private var many = Lasting()
+    /// By node, then broker: true time when its machine was last heard there.
+    private var heardAt: [[Int64]]
 
-    init(_ watch: GossipWatch) { self.watch = watch }
+    init(_ watch: GossipWatch) {
+        self.watch = watch
+        heardAt = watch.cluster.nodes.map { _ in watch.cluster.brokers.map { _ in 0 } }
+    }
+
+    /// A broker falls silent when the last node that answers ceases to hear it, and any peer may be that one.
+    private func fellTogether(_ brokers: [Int], at node: Int) -> Bool {
+        let span = watch.cluster.options.heartbeat.wholeNanoseconds
+        return (heardAt.indices.map { [node, $0] } + [Array(heardAt.indices)]).allSatisfy { hearers in
+            let times = brokers.compactMap { broker in hearers.map { heardAt[$0][broker] }.max() }.sorted()
+            return times[times.count - 1] - times[0] <= span
+        }
+    }
+
+    private func noteSigns(at node: SimulatedNode) {
+        guard node.host.pause == nil, let hearings = watch.looks[node.index]?.hearings else { return }
+        let offset = watch.time - node.host.now.nanoseconds
+        for broker in hearings.indices {
+            if let heard = hearings[broker]?.signs?.machineHeard {
+                heardAt[node.index][broker] = heard.nanoseconds + offset
+            }
+        }
+    }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         if node != nil { return nil }
         for node in cluster.nodes {
+            noteSigns(at: node)
             guard let look = watch.looks[node.index], look.hasAside else {
                 _ = many.note(node.index, false, at: watch.time)
                 continue
             }
-            let hearings = look.hearings.compactMap { $0 }
             // Nomads count, too.
             let count = (node.node?.inspectTables { $0.figures(now: node.host.now).brokers } ?? 0) + look.learned.count
-            let aside = hearings.filter { $0.aside == .machineSilent }.compactMap(\.signs?.machineHeard).sorted()
-            let isOneOutage = aside.last.map { $0 - aside[0] <= cluster.options.heartbeat } ?? false
-            let isTooMany = isOneOutage && aside.count >= 3 && aside.count * 2 > count
+            let aside = look.hearings.indices.filter { look.hearings[$0]?.aside == .machineSilent }
+            let isTooMany = aside.count >= 3 && aside.count * 2 > count && fellTogether(aside, at: node.index)
             // A moment may pass until the last of them counts as silent.
             if many.note(node.index, isTooMany, at: watch.time) > 3_000_000_000 {
                 return

@@ -116,7 +116,9 @@ public final class Simulation {
         guard let watch else { return [Liveness(), NothingLeft()] }
         return [
             Liveness(), NothingLeft(), OneNodeAName(watch), LearnedAnswersNobody(cluster), UnionBound(watch),
-            GossipLiveness(watch), DeadBrokersLeave(watch), ManyAreSpared(watch),
+            GossipLiveness(watch), DeadBrokersLeave(watch), ManyAreSpared(watch), HungBrokersLeave(watch),
+            DifferencesAreTold(watch), GapsAreBridged(watch),
+            LearnedAsRegistered(watch), WritesArrive(watch),
         ]
     }
 
@@ -159,6 +161,7 @@ public final class Simulation {
         nextLook = cluster.world.time + 1_000_000_000
         eventsAtLook = cluster.world.events
         onSecond?()
+        watch?.beginLook()
         check(invariants, at: nil)
     }
 

@@ -22,9 +22,13 @@ final class FirstHandUntouched: Invariant {
                     guard let hearing else { return false }
                     let silence = node.host.now - hearing.lastHeard
                     // After a silent close each gives it its usual interval to return, and each has measured that by itself.
-                    if !hearing.isConnected, silence > hearing.interval { return false }
-                    let heardAt = watch.time - silence.wholeNanoseconds
-                    return heardAt > cluster.truth.resumedAt[node.host.index] + 100_000_000
+                    // With other pasts they may even differ on whether there was a silence.
+                    let view = cluster.truth.views[node.index][broker.index]
+                    if !hearing.isConnected, silence > hearing.interval || view.hasOutlivedShadow { return false }
+                    // If it has let that one go, only a registration brings it back; the shadow goes on by light heartbeats.
+                    let awake = cluster.truth.resumedAt[node.host.index] + 100_000_000
+                    let registeredAt = watch.time - (node.host.now - hearing.registeredAt).wholeNanoseconds
+                    return max(registeredAt, view.heardAt ?? 0) > awake
                 }
                 let hasLeft =
                     isThere
@@ -62,7 +66,7 @@ final class OneAddress: Invariant {
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         guard let node, watch.isFresh[node.index], let look = watch.looks[node.index],
-            look.tableTick != watch.before[node.index]?.tableTick, let server = node.node
+            look.revision != watch.before[node.index]?.revision, let server = node.node
         else { return nil }
         return server.inspectTables { tables in
             var places: Set<String> = []

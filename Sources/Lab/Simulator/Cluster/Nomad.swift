@@ -58,8 +58,15 @@ final class Nomad: SimulatedMachine {
     /// Topics of one piece of a split registration.
     private static let pieceSize = 20
 
+    /// Those whose names are as long as RocketMQ allows.
+    static let longTopics = 1_000..<1_520
+
     /// The first ones are those that all brokers have.
-    static func topic(_ number: Int) -> String { number < 2 ? "topic-\(number)" : "roaming-\(number)" }
+    static func topic(_ number: Int) -> String {
+        number < 2
+            ? "topic-\(number)"
+            : "roaming-\(number)" + String(repeating: "x", count: longTopics.contains(number) ? 115 : 0)
+    }
 
     init(_ index: Int, on host: Host, nameServers: [Address], options: ClusterOptions, seed: UInt64) {
         (self.index, self.nameServers, self.options) = (index, nameServers, options)

@@ -61,6 +61,19 @@ public final class Operator {
     public let host: Host
     /// Topics that it has put on brokers itself (217).
     private(set) var registeredTopics: Set<String> = []
+    /// A command to one node.
+    struct Deed {
+        var command: OperatorCommand
+        /// True time.
+        var time: Int64
+        var isAcknowledged = false
+    }
+
+    /// All so far.
+    private(set) var deeds: [Deed] = []
+    /// Hears of each as it is sent.
+    var onDeed: ((OperatorCommand) -> Void)?
+
     private let platform: SimulatedPlatform
     private let connections: [RemotingConnection]
 
@@ -98,6 +111,11 @@ public final class Operator {
     /// Gives one node a command.
     public func send(_ command: OperatorCommand, to node: Int) {
         if case .registerTopic(let topic, _, _) = command { registeredTopics.insert(topic) }
-        send(command.request, to: node)
+        let number = deeds.count
+        deeds.append(Deed(command: command, time: host.world.time))
+        onDeed?(command)
+        send(command.request, to: node) { [weak self] in
+            self?.deeds[number].isAcknowledged = (try? $0.get())?.code == ResponseCode.success
+        }
     }
 }

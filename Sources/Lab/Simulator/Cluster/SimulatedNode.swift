@@ -76,7 +76,10 @@ public final class SimulatedNode: SimulatedMachine {
     }
 
     /// Ends the node in order.
-    public override func leave(_ done: @escaping () -> Void) { node?.shutdown(completion: done) }
+    public override func leave(_ done: @escaping () -> Void) {
+        shadow?.shutdown {}
+        node?.shutdown(completion: done)
+    }
 
     /// The process is gone, and all it knew.
     public override func forget() {

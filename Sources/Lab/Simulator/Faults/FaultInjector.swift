@@ -65,12 +65,8 @@ public final class FaultInjector {
                 host(who).powerOn()
                 cluster[who].start()
             }
-        case .stop(let broker, let after):
-            cluster.brokers[broker].stop()
-            last(after) { [unowned self] in
-                if cluster.brokers[broker].isStopping { cluster.brokers[broker].kill() }
-                cluster.brokers[broker].start()
-            }
+        case .stop(let broker, let after): stop(cluster.brokers[broker], for: after)
+        case .restart(let node, let after): stop(cluster.nodes[node], for: after)
         case .pause(let who, let kind, let time, let timersFirst, let wallCatchesUp):
             pause(host(who), kind, time, timersFirst, wallCatchesUp)
         case .drift(let who, let ppm, let time):
@@ -120,6 +116,14 @@ public final class FaultInjector {
     }
 
     // MARK: Machines
+
+    private func stop(_ machine: SimulatedMachine, for time: Int64?) {
+        machine.stop()
+        last(time) {
+            if machine.isStopping { machine.kill() }
+            machine.start()
+        }
+    }
 
     private func pause(
         _ host: Host, _ kind: HostPause, _ time: Int64, _ timersFirst: Bool, _ wallCatchesUp: Bool

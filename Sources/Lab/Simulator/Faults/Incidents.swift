@@ -20,6 +20,7 @@ struct Incidents {
             incidents.time = Int64(incidents.random.below(Int(end)))
             incidents.draw()
         }
+        if incidents.random.below(8) == 0 { incidents.drawLargeTable(before: end) }
         return incidents.faults.filter { $0.time < end }
     }
 
@@ -49,7 +50,10 @@ struct Incidents {
             add(death(of: broker), after: 0)
             let pause = random.pick([2, 10, 60])
             for each in [node] + others + [node] {
-                add(.kill(.node(each), restartAfter: span(0, 2)), after: span(0, pause))
+                let back = span(0, 2)
+                add(
+                    back.isMultiple(of: 2) ? .kill(.node(each), restartAfter: back) : .restart(node: each, after: back),
+                    after: span(0, pause))
             }
         case 5:  // A broker dies while a node stands still that others may rely on.
             if random.below(2) == 0 { for other in others { cut(broker, from: other, for: span(200, 400)) } }
@@ -65,6 +69,18 @@ struct Incidents {
             )
             add(.reset(.broker(broker), .node(node)), after: span(0, 30))
         }
+    }
+
+    /// A table that fits no frame of gossip is handed to a node that restarts and does not hear its broker; then it changes.
+    private mutating func drawLargeTable(before end: Int64) {
+        time = Int64(random.below(Int(end)))
+        let node = random.below(options.nodes)
+        add(.nomad(0, .set(topics: Nomad.longTopics, variant: 0)), after: 0)
+        add(.nomad(0, .reach(nodes: 0xFF & ~(1 << node))), after: span(0, 5))
+        add(.restart(node: node, after: span(0, 5)), after: span(0, 5))
+        add(.nomad(0, .set(topics: 0..<2, variant: 1)), after: span(0, 60))
+        add(.nomad(0, .drop(topics: Nomad.longTopics)), after: span(10, 30))
+        add(.nomad(0, .reach(nodes: 0xFF)), after: span(0, 30))
     }
 
     private mutating func death(of broker: Int) -> Fault {

@@ -31,7 +31,9 @@ final class MirrorComparison {
             hasEnded = true
             let node = byShadow ? ahead : [UInt8](bytes)
             let shadow = byShadow ? [UInt8](bytes) : ahead
-            world.onMirrorDifference?(host, "to \(remote): node \(quoted(node)), stock \(quoted(shadow))")
+            let start = max(0, zip(node, shadow).prefix { $0 == $1 }.count - Self.quotedBytes / 2)
+            world.onMirrorDifference?(
+                host, "to \(remote): node \(quoted(node, from: start)), stock \(quoted(shadow, from: start))")
         }
         ahead.removeFirst(common)
         if common < bytes.count {
@@ -43,8 +45,13 @@ final class MirrorComparison {
     /// One of them hung up: nothing is compared any more.
     func ended() { hasEnded = true }
 
-    private func quoted(_ bytes: [UInt8]) -> String {
-        let printable = bytes.prefix(200).map { (0x20...0x7E).contains($0) ? $0 : UInt8(ascii: ".") }
+    /// Around the first difference.
+    private static let quotedBytes = 200
+
+    private func quoted(_ bytes: [UInt8], from start: Int) -> String {
+        let printable = bytes[start...].prefix(Self.quotedBytes).map {
+            (0x20...0x7E).contains($0) ? $0 : UInt8(ascii: ".")
+        }
         return "\(bytes.count) bytes \"\(String(decoding: printable, as: UTF8.self))\""
     }
 }

@@ -36,7 +36,8 @@ extension SimulatedStream {
         guard phase == .open || phase == .draining else { return }
         if let comparison {
             comparison.sent(bytes, byShadow: platform.isShadow)
-            if platform.isShadow { return touch() }
+            // Its writes fail when the node's do: else it would go on with requests that the node never reads.
+            if platform.isShadow { return socketError.map { finish(.system($0)) } ?? touch() }
         }
         if listener != nil { world.answerChecks?.sent(bytes, by: self) }
         guard let outgoing else { return }

@@ -102,6 +102,14 @@ public final class World {
         return link
     }
 
+    /// Whether both ways between two hosts are as links are by default.
+    func isSound(_ first: Host, _ second: Host) -> Bool {
+        func isSound(_ link: Link) -> Bool {
+            link.cuts == 0 && link.stalledUntil < time && link.conditions == defaultConditions
+        }
+        return isSound(link(from: first, to: second)) && isSound(link(from: second, to: first))
+    }
+
     /// The conditions from one host to another; changes hold for what is sent from now on.
     public func setConditions(from: Host, to: Host, _ change: (inout LinkConditions) -> Void) {
         change(&link(from: from, to: to).conditions)

@@ -128,7 +128,7 @@ extension Gossip {
     private mutating func askProcess(
         _ suspect: Suspect, _ tables: borrowing some FirstHandTables & ~Copyable, now: Instant
     ) {
-        guard let token = suspect.token else { return }
+        guard let token = suspect.token, !planted(.neverAsked) else { return }
         if settings.mode >= .protect {
             absences[suspect.hash]?.questionedAt = now
             return outbox.append(.ask(token))

@@ -3,8 +3,12 @@ import Basics
 // What happens in this node's own tables: replicas register, fall silent, and leave.
 
 extension Gossip {
-    /// How long the heartbeat may take that a peer's open connection promises: a sixth over the usual interval (35 s of 30).
-    private static func heartbeatPatience(_ hearing: Hearing) -> Duration { hearing.interval * 7 / 6 }
+    /// How long the heartbeat may take that a peer's open connection promises: a sixth over the usual interval (35 s of 30), and at least
+    /// until an exchange has told of it. Registrations of changes make the interval look shorter than it is, so it counts as a quarter of
+    /// the timeout at least.
+    private func heartbeatPatience(_ hearing: Hearing) -> Duration {
+        max(max(hearing.interval, hearing.timeout / 4) * 7 / 6, hearing.interval + settings.period * 2)
+    }
 
     /// The tables changed, by what this node heard itself.
     public mutating func changed(
@@ -68,7 +72,7 @@ extension Gossip {
             return
         }
         // An open connection elsewhere is no sign of life: it buys one interval, and never more than silence itself is granted.
-        let wait = min(now + Self.heartbeatPatience(hearing), hearing.lastHeard + hearing.timeout)
+        let wait = min(now + heartbeatPatience(hearing), hearing.lastHeard + hearing.timeout)
         closing[entry.hash] = ClosedConnection(closedAt: now, waitsUntil: wait)
         if held.contains(replica.number), hearing.lastHeard + Self.lateAfter(hearing) <= now {
             closing[entry.hash]?.endsSilence = true

@@ -54,6 +54,7 @@ extension Gossip {
             entries.append(entry)
             numbers.append(served.number)
             next = served.number + 1
+            if planted(.handoverSkips) { next += 1 }
         }
         var images = ByteWriter(capacity: 64 << 10)
         tables.encodeServedImages(of: numbers, into: &images)

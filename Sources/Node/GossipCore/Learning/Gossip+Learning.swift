@@ -33,6 +33,8 @@ extension Gossip {
         guard settings.mode == .replicate, state != .warming, peers[peer].isWitness else { return }
         var pullable: [UInt64] = []
         for (item, remote) in peers[peer].session.remote where learned[remote.replica]?.item != item {
+            if planted(.slavesUnlearned), remote.summary.identity.id != 0 { continue }
+            if planted(.learnedOnce), learned[remote.replica] != nil { continue }
             // More exchanges than two say no more, and writing each time costs.
             if remote.exchanges < 2 { peers[peer].session.remote[item]?.exchanges += 1 }
             if remote.exchanges >= 1 { pullable.append(item) }

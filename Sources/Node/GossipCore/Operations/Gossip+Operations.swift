@@ -69,6 +69,9 @@ extension Gossip {
             // A later write of another node came while this one was on its way to the disk.
             return outbox.append(.applyKeyValues([winner]))
         }
+        if planted(.deletionsUndone), value == nil, let winner = winner(of: place) {
+            return outbox.append(.applyKeyValues([winner]))
+        }
         let stamp = stamp > 0 ? stamp : clock.stamp(at: wallTime, after: replaced)
         operations.record(
             KVOperation(namespace: namespace, key: key, value: value, hlc: stamp, node: settings.node))
@@ -208,7 +211,7 @@ extension Gossip {
             case .pending, .inForce, .void: break
             }
         }
-        if !due.isEmpty { outbox.append(.applyPermissions(due)) }
+        if !due.isEmpty, !planted(.permissionsUnapplied) { outbox.append(.applyPermissions(due)) }
     }
 
     // MARK: Clocks

@@ -92,7 +92,7 @@ extension Gossip {
         }
         let open = answers.filter { $0.evidence.isConnected }
         let end = planted(.openIsForEver) ? Instant.distantFuture : closed.waitsUntil
-        if let other = open.first, open.count >= settings.witnesses, now < end {
+        if let other = open.first, open.count >= settings.witnesses, now < end, !planted(.closeIsDeath) {
             return hold(entry, hearing, until: end, "its connection to \(peers[other.peer].name) is open")
         }
         waitForAnswers(entry, hearing, now: now)

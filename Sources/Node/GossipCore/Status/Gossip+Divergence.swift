@@ -161,6 +161,7 @@ extension Gossip {
         }
         for (_, remote) in peers[peer].session.remote.sorted(by: { $0.key < $1.key }) {
             let isHere = here.removeValue(forKey: remote.replica) != nil
+            if planted(.contentUntold), isHere { continue }
             let key = DivergenceTable.Key(
                 peer: peer, kind: isHere ? .content : .missingHere, subject: remote.replica)
             if isNew(key) { noteThere(remote, key, now) }

@@ -17,6 +17,15 @@ extension NameServer {
         return shownSlots(of: group).contains { $0.brokerID == replica.id && $0.address == replica.address }
     }
 
+    /// Whether the broker's first-hand queues of the topic may be written to.
+    public func inspectIsWritable(_ topic: String, at broker: String) -> Bool {
+        guard let group = broker.withBytes({ tables.group(named: $0) }),
+            let topic = topic.withBytes({ tables.topicNames.lookup($0) }),
+            let entry = tables.entry(of: group, in: topic)
+        else { return false }
+        return ShownQueue(group: ShownGroup(firstHand: group), entry).isWritable
+    }
+
     /// Every replica that routes and cluster views name, as `name:id at address`, by group name and id.
     public var served: [String] {
         sortedShownGroups().flatMap { group in

@@ -1,0 +1,86 @@
+import Basics
+import GossipCore
+import NameServerCore
+import NameServerNode
+
+/// 34: a broker that enough peers have heard well for two minutes, while all compared, stays in a node's answers; in mode replicate it
+/// comes into them.
+final class GapsAreBridged: Invariant {
+    let number = 34
+    let name = "gaps are bridged"
+    private let watch: GossipWatch
+    private var heardWell = Lasting()
+    /// How many of `Truth.changes` have been looked at.
+    private var seen = 0
+
+    init(_ watch: GossipWatch) { self.watch = watch }
+
+    func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
+        guard node == nil, cluster.options.mode >= .protect else { return nil }
+        let changes = cluster.truth.changes[seen...]
+        seen = changes.endIndex
+        for broker in cluster.brokers {
+            let witnesses = cluster.nodes.count { node in
+                heardWell.note(broker.index * cluster.nodes.count + node.index, hearsWell(node, broker), at: watch.time)
+                    > Self.twoHeartbeats
+            }
+            for node in cluster.nodes where witnesses > 0 && !cluster.truth.views[node.index][broker.index].isServed {
+                guard let settings = node.node?.inspectGossip({ $0.settings }), witnesses >= settings.witnesses else {
+                    continue
+                }
+                let isDropped = changes.contains { $0.node == node.index && $0.broker == broker.index }
+                guard isDropped || settings.mode == .replicate else { continue }
+                return "\(node.host.name) lacks \(broker.replica.label), which \(witnesses) of its peers hear"
+            }
+        }
+        return nil
+    }
+
+    /// Of the slowest brokers.
+    private static let twoHeartbeats: Int64 = 120_000_000_000
+
+    private func hearsWell(_ node: SimulatedNode, _ broker: SimulatedBroker) -> Bool {
+        guard watch.calm.duration > 0, broker.isUp, broker.host.pause == nil,
+            let hearing = watch.looks[node.index]?.hearings[broker.index]
+        else { return false }
+        let now = node.host.now
+        return hearing.hearsMachine(at: now) && !hearing.isLate(at: now)
+    }
+}
+
+/// 34, of content: when nothing has changed for a while, what mode replicate serves by hearsay is what a peer was told.
+final class LearnedAsRegistered: Invariant {
+    let number = 34
+    let name = "gaps are bridged"
+    private let watch: GossipWatch
+    private var nextLook: Int64 = 0
+
+    /// What could not be learned is tried again after 20 s.
+    private static let patience: Int64 = 28_000_000_000
+
+    init(_ watch: GossipWatch) { self.watch = watch }
+
+    func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
+        guard node == nil, cluster.options.mode == .replicate, watch.time >= nextLook,
+            watch.calm.steadiness > Self.patience,
+            watch.looks.contains(where: { $0?.learned.isEmpty == false })
+        else { return nil }
+        nextLook = watch.time + Self.patience
+        let heard = cluster.nodes.map(\.heardRegistrations)
+        /// Operators put topics on learned brokers, too.
+        func brokersOwn(_ content: Registered) -> Registered {
+            var content = content
+            for topic in cluster.administrator.registeredTopics { content.topics[topic] = nil }
+            return content
+        }
+        for node in cluster.nodes {
+            for (replica, content) in node.learnedRegistrations {
+                let told = heard.compactMap { $0[replica].map(brokersOwn) }
+                let isProven = node.node?.inspectTables { $0.learned(replica)?.isProvisional } == false
+                guard isProven, !told.isEmpty, !told.contains(brokersOwn(content)) else { continue }
+                return "\(node.host.name) serves \(replica.label) otherwise than it is registered at any peer"
+            }
+        }
+        return nil
+    }
+}

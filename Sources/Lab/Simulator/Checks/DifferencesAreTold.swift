@@ -1,0 +1,93 @@
+import Basics
+import GossipCore
+import NameServerCore
+import NameServerNode
+
+/// 33: what has differed between two nodes for 12 s while all compared is reported by both, and nothing else is.
+final class DifferencesAreTold: Invariant {
+    let number = 33
+    let name = "differences are told"
+    private let watch: GossipWatch
+    private var nextLook: Int64 = 0
+
+    /// Some exchanges to find and name a difference, and the 5 s that it must last.
+    private static let patience: Int64 = 12_000_000_000
+    /// Between two looks, which walk over all topics.
+    private static let pause: Int64 = 60_000_000_000
+
+    init(_ watch: GossipWatch) { self.watch = watch }
+
+    func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
+        guard node == nil, watch.time >= nextLook, watch.calm.steadiness > Self.patience else { return nil }
+        // Until brokers can have come to a node that has started, it is no news that it lacks them.
+        let filling = (cluster.options.heartbeat * 7 / 6).wholeNanoseconds
+        guard
+            cluster.nodes.allSatisfy({ ($0.host.now - $0.startedByItsClock).wholeNanoseconds > filling + Self.patience }
+            )
+        else { return nil }
+        nextLook = watch.time + Self.pause
+        let heard = cluster.nodes.map(\.heardRegistrations)
+        for node in cluster.nodes {
+            let reported = node.reportedDivergences
+            for other in cluster.nodes where other !== node {
+                let told = reported.filter { $0.peer == other.host.name }
+                let wrong =
+                    registrations(heard[node.index], heard[other.index], told) ?? keyValues(node, other, told)
+                    ?? cuts(node, other, told)
+                if let wrong { return "\(node.host.name), of \(other.host.name): \(wrong)" }
+            }
+        }
+        return nil
+    }
+
+    private func registrations(
+        _ here: [ReplicaIdentity: Registered], _ there: [ReplicaIdentity: Registered], _ told: [Divergence]
+    ) -> String? {
+        let real = Set(here.keys).union(there.keys).filter { here[$0] != there[$0] }.map { replica in
+            let kind: DivergenceKind =
+                here[replica] == nil ? .missingHere : there[replica] == nil ? .missingThere : .content
+            return "\(kind) \(replica.label)"
+        }.sorted()
+        let said = told.filter { [.missingHere, .missingThere, .content].contains($0.kind) }.map {
+            "\($0.kind) \($0.replica?.label ?? "")"
+        }.sorted()
+        return said == real ? nil : "reports \(said), really \(real)"
+    }
+
+    private func keyValues(_ node: SimulatedNode, _ other: SimulatedNode, _ told: [Divergence]) -> String? {
+        let areSame = node.order == other.order
+        guard areSame == told.contains(where: { $0.kind == .keyValue }) else { return nil }
+        return areSame ? "reports key-values that are equal" : "does not report that key-values differ"
+    }
+
+    /// A broker that has been late here for some exchanges, while the other has heard it since.
+    private func cuts(_ node: SimulatedNode, _ other: SimulatedNode, _ told: [Divergence]) -> String? {
+        let before = node.host.now + .seconds(-5)
+        for broker in watch.cluster.brokers {
+            guard let hearing = watch.hearing(of: broker.index, at: node) else { continue }
+            let isTold = told.contains { $0.kind == .lateHere && $0.replica == broker.replica }
+            if isTold, hearing.lastHeard < before, !hearing.isLate(at: node.host.now) {
+                return "reports \(broker.replica.label) as late, which is not"
+            }
+            guard !isTold, hearing.isLate(at: before), watch.hearing(of: broker.index, at: other) != nil,
+                let own = watch.heard[node.index][broker.index].last?.time, watch.time - own < watch.calm.duration,
+                let later = watch.heard[other.index][broker.index].last(where: { watch.time - $0.time > 5_000_000_000 }
+                )?.time,
+                later - own > hearing.interval.wholeNanoseconds + 5_000_000_000
+            else { continue }
+            return "does not report that \(broker.replica.label) is cut off from it"
+        }
+        return nil
+    }
+}
+
+extension SimulatedNode {
+    /// What it shows to operators.
+    var reportedDivergences: [Divergence] {
+        let status = node?.inspectTables { tables in node?.inspectGossip { $0.status(tables: tables, now: host.now) } }
+        return status?.divergences.filter(\.isReported) ?? []
+    }
+
+    /// The key-values that operators write here.
+    var order: [String: String] { node?.inspectTables { $0.keyValueTable["ORDER_TOPIC_CONFIG"] } ?? [:] }
+}
