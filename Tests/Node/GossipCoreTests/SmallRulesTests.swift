@@ -91,4 +91,11 @@ import Testing
         cluster.run(.seconds(2))
         #expect(cluster["a"].states == [.ready])
     }
+
+    @Test func aGoodbyeThatIsToldAgainIsForgottenNoSooner() {
+        var table = DepartureTable()
+        table.unregistered(1, timeout: .seconds(300), at: .zero)
+        let isNews = table.heardOfGoodbye(1, age: .zero, timeout: .seconds(120), at: .zero + .seconds(1))
+        #expect(isNews && table.tombstones[1]?.keptUntil == .zero + .seconds(600))
+    }
 }

@@ -111,16 +111,23 @@ final class DeadBrokersLeave: Invariant {
     let number = 30
     let name = "dead brokers leave"
     private let watch: GossipWatch
+    /// By broker: until when a link may have held back signs of its machine from before its death.
+    private var heldBackUntil: [Int: Int64] = [:]
 
     init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         guard node == nil, cluster.options.mode >= .protect, cluster.nodes.count > 2 else { return nil }
         let limit = (cluster.options.heartbeat * 34 / 30 + .seconds(3)).wholeNanoseconds
+        for broker in cluster.brokers where broker.downSince != nil {
+            let isPrompt = cluster.nodes.allSatisfy { cluster.world.isSound($0.host, broker.host, mayBeCut: true) }
+            if !isPrompt { heldBackUntil[broker.index] = watch.time + 1_000_000_000 }
+        }
         guard watch.calm.duration > 2 * limit else { return nil }
         for broker in cluster.brokers {
             // What the network held back may come after its death.
-            guard let down = broker.downSince, watch.time - down > limit, isMissed(broker, cluster),
+            guard let down = broker.downSince, watch.time - max(down, heldBackUntil[broker.index] ?? 0) > limit,
+                isMissed(broker, cluster),
                 (watch.lastHeard(of: broker.index, except: -1) ?? 0) <= down,
                 !isOneOfMany(broker, cluster)
             else { continue }

@@ -103,9 +103,11 @@ public final class World {
     }
 
     /// Whether both ways between two hosts are as links are by default.
-    func isSound(_ first: Host, _ second: Host) -> Bool {
+    ///
+    /// - Parameter mayBeCut: whether it is enough that nothing comes late.
+    func isSound(_ first: Host, _ second: Host, mayBeCut: Bool = false) -> Bool {
         func isSound(_ link: Link) -> Bool {
-            link.cuts == 0 && link.stalledUntil < time && link.conditions == defaultConditions
+            (mayBeCut || link.cuts == 0) && link.stalledUntil < time && link.conditions == defaultConditions
         }
         return isSound(link(from: first, to: second)) && isSound(link(from: second, to: first))
     }

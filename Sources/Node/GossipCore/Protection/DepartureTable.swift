@@ -92,6 +92,8 @@ struct DepartureTable {
 
     private func put(_ entry: Departed, _ replica: UInt64, in table: inout [UInt64: Departed]) {
         guard table[replica] != nil || table.count < GossipLimits.departures else { return }
-        table[replica] = entry
+        // Who tells of it later may not know the replica's timeout any more.
+        table[replica] = Departed(
+            event: entry.event, keptUntil: max(entry.keptUntil, table[replica]?.keptUntil ?? .zero))
     }
 }
