@@ -88,6 +88,7 @@ extension NameServerModel {
         var bounds = Bounds()
         for name in settleAll() {
             guard let groups = groups[name] else { continue }
+            if groups.isLost { bounds.may.formUnion(topics(everOf: name)) }
             let lists = groups.all.map { group in Set(group.topics.filter { test(group, $0.value) }.keys) }
             for list in lists { bounds.may.formUnion(list) }
             if mustShow(groups) { bounds.must.formUnion(lists.dropFirst().reduce(lists[0]) { $0.intersection($1) }) }

@@ -232,6 +232,8 @@ public struct NameServerModel {
     /// Who may hold a topic.
     func names(holding topic: String) -> Set<String> { namesByTopic[topic] ?? [] }
 
+    func topics(everOf name: String) -> some Sequence<String> { namesByTopic.filter { $0.value.contains(name) }.keys }
+
     mutating func note(_ name: String, holds topic: String) { namesByTopic[topic, default: []].insert(name) }
 
     /// A sign of life that is no registration.

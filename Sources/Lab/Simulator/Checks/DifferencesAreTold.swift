@@ -12,13 +12,17 @@ final class DifferencesAreTold: Invariant {
 
     /// Some exchanges to find and name a difference, and the 5 s that it must last.
     private static let patience: Int64 = 12_000_000_000
+    /// A comparison that has lost a frame is given up after five periods, and begun anew after five more.
+    private static let recovery: Int64 = 13_000_000_000
     /// Between two looks, which walk over all topics.
     private static let pause: Int64 = 60_000_000_000
 
     init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
-        guard node == nil, watch.time >= nextLook, watch.calm.steadiness > Self.patience else { return nil }
+        guard node == nil, watch.time >= nextLook, watch.calm.steadiness > Self.patience,
+            watch.calm.duration > Self.recovery + Self.patience
+        else { return nil }
         // Until brokers can have come to a node that has started, it is no news that it lacks them.
         let filling = (cluster.options.heartbeat * 7 / 6).wholeNanoseconds
         guard

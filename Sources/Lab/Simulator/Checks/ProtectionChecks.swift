@@ -45,6 +45,12 @@ final class UnionBound: Invariant {
         guard watch.time - last > limit.wholeNanoseconds else { return nil }
         // Light heartbeats keep an entry that a hold has saved, and bring back none that a stock node has lost.
         if views.contains(where: { $0.heardAt ?? 0 > last }) { return nil }
+        // A node that has asked a process keeps a connection that a stock node closes as idle: there RocketMQ's timeout still runs.
+        let isInTime = cluster.nodes.contains { other in
+            watch.hearing(of: broker, at: other).map { $0.isConnected && other.host.now - $0.lastHeard <= $0.timeout }
+                == true
+        }
+        if isInTime { return nil }
         // What a peer said stays true while the peer cannot be asked: then the broker's own timeout bounds it (3).
         for record in look.evidence[broker] where record.trusted != nil || record.isConnected {
             guard let peer = watch.index(of: record.peer) else { return nil }
