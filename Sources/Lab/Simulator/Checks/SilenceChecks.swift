@@ -111,7 +111,7 @@ final class DeadBrokersLeave: Invariant {
     let number = 30
     let name = "dead brokers leave"
     private let watch: GossipWatch
-    /// By broker: until when a link may have held back signs of its machine from before its death.
+    /// By broker: until when a link may have held back its close, or signs of its machine from before its death.
     private var heldBackUntil: [Int: Int64] = [:]
 
     init(_ watch: GossipWatch) { self.watch = watch }
@@ -119,10 +119,7 @@ final class DeadBrokersLeave: Invariant {
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         guard node == nil, cluster.options.mode >= .protect, cluster.nodes.count > 2 else { return nil }
         let limit = (cluster.options.heartbeat * 34 / 30 + .seconds(3)).wholeNanoseconds
-        for broker in cluster.brokers where broker.downSince != nil {
-            let isPrompt = cluster.nodes.allSatisfy { cluster.world.isSound($0.host, broker.host, mayBeCut: true) }
-            if !isPrompt { heldBackUntil[broker.index] = watch.time + 1_000_000_000 }
-        }
+        for broker in cluster.brokers { noteLinks(of: broker, cluster) }
         guard watch.calm.duration > 2 * limit else { return nil }
         for broker in cluster.brokers {
             // What the network held back may come after its death.
@@ -139,6 +136,18 @@ final class DeadBrokersLeave: Invariant {
             }
         }
         return nil
+    }
+
+    /// The machine of a process that was killed behind a cut answers when that is over, and its close may take two minutes more.
+    private func noteLinks(of broker: SimulatedBroker, _ cluster: Cluster) {
+        guard broker.downSince != nil else {
+            heldBackUntil[broker.index] = nil
+            return
+        }
+        if cluster.nodes.allSatisfy({ cluster.world.isSound($0.host, broker.host, mayBeCut: !broker.host.isOn) }) {
+            return
+        }
+        heldBackUntil[broker.index] = watch.time + (broker.host.isOn ? Retransmission.longest : 1_000_000_000)
     }
 
     /// Whether a majority still listens to it. (One that said goodbye to the others is silent for a single node.)

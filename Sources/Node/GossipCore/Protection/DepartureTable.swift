@@ -36,8 +36,7 @@ struct DepartureTable {
         if own.count >= GossipLimits.departures { own.removeFirst(own.count / 2) }
         own.append(OwnGoodbye(sequence: lastSequence, replica: replica, saidAt: now, timeout: timeout))
         if planted(.forgetTombstones) { return }
-        let kept = planted(.shortRetention) ? timeout / 8 : timeout * 2
-        put(Departed(event: AgeBound(heardAt: now), keptUntil: now + kept), replica, in: &tombstones)
+        put(Departed(event: AgeBound(heardAt: now), keptUntil: now + Self.retention(timeout)), replica, in: &tombstones)
     }
 
     /// A peer says that the replica said goodbye to it at least `age` ago. Needs no round trip: only how new it can be
@@ -47,7 +46,7 @@ struct DepartureTable {
         if let known = tombstones[replica], known.event.latest >= event.latest { return false }
         // Half of the room is this node's own, whatever peers tell.
         guard tombstones[replica] != nil || tombstones.count < GossipLimits.departures / 2 else { return false }
-        put(Departed(event: event, keptUntil: now + timeout * 2), replica, in: &tombstones)
+        put(Departed(event: event, keptUntil: now + Self.retention(timeout)), replica, in: &tombstones)
         return true
     }
 
@@ -88,6 +87,11 @@ struct DepartureTable {
         var first = own.count
         while first > 0, own[first - 1].sequence > sequence { first -= 1 }
         return Array(own[first...].lazy.filter { tombstones[$0.replica] != nil }.prefix(limit))
+    }
+
+    /// For how long a goodbye is remembered.
+    private static func retention(_ timeout: Duration) -> Duration {
+        planted(.shortRetention) ? timeout / 8 : timeout * 2
     }
 
     private func put(_ entry: Departed, _ replica: UInt64, in table: inout [UInt64: Departed]) {
