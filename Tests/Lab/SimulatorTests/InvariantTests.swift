@@ -101,4 +101,10 @@ struct InvariantTests {
         }
         #expect(served == [2, 1])
     }
+
+    @Test func aSingleNodeMayGossip() {
+        var options = Self.options(.replicate, seed: 1)
+        options.cluster.nodes = 1
+        #expect(Simulation(options).run().violation == nil)
+    }
 }

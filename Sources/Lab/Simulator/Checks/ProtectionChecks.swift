@@ -201,7 +201,8 @@ final class WarmUpChecks: Invariant {
         guard last != look.state else { return nil }
         (number, name) = (11, "readiness")
         if look.state == .warming { return "\(node.host.name) is warming up again" }
-        guard last == .warming, look.state == .ready else { return nil }
+        // Without peers there is nobody to wait for.
+        guard last == .warming, look.state == .ready, cluster.nodes.count > 1 else { return nil }
         let uptime = watch.time - node.startedAt
         // By the node's own clock, which drifts.
         if uptime * 1_001 / 1_000 >= (cluster.options.heartbeat * 7 / 6).wholeNanoseconds { return nil }
