@@ -71,7 +71,7 @@ final class PutAsideByMajority: Invariant {
         for node in cluster.nodes {
             for other in cluster.nodes where other !== node {
                 let pair = node.index * cluster.nodes.count + other.index
-                let isThere = steady[other.index] && answers(other, to: node)
+                let isThere = steady[node.index] && steady[other.index] && answers(other, to: node)
                 if joined.note(pair, isThere, at: watch.time) > Self.patience {
                     answering[node.index].append(other.index)
                 }
