@@ -63,6 +63,16 @@ extension Duration {
         return Int64(short / 1_953_125)
     }
 
+    /// As the standard library's, which takes any kind of integer and is not specialised.
+    @inlinable public static func * (duration: Duration, factor: Int) -> Duration {
+        Duration(attoseconds: duration.attoseconds * Int128(factor))
+    }
+
+    /// See `*`.
+    @inlinable public static func / (duration: Duration, divisor: Int) -> Duration {
+        Duration(attoseconds: duration.attoseconds / Int128(divisor))
+    }
+
     /// The duration in whole milliseconds, cut towards zero.
     @inlinable public var wholeMilliseconds: Int64 { wholeNanoseconds / 1_000_000 }
 }

@@ -2,6 +2,12 @@ import Basics
 import Testing
 
 struct TimeTests {
+    @Test(arguments: [Duration.zero, .nanoseconds(-7), .seconds(30), .seconds(1 << 32)], [-3, 1, 6, 1_000])
+    func scalesAsTheStandardLibraryDoes(duration: Duration, number: Int) {
+        #expect(duration * number == duration * Int64(number))
+        #expect(duration / number == duration / Int64(number))
+    }
+
     @Test(
         arguments: [
             (Duration.zero, 0), (.nanoseconds(1), 1), (.nanoseconds(-1), -1), (.milliseconds(1500), 1_500_000_000),
