@@ -28,6 +28,21 @@ struct GossipObserveTests {
         #expect((3 * 3 * 50...3 * 3 * 76).contains(cluster.frames), "\(cluster.frames) frames")
     }
 
+    @Test("a broker that is gone while it is asked about, and back before the next exchange, is reported")
+    func goneWhileAskedAbout() {
+        let cluster = CoreCluster(["a", "b"])
+        cluster.latency = .milliseconds(100)
+        cluster.run(.seconds(36))
+        cluster.register(1, at: cluster["a"])
+        let kind = GossipMessage.Kind.itemRequest.rawValue
+        #expect(cluster.run(until: { cluster.framesByKind[kind] == 1 }, limit: .seconds(3)))
+        cluster.leave(1, at: cluster["a"], .connectionClosed)
+        cluster.run(.milliseconds(150))
+        cluster.register(1, at: cluster["a"])
+        cluster.run(.seconds(10))
+        #expect(reported(cluster["b"]) == ["missingHere a broker-1"])
+    }
+
     @Test("one missing broker is found from the digest alone, named, reported after 5 s, and healed")
     func missing() {
         let cluster = CoreCluster(["a", "b"])

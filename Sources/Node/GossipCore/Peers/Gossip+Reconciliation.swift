@@ -212,6 +212,10 @@ extension Gossip {
         peers[peer].session.unnamed.removeAll { answered.contains($0) || (!isProgress && asked.contains($0)) }
         askForItems(of: peer, now: now)
         noteNamedDifferences(with: peer, tables, now: now)
+        // Its set is another than was compared. If it has that one again by the next exchange, the roots will not show it.
+        if answer.entries.contains(where: { $0.record == nil && asked.contains($0.item) }) {
+            peers[peer].session.compared = nil
+        }
     }
 
     // MARK: Answering
