@@ -229,7 +229,7 @@ let package = Package(
             "Lab/SimulatorTests",
             [
                 "Basics", "Platform", "Remoting", "RemotingTransport", "EventLoop", "NameServerCore", "NameServerNode",
-                "GossipCore", "RouteClient", "Simulator", "TestSupport", "hearsay",
+                "GossipCore", "BrokerAgent", "RouteClient", "Simulator", "TestSupport", "hearsay",
             ]),
         tests(
             "Lab/ExperimentsTests",

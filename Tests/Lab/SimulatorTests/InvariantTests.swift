@@ -1,4 +1,5 @@
 import Basics
+import BrokerAgent
 import GossipCore
 import NameServerCore
 import NameServerNode
@@ -45,6 +46,19 @@ struct InvariantTests {
         let first = Simulation(Self.options(mode, seed: 103)).run()
         let second = Simulation(Self.options(mode, seed: 103)).run()
         #expect(first.traceHash == second.traceHash && first.events == second.events)
+    }
+
+    /// A sweep is ten thousand runs in one process.
+    @Test(arguments: GossipMode.allCases) func aRunLeavesNothingBehind(mode: GossipMode) {
+        var options = Self.options(mode, seed: 1)
+        options.stopAt = .seconds(10)
+        weak var world: World?
+        do {
+            let simulation = Simulation(options)
+            world = simulation.cluster.world
+            _ = simulation.run()
+        }
+        #expect(world == nil)
     }
 
     /// A node gives a connection up as idle on which a broker was silent for longer than its timeout. Peers hear the
@@ -100,6 +114,35 @@ struct InvariantTests {
             return scenario.cluster.nodes[0].node?.inspectTables { $0.served.count }
         }
         #expect(served == [2, 1])
+    }
+
+    /// Broker 1 drops a topic. While node 1 keeps it on the word of its peers, that topic leaves the registration image.
+    @Test func aChangedImageEndsNoHold() {
+        var options = ClusterOptions(seed: 1)
+        options.mode = .protect
+        let scenario = ScriptedCluster(options)
+        scenario.at(70, .dropTopic(broker: 0))
+        scenario.at(110, .reset(.broker(0), .node(0)))
+        scenario.at(110, .partition(.broker(0), .node(0), for: 100_000_000_000))
+        scenario.run(until: 150)
+        #expect(scenario.changes(node: 0, broker: 0, after: 60).isEmpty)
+    }
+
+    /// Node 1 does not hear broker 1, and is filled by peers at which a topic was put on that broker by request.
+    @Test func whatWasHandedOverBeyondTheRegistrationGoes() {
+        var options = ClusterOptions(seed: 1)
+        options.mode = .replicate
+        let scenario = ScriptedCluster(options)
+        scenario.at(0, .partition(.broker(0), .node(0), for: 600_000_000_000))
+        scenario.at(70, .command(.registerTopic("single", broker: "broker-1", queues: 4), nodes: 6))
+        scenario.at(75, .kill(.node(0), restartAfter: 1_000_000_000))
+        let broker = scenario.cluster.brokers[0]
+        let surplus = [80, 125].map { time in
+            scenario.run(until: time)
+            let learned = scenario.cluster.nodes[0].node?.inspectTables { $0.learned(broker.replica) }
+            return learned.map { $0.summary.topicCount - broker.topics.count }
+        }
+        #expect(surplus == [1, 0])
     }
 
     @Test func aSingleNodeMayGossip() {

@@ -73,7 +73,9 @@ final class LearnedAsRegistered: Invariant {
             for topic in cluster.administrator.registeredTopics { content.topics[topic] = nil }
             return content
         }
-        for node in cluster.nodes {
+        // What was handed over may be more than was registered, until every broker has registered anew.
+        let filling = (cluster.options.heartbeat * 7 / 6).wholeNanoseconds + Self.patience
+        for node in cluster.nodes where (node.host.now - node.startedByItsClock).wholeNanoseconds > filling {
             for (replica, content) in node.learnedRegistrations {
                 let told = heard.compactMap { $0[replica].map(brokersOwn) }
                 let isProven = node.node?.inspectTables { $0.learned(replica)?.isProvisional } == false

@@ -189,7 +189,7 @@ public final class World {
 
     /// Ends all processes and forgets all events, so that nothing keeps anything else alive.
     public func tearDown() {
-        afterEvent = nil
+        (afterEvent, onGossipFrame) = (nil, nil)
         for host in hosts { host.powerOff() }
         queue.removeAll()
     }

@@ -54,8 +54,8 @@ extension Gossip {
             // What was said of it while it was known by hearsay only.
             absences[entry.hash] = nil
         }
-        // It was heard just now: no peer can vouch for longer than that.
-        release(entry)
+        // Heard just now, it needs no hold; one of which only the image has changed needs it as before.
+        reconsider(entry, hearing, now: now)
     }
 
     /// The connection of its last registration closed; its removal was put off so that the peers can be asked.

@@ -13,6 +13,9 @@ struct ServedHearsay {
     var usableUntil: Instant
     /// What a peer said of it that did not hear it itself; no evidence.
     var handedOn: HandedOn?
+    /// The item of what was handed over. It is another than `item` when the source served more than the broker had registered there: topics
+    /// that came one by one (217), or what the source had learned itself.
+    var handedItem: UInt64?
 
     /// Its evidence is as old as that of a late broker, or it has none that counts yet.
     func wantsEvidence(at now: Instant) -> Bool {
@@ -174,6 +177,9 @@ extension Gossip {
                 unlearn(replica, cause: "known from a snapshot only, and not heard of since")
             } else if settings.mode < .replicate, now >= warmUp.provisionalEnd {
                 unlearn(replica, cause: "warm-up is over")
+            } else if let item = known.handedItem, now - startedAt >= settings.brokersReturn {
+                // The broker has named all that it has by now: whatever else was handed over is to go with the next image.
+                learned[replica]?.item = item
             }
         }
     }

@@ -245,7 +245,8 @@ extension Gossip {
             counters.learned += 1
             learned[replica] = ServedHearsay(
                 identity: summary.identity, item: entry.item, timeout: timeout, isProvisional: proven == nil,
-                usableUntil: until, handedOn: handedOn)
+                usableUntil: until, handedOn: handedOn,
+                handedItem: settings.hash.item(replica: replica, registration: summary.registrationHash))
         }
         return LearnedReplica(
             summary: summary, origin: peers[peer].name, originSource: entry.origin,
