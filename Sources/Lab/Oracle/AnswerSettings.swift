@@ -14,6 +14,8 @@ public struct AnswerSettings: Hashable, Sendable {
     public var enableTopicList = true
     /// A registration takes away the topics that it does not name.
     public var deleteTopicWithBrokerRegistration = false
+    /// Brokers are told when their group has another smallest id.
+    public var notifyMinBrokerIdChanged = false
     /// Routes are refused at first.
     public var needWaitForService = false
     /// For so long, in seconds.
@@ -29,6 +31,7 @@ public struct AnswerSettings: Hashable, Sendable {
         "enableAllTopicList": \.enableAllTopicList,
         "enableTopicList": \.enableTopicList,
         "deleteTopicWithBrokerRegistration": \.deleteTopicWithBrokerRegistration,
+        "notifyMinBrokerIdChanged": \.notifyMinBrokerIdChanged,
         "needWaitForService": \.needWaitForService,
     ]
 

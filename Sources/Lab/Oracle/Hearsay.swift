@@ -169,9 +169,10 @@ public struct HearsayRules {
     /// By default a node may only leave out who is silent.
     public init(_ hearsay: Hearsay) { self.hearsay = hearsay }
 
-    /// The least silence after which brokers are put aside: 34 s of a machine; a quarter of the timeout and 5 s of a process.
+    /// The least silence after which brokers are put aside: 34 s of a machine; a quarter of the timeout of a process, which
+    /// the peers may have asked before, when this node heard it last.
     static func isQuiet(_ entry: LiveBroker, at now: Instant) -> Bool {
-        now - entry.heardAt >= min(.seconds(34), entry.usualInterval + .seconds(5)) || entry.leavesBy != nil
+        now - entry.heardAt >= min(.seconds(34), entry.usualInterval) || entry.leavesBy != nil
     }
 
     /// Whether gossip may have a say about a group at all: not where the node hears all its living replicas well.

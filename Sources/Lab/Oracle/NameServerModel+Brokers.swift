@@ -41,11 +41,16 @@ extension NameServerModel {
                 fields: Dictionary((answer.fields ?? []).map { ($0.name, $0.value) }) { $1 })
         }
         let (settings, now, rules) = (settings, now, rules)
+        var owed: Set<Notice?> = []
         let possible = withGroup(registration.name) { groups in
             var answers: [RegistrationAnswer] = []
             var next: [BrokerGroup] = []
             for var group in groups.all {
+                let smallest = group.smallestID
                 let answer = group.register(registration, at: now, settings)
+                if settings.notifyMinBrokerIdChanged {
+                    owed.insert(groups.isUnknown ? nil : group.notice(of: registration, smallestBefore: smallest))
+                }
                 if said == nil || said == answer || rules?.allows(said, from: registration) == true {
                     next.append(group)
                 }
@@ -58,7 +63,9 @@ extension NameServerModel {
         if let one = possible.first {
             throw Complaint("103 \(describe(request)): answered \(said.map { "\($0)" } ?? ""), must be \(one)")
         }
-        if let answer { try checkOrder(request, answer) }
+        guard let answer else { return }
+        try checkOrder(request, answer)
+        try expectNotice(owed, after: request)
     }
 
     /// What belongs to an older registration never undoes a newer one, or a goodbye.
@@ -94,13 +101,18 @@ extension NameServerModel {
         if let answer { try expect(answer, to: request) }
         overtake(by: request)
         if let hearsay = rules?.hearsay { hearsay.goodbyes[name, default: [:]][place] = hearsay.time }
+        var owed: Set<Notice?> = []
         withGroup(name) { groups in
+            if groups.isUnknown { owed.insert(nil) }
             groups.change { group in
+                let smallest = group.smallestID
+                defer { owed.insert(group.notice(ofLeaving: place.address, smallestBefore: smallest)) }
                 // 2.24: it came over the connection of a registration that one over a younger connection has followed.
                 let all = group.live[place].map { $0.formerConnections + [$0.connection] } ?? []
                 if !all.contains(connection) || all.max() == connection { group.remove(place) }
             }
         }
+        if answer != nil, settings.notifyMinBrokerIdChanged { try expectNotice(owed, after: request) }
     }
 
     private func place(in request: RemotingCommand) -> BrokerPlace? {

@@ -80,6 +80,9 @@ extension NameServerModel {
             let remark =
                 "No topic route info in name server for the topic: \(topic ?? "null")\n"
                 + "See https://rocketmq.apache.org/docs/bestPractice/06FAQ for further details."
+            if !isGated, rules?.mayGate == true {
+                throw Complaint("route of \(topic ?? ""): denied by a node that is not ready")
+            }
             if !isGated { try expect(answer, to: request, code: ResponseCode.topicNotExist, remark: remark) }
             let now = now
             for name in names.sorted() {

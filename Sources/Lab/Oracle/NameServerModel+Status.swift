@@ -12,6 +12,12 @@ extension NameServerModel {
             var haAddress: String?
             var ageMillis: Int64
             var timeoutMillis: Int64
+            var dataVersion: Version
+        }
+
+        struct Version: Decodable {
+            var counter: Int64?
+            var timestamp: Int64
         }
 
         var brokers: [Broker]
@@ -34,6 +40,8 @@ extension NameServerModel {
                         else { return false }
                         return broker.timeoutMillis == entry.timeout.wholeMilliseconds
                             && broker.haAddress == entry.haServer
+                            && broker.dataVersion.counter == entry.version.counter
+                            && broker.dataVersion.timestamp == entry.version.timestamp
                             && broker.ageMillis >= now.milliseconds(since: entry.heardAt)
                     }
             }

@@ -22,6 +22,9 @@ public struct NameServerModel {
     /// When connections were accepted, where that is known.
     public var openedAt: [UInt64: Instant] = [:]
 
+    /// What the node has told brokers unasked; nil where nobody listens to that.
+    public var notices: Notices?
+
     /// Within so long an overdue broker is gone (differences.md).
     public static let expirySlack = Duration.milliseconds(100)
 

@@ -33,7 +33,9 @@ extension NameServerNode {
         switch directive {
         case .close(let id): connections[id]?.abandon()
         case .watch(let id): machines.watch(id)
-        case .notify(let addresses, let command): notifier.notify(addresses, command)
+        case .notify(let addresses, let command):
+            onNotice?(addresses, command)
+            notifier.notify(addresses, command)
         case .keep(let changes): keyValues?.keep(changes)
         case .persistProperties(let write): return persist(write, for: connection)
         case .firstHand(let change): gossip?.firstHand(change)

@@ -19,6 +19,9 @@ public final class NameServerNode {
     /// Where the node listens, with the port the system chose.
     public var address: Address { listener?.address ?? options.listen }
 
+    /// Hears what brokers are to be told unasked (905), and which of them; for checks.
+    public var onNotice: ((_ addresses: [String], RemotingCommand) -> Void)?
+
     let platform: any Platform
     let options: NodeOptions
     /// Behind a pointer: class properties would pay for dynamic exclusivity checks on each request (half of the user

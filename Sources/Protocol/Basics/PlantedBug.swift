@@ -59,6 +59,8 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     case shortRetention
     /// Goodbyes are never forgotten.
     case tombstonesForEver
+    /// Peers are not told of goodbyes.
+    case goodbyesUntold
     /// Goodbyes beat what came after them.
     case flipTombstone
     /// A heartbeat that raced the goodbye brings its broker back.
@@ -83,6 +85,8 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     case handoverRenews
     /// A handover leaves out every second broker.
     case handoverSkips
+    /// A handover that is complete does not count.
+    case handoverNeverEnds
 
     // Protection
     /// A hold moves the time stamp of the last heartbeat.
@@ -113,6 +117,8 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     case slavesUnlearned
     /// What was learned is not fetched again when it changes.
     case learnedOnce
+    /// What one peer vouches for stays learned, however many witnesses are configured.
+    case learnedOnOneWord
 
     // Comparing
     /// A changed registration leaves its former item in the sketch.
@@ -127,6 +133,10 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     case divergenceForEver
     /// That a broker has registered other topics at a peer is not reported.
     case contentUntold
+    /// That a permission was changed at one node only is not reported.
+    case permissionUntold
+    /// Peers are not told the zone of a broker.
+    case zoneUntold
 
     // Operators' writes
     /// Writes are taken over whether or not `replicate:` says so.
@@ -145,6 +155,8 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     case oldLinkSpeaks
     /// Two nodes of one name both vouch.
     case trustDuplicates
+    /// A link over which nothing comes any more is never given up.
+    case deadLinkKept
 
     // Answers
     /// Routes name one write queue too many.
@@ -163,6 +175,14 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     case masterUntold
     /// The status shows the usual timeout for every broker.
     case usualTimeoutShown
+    /// A slave with a smaller id than all others comes, and nobody is told.
+    case smallestUntold
+    /// A node that is not ready denies unknown topics, whatever `gateUnknownTopics` says.
+    case gateStaysOpen
+    /// A route that was asked for before still names who was put aside since.
+    case asideStaysInRoute
+    /// Topics that only learned brokers have are missing in the list of all.
+    case learnedTopicsUnlisted
 
     #if PLANTED_BUGS
     /// The bug that this task runs with; nil = none. A task's own, as other tests run at the same time.

@@ -52,7 +52,11 @@ struct MutantTests {
             case .divergenceForEver: (cluster.nodes, cluster.degree, cluster.nameServersPerBroker) = (4, 2, 4)
             // Of two nodes one alone never takes a silent broker for dead, and its own timeout must end it.
             case .provisionalForEver, .openIsForEver, .learnedForEver: cluster.nodes = 2
-            case .oneWitness: cluster.adjustNode = { options, _ in options.gossip?.settings.witnesses = 2 }
+            case .zoneUntold: cluster.traits = [.zones]
+            case .smallestUntold: cluster.traits = [.notifyMinBrokerIdChanged]
+            case .gateStaysOpen: (cluster.traits, cluster.nomads) = ([.gateUnknownTopics], 1)
+            case .oneWitness, .learnedOnOneWord:
+                cluster.adjustNode = { options, _ in options.gossip?.settings.witnesses = 2 }
             case .usualTimeoutShown: (cluster.nomads, cluster.brokerTimeout) = (1, .seconds(150))
             case .permissionsUnapplied:
                 cluster.adjustNode = { options, _ in options.gossip?.settings.replicatesPermissions = true }
@@ -63,7 +67,7 @@ struct MutantTests {
             var options = SimulationOptions(cluster: cluster)
             options.duration = .seconds(duration)
             options.script = script
-            options.checksAnswers = invariant == 32
+            options.checksAnswers = invariant == 32 || invariant == 35
             options.stopAt = stopAt.map { .seconds($0) }
             return options
         }
@@ -100,6 +104,7 @@ struct MutantTests {
         Catch(.flipTombstone, 9, .protect, 167, 300, 225),
         Catch(.noHeartbeatSlack, 8, .replicate, written: WrittenRuns.goodbyeOvertakesHeartbeat, stopAt: 160),
         Catch(.goodbyeReleasesNothing, 9, .protect, 218, 300, 91),
+        Catch(.goodbyesUntold, 8, .protect, written: WrittenRuns.goodbyeToOneNode, stopAt: 90),
         Catch(.tombstonesForEver, 23, .protect, 29, 600, 492),
         // Warm-up
         Catch(.readyAtOnce, 11, .protect, 1, 300, 5),
@@ -109,6 +114,7 @@ struct MutantTests {
         Catch(.snapshotAtOnce, 27, .protect, written: WrittenRuns.largeSnapshot, stopAt: 50),
         Catch(.emptyIsComplete, 11, .protect, written: WrittenRuns.restartInTurn, stopAt: 75),
         Catch(.handoverRenews, 28, .protect, written: WrittenRuns.restartInTurn, stopAt: 75),
+        Catch(.handoverNeverEnds, 11, .protect, written: WrittenRuns.nodeRestarts, stopAt: 155),
         Catch(.handoverSkips, 11, .protect, written: WrittenRuns.nodeRestarts, stopAt: 135),
         // Protection
         Catch(.observeHolds, 5, .observe, 87, 300, 192),
@@ -122,8 +128,9 @@ struct MutantTests {
         Catch(.learnedInDigest, 7, .protect, 1, 300, 60),
         Catch(.learnedAnswersQuery, 25, .protect, 1, 300, 60),
         Catch(.learnedBesideFirstHand, 20, .protect, 19, 300, 37),
-        Catch(.learnedForEver, 3, .replicate, written: WrittenRuns.learnedBrokerDies, stopAt: 400),
+        Catch(.learnedForEver, 4, .replicate, written: WrittenRuns.learnedBrokerDies, stopAt: 230),
         Catch(.slavesUnlearned, 34, .replicate, written: WrittenRuns.nodeHearsNobody, stopAt: 180),
+        Catch(.learnedOnOneWord, 4, .replicate, written: WrittenRuns.witnessLosesBroker, stopAt: 130),
         Catch(.learnedOnce, 34, .replicate, written: WrittenRuns.nodeHearsNobody, stopAt: 130),
         // Comparing
         Catch(.sketchKeepsOld, 7, .protect, 1, 300, 11),
@@ -131,6 +138,8 @@ struct MutantTests {
         Catch(.decodeUnchecked, 16, .protect, written: WrittenRuns.twoNodesLackOthers, stopAt: 40),
         Catch(.residueInImage, 21, .protect, written: WrittenRuns.droppedTopic, stopAt: 280),
         Catch(.divergenceForEver, 18, .protect, 4, 300, nil),
+        Catch(.permissionUntold, 33, .observe, written: WrittenRuns.permissionWipedAtOneNode, stopAt: 80),
+        Catch(.zoneUntold, 21, .observe, written: { _ in }, stopAt: 140),
         Catch(.contentUntold, 33, .observe, written: WrittenRuns.changeIsMissed, stopAt: 90),
         // Operators' writes
         Catch(.replicateUnasked, 24, .replicate, 3, 300, 112),
@@ -140,15 +149,20 @@ struct MutantTests {
         // Links
         Catch(.lateDigestCounts, 22, .protect, 21, 300, 124),
         Catch(.oldLinkSpeaks, 12, .protect, written: WrittenRuns.twoLives, seed: 2, stopAt: 200),
+        Catch(.deadLinkKept, 36, .observe, written: WrittenRuns.linkGoesDead, stopAt: 130),
         Catch(.trustDuplicates, 12, .protect, written: WrittenRuns.twoOfOneName, stopAt: 100),
         // Answers
         Catch(.wrongQueueCount, 32, .off, 1, 300, 20),
         Catch(.missingSlave, 32, .off, 1, 300, 20),
         Catch(.stalePermission, 32, .off, written: WrittenRuns.permissionWiped, stopAt: 130),
         Catch(.staleOrder, 32, .off, 49, 300, 102),
-        Catch(.foreignTopics, 32, .off, 2, 300, 60),
+        Catch(.foreignTopics, 32, .off, 2, 300, 300),
         Catch(.changesMissed, 32, .off, written: WrittenRuns.permissionWiped, stopAt: 260),
         Catch(.usualTimeoutShown, 32, .off, 1, 300, 300),
+        Catch(.smallestUntold, 32, .off, written: WrittenRuns.masterRestarts, stopAt: 40),
+        Catch(.gateStaysOpen, 32, .protect, written: { _ in }, stopAt: 35),
+        Catch(.asideStaysInRoute, 35, .protect, written: WrittenRuns.brokerDies, stopAt: 125),
+        Catch(.learnedTopicsUnlisted, 35, .replicate, written: WrittenRuns.nodeHearsNobody, stopAt: 90),
         Catch(.masterUntold, 32, .off, 1, 300, 10),
     ]
 

@@ -131,6 +131,30 @@ enum WrittenRuns {
         run.when(node: 0, hears: 0, after: 160) { run.at($0 + 1, .reset(.broker(0), .node(0))) }
     }
 
+    /// An operator takes the write permission of broker 1 at node 1 alone.
+    static func permissionWipedAtOneNode(_ run: Simulation) {
+        run.at(20, .command(.wipeWritePermission(broker: "broker-1"), nodes: 1))
+    }
+
+    /// The master of a slave restarts.
+    static func masterRestarts(_ run: Simulation) { run.at(20, .stop(broker: 1, restartAfter: 5 * second)) }
+
+    /// Broker 1 stops, and only node 1 hears its goodbye.
+    static func goodbyeToOneNode(_ run: Simulation) {
+        for node in 1..<3 { run.at(70, .partition(.broker(0), .node(node), for: 60 * second)) }
+        run.at(75, .stop(broker: 0, restartAfter: nil))
+    }
+
+    /// Node 1 knows broker 1 by hearsay only; then node 2 loses the broker, which is killed and comes back to node 3 alone.
+    static func witnessLosesBroker(_ run: Simulation) {
+        run.at(0, .partition(.broker(0), .node(0), for: 600 * second))
+        run.at(70, .kill(.broker(0), restartAfter: second / 5))
+        run.at(70.1, .partition(.broker(0), .node(1), for: 600 * second))
+    }
+
+    /// The connection between nodes 1 and 2 goes dead, and nobody is told.
+    static func linkGoesDead(_ run: Simulation) { run.at(40, .forget(.node(0), .node(1))) }
+
     /// Node 1 is restarted when all brokers have long been there.
     static func nodeRestarts(_ run: Simulation) { run.at(130, .restart(node: 0, after: second)) }
 

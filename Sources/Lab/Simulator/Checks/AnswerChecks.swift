@@ -126,6 +126,9 @@ final class AnswerChecks: Invariant {
         if gossip?.replicatesKeyValues == true { keyValues.shared = sharedKeyValues }
         var model = NameServerModel(
             settings: settings, keyValues: keyValues, tables: tables, startedAt: node.startedByItsClock)
+        let notices = Notices()
+        model.notices = notices
+        server.onNotice = { [host = node.host] in notices.add($1, to: $0, at: host.now) }
         model.patience = { [unowned self, unowned node] in patience(for: $0, at: node) }
         if cluster.options.mode >= .protect { model.rules = HearsayRules(hearsay) }
         model.rules?.copiesPermissions = gossip?.replicatesPermissions == true
@@ -139,11 +142,15 @@ final class AnswerChecks: Invariant {
         hearsay.time = Instant(nanoseconds: cluster.world.time)
         guard var rules = life.oracle.model.rules else { return life.oracle }
         let uptime = cluster.nodes[node].host.now - cluster.nodes[node].startedByItsClock
-        rules.mayBeWarming = uptime < warmUp
+        let state = cluster.nodes[node].node?.inspectGossip { $0.state }
+        rules.mayBeWarming = uptime < warmUp && state == .warming
         // Topics that were handed over stay until their broker can have named them all itself.
-        rules.mayLearn = cluster.options.mode == .replicate || uptime < warmUp + cluster.options.timeout
+        // A node that stood still reads its sockets before it lets them go.
+        let isWaking = cluster.world.time - cluster.truth.resumedAt[cluster.nodes[node].host.index] < 100_000_000
+        rules.mayLearn = cluster.options.mode == .replicate || uptime < warmUp + cluster.options.timeout || isWaking
+        // One that stops tells only its peers so.
         rules.mayGate =
-            gatesUnknownTopics && cluster.nodes[node].node?.inspectGossip { $0.state } != .ready
+            gatesUnknownTopics && (state == .draining ? life.oracle.model.rules?.mayGate == true : state != .ready)
         life.oracle.model.rules = rules
         return life.oracle
     }
@@ -169,13 +176,19 @@ final class AnswerChecks: Invariant {
 
     // MARK: Asking
 
-    /// One question in some five seconds to each node.
-    private func ask(_ node: SimulatedNode) {
-        guard questions.next() % 5 == 0, let server = node.node, node.isUp, node.host.pause == nil else { return }
+    /// Who asks a node that runs; nil for one that does not.
+    func questioner(of node: SimulatedNode) -> Questioner? {
+        guard let server = node.node, node.isUp, node.host.pause == nil else { return nil }
         if lives[node.index]?.number != node.starts { begin(node, server) }
         endTurn(node.index)
+        return lives[node.index]?.questioner
+    }
+
+    /// One question in some five seconds to each node.
+    private func ask(_ node: SimulatedNode) {
+        guard questions.next() % 5 == 0, let questioner = questioner(of: node) else { return }
         let request = questions.question(about: cluster)
-        guard let questioner = lives[node.index]?.questioner, let answer = questioner.ask(request) else { return }
+        guard let answer = questioner.ask(request) else { return }
         prepare(node.index).hear(request, answer, at: node.host.now, node.host.wallTime)
     }
 }

@@ -21,7 +21,10 @@ final class GapsAreBridged: Invariant {
         seen = changes.endIndex
         for broker in cluster.brokers {
             let witnesses = cluster.nodes.count { node in
-                heardWell.note(broker.index * cluster.nodes.count + node.index, hearsWell(node, broker), at: watch.time)
+                // It may have been gone between two looks.
+                let isWell =
+                    hearsWell(node, broker) && !changes.contains { $0.node == node.index && $0.broker == broker.index }
+                return heardWell.note(broker.index * cluster.nodes.count + node.index, isWell, at: watch.time)
                     > Self.twoHeartbeats
             }
             for node in cluster.nodes where witnesses > 0 && !cluster.truth.views[node.index][broker.index].isServed {
@@ -30,6 +33,10 @@ final class GapsAreBridged: Invariant {
                 }
                 let isDropped = changes.contains { $0.node == node.index && $0.broker == broker.index }
                 guard isDropped || settings.mode == .replicate else { continue }
+                // The goodbye of its former life may come late, and is obeyed.
+                if watch.goodbyes[node.index][broker.index].map({ watch.time - $0 <= Self.twoHeartbeats }) == true {
+                    continue
+                }
                 return "\(node.host.name) lacks \(broker.replica.label), which \(witnesses) of its peers hear"
             }
         }
@@ -41,6 +48,7 @@ final class GapsAreBridged: Invariant {
 
     private func hearsWell(_ node: SimulatedNode, _ broker: SimulatedBroker) -> Bool {
         guard watch.calm.duration > 0, broker.isUp, broker.host.pause == nil,
+            !watch.mayHaveRestarted(broker),
             let hearing = watch.looks[node.index]?.hearings[broker.index]
         else { return false }
         let now = node.host.now
@@ -76,7 +84,7 @@ final class LearnedAsRegistered: Invariant {
         // What was handed over may be more than was registered, until every broker has registered anew.
         let filling = (cluster.options.heartbeat * 7 / 6).wholeNanoseconds + Self.patience
         for node in cluster.nodes where (node.host.now - node.startedByItsClock).wholeNanoseconds > filling {
-            for (replica, content) in node.learnedRegistrations {
+            for (replica, content) in node.learnedRegistrations() {
                 let told = heard.compactMap { $0[replica].map(brokersOwn) }
                 let isProven = node.node?.inspectTables { $0.learned(replica)?.isProvisional } == false
                 guard isProven, !told.isEmpty, !told.contains(brokersOwn(content)) else { continue }

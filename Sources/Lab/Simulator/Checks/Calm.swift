@@ -15,7 +15,7 @@ struct Calm {
     private var stalled = Duration.zero
     private var links = 0
     private var changes = 0
-    /// By node: its set and its key-values. The watch does not look anew for every change of those.
+    /// By node: of all that nodes compare. The watch does not look anew for every change of those.
     private var digests: [UInt64?] = []
 
     /// Once a second.
@@ -27,8 +27,9 @@ struct Calm {
         // A write and its deletion may both come between two looks.
         changes = watch.setChanges + cluster.administrator.deeds.count
         digests = cluster.nodes.map { node in
-            guard let server = node.node, let root = server.inspectGossip({ $0.inspectedRoot }) else { return nil }
-            return root.sum ^ server.inspectTables { $0.keyValueDigest(hash: SimulatedNode.hash) }
+            guard let server = node.node, let digest = server.inspectGossip({ $0.inspectedDigest }) else { return nil }
+            return digest.root.sum ^ digest.versionXor ^ digest.administrationDigest
+                ^ server.inspectTables { $0.keyValueDigest(hash: SimulatedNode.hash) }
         }
         let isCalm =
             stalled == before.stalled && links == before.links && cluster.nodes.allSatisfy { Self.compares($0, watch) }

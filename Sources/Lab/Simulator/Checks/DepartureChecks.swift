@@ -144,3 +144,43 @@ final class DepartureChecks: Invariant {
         return isWithin ? nil : fail(23, "bounds", "\(node.host.name) keeps too much: \(sizes)")
     }
 }
+
+/// 8, of what must be done: a goodbye that one node hears while all compare is known to all within 5 s, and ends the broker's entries
+/// where `applyUnregister` says so.
+final class GoodbyesArrive: Invariant {
+    let number = 8
+    let name = "goodbye holds"
+    private let watch: GossipWatch
+
+    /// When after a goodbye that is looked at: soon enough for the shortest timeout not to have ended its memory.
+    private static let span: Range<Int64> = 5_000_000_000..<7_000_000_000
+
+    init(_ watch: GossipWatch) { self.watch = watch }
+
+    func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
+        guard node == nil, watch.calm.duration > 3 * Self.span.upperBound else { return nil }
+        for broker in cluster.brokers {
+            guard let down = broker.downSince, Self.span.contains(watch.time - down),
+                watch.goodbyes.contains(where: {
+                    $0[broker.index].map { (0..<100_000_000).contains($0 - down) } == true
+                })
+            else { continue }
+            // A heartbeat that was on its way counts as a return.
+            for node in cluster.nodes
+            where cluster.truth.views[node.index][broker.index].heardAt ?? 0 < down - 2_000_000_000 {
+                if let text = ignores(node, broker) { return "\(node.host.name) \(text) \(broker.replica.label)" }
+            }
+        }
+        return nil
+    }
+
+    private func ignores(_ node: SimulatedNode, _ broker: SimulatedBroker) -> String? {
+        let (hash, isHeard) = (watch.hashes[broker.index], watch.hearing(of: broker.index, at: node) != nil)
+        let areClocksSteady = watch.aged.allSatisfy { $0 == 0 }
+        return node.node?.inspectGossip { gossip -> String? in
+            if gossip.inspectTombstone(of: hash) == nil { return "does not know the goodbye of" }
+            let applies = gossip.settings.mode == .replicate && gossip.settings.appliesUnregister && areClocksSteady
+            return applies && isHeard ? "does not apply the goodbye of" : nil
+        } ?? nil
+    }
+}

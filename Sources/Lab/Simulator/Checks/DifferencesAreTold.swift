@@ -1,4 +1,5 @@
 import Basics
+import BrokerAgent
 import GossipCore
 import NameServerCore
 import NameServerNode
@@ -37,7 +38,8 @@ final class DifferencesAreTold: Invariant {
                 let told = reported.filter { $0.peer == other.host.name }
                 let wrong =
                     registrations(heard[node.index], heard[other.index], told) ?? keyValues(node, other, told)
-                    ?? cuts(node, other, told)
+                    ?? cuts(node, other, told) ?? clock(of: other, at: node)
+                    ?? details(node, other, told, areAlike: heard[node.index] == heard[other.index])
                 if let wrong { return "\(node.host.name), of \(other.host.name): \(wrong)" }
             }
         }
@@ -59,9 +61,40 @@ final class DifferencesAreTold: Invariant {
     }
 
     private func keyValues(_ node: SimulatedNode, _ other: SimulatedNode, _ told: [Divergence]) -> String? {
-        let areSame = node.order == other.order
+        let areSame = node.keyValues == other.keyValues
         guard areSame == told.contains(where: { $0.kind == .keyValue }) else { return nil }
         return areSame ? "reports key-values that are equal" : "does not report that key-values differ"
+    }
+
+    /// DataVersions and permissions are compared where the registrations are alike.
+    private func details(_ node: SimulatedNode, _ other: SimulatedNode, _ told: [Divergence], areAlike: Bool) -> String?
+    {
+        let kinds = told.map(\.kind)
+        if kinds.contains(.versionOnly) != (areAlike && node.heardVersions != other.heardVersions) {
+            return kinds.contains(.versionOnly)
+                ? "reports DataVersions for no reason" : "does not report that DataVersions differ"
+        }
+        if kinds.contains(.permission) {
+            let hasReason = areAlike && !watch.cluster.administrator.deeds.isEmpty
+            return hasReason ? nil : "reports permissions for no reason"
+        }
+        // Where slaves act, nodes take the permission away by themselves.
+        let differing = watch.cluster.brokers.first { broker in
+            guard areAlike, broker.replica.id == 0, broker.identity.enableActingMaster != true else { return false }
+            let permissions = [node, other].map {
+                $0.node?.inspectTables { $0.inspectPermission(broker.ownTopic, at: broker.replica.name) }
+            }
+            return watch.hearing(of: broker.index, at: node) != nil && !permissions.contains(nil)
+                && permissions[0] != permissions[1]
+        }
+        return differing.map { "does not report that the permissions of \($0.replica.name) differ" }
+    }
+
+    private func clock(of other: SimulatedNode, at node: SimulatedNode) -> String? {
+        guard watch.cluster.truth.frozen[other.index].isEmpty,
+            let peer = watch.peer(other.host.name, of: node.index)?.now
+        else { return nil }
+        return peer.stalled > .zero ? "takes its clock for one that stood still" : nil
     }
 
     /// A broker that has been late here for some exchanges, while the other has heard it since.
@@ -92,6 +125,8 @@ extension SimulatedNode {
         return status?.divergences.filter(\.isReported) ?? []
     }
 
-    /// The key-values that operators write here.
-    var order: [String: String] { node?.inspectTables { $0.keyValueTable["ORDER_TOPIC_CONFIG"] } ?? [:] }
+    /// By namespace; an empty one is as good as none.
+    var keyValues: [String: [String: String]] {
+        node?.inspectTables { $0.keyValueTable.filter { !$0.value.isEmpty } } ?? [:]
+    }
 }

@@ -6,7 +6,7 @@ import NameServerNode
 /// What the checks of gossip see: each node's gossip before and after the last event, every frame that the event sent,
 /// and when each node really heard each broker.
 final class GossipWatch {
-    unowned let cluster: Cluster
+    let cluster: Cluster
     private let world: World
     private let truth: Truth
     /// By broker: `KeyedHash.replica`.
@@ -318,6 +318,9 @@ final class GossipWatch {
     func lastHeard(of broker: Int, except node: Int) -> Int64? {
         heard.indices.filter { $0 != node }.compactMap { heard[$0][broker].last?.time }.max()
     }
+
+    /// Whether it may have been gone between the last two looks.
+    func mayHaveRestarted(_ broker: SimulatedBroker) -> Bool { time - broker.startedAt <= 2_000_000_000 }
 
     /// For how long a node's clock stood still since a moment, in nanoseconds.
     func frozen(_ node: Int, since moment: Int64) -> Int64 {

@@ -81,7 +81,7 @@ final class UnionBound: Invariant {
 
     /// A silent replica that is held is vouched for by the configured number of witnesses.
     private func unwitnessed(_ node: SimulatedNode, _ look: GossipWatch.Look, _ broker: Int) -> String? {
-        guard let hearing = look.hearings[broker] else { return nil }
+        guard let hearing = look.hearings[broker] else { return learnedUnwitnessed(node, look, broker) }
         let now = node.host.now
         guard now - hearing.lastHeard > hearing.timeout + .seconds(1) else { return nil }
         let found = node.node?.inspectGossip { ($0.inspectIsClosing(watch.hashes[broker]), $0.settings.witnesses) }
@@ -94,6 +94,16 @@ final class UnionBound: Invariant {
 }
 
 extension UnionBound {
+    /// So is one that is learned, unless it was only handed over.
+    private func learnedUnwitnessed(_ node: SimulatedNode, _ look: GossipWatch.Look, _ broker: Int) -> String? {
+        let replica = watch.cluster.brokers[broker].replica
+        guard look.learned.contains(where: { $0.identity == replica && !$0.isProvisional }),
+            let wanted = node.node?.inspectGossip({ $0.settings.witnesses })
+        else { return nil }
+        let witnesses = look.evidence[broker].count { $0.trusted != nil }
+        return witnesses >= wanted ? nil : "learned on \(witnesses) of \(wanted) witnesses"
+    }
+
     /// An open connection elsewhere is no sign of life: it buys one interval, and what a heartbeat may be late by. Two seconds
     /// are for a look at everything. What peers heard before the close counts only if it ended a silence, and while they are
     /// connected.

@@ -56,7 +56,7 @@ extension SeededGenerator {
         let broker = isOfNomads ? nil : pick(cluster.brokers)
         let name = broker?.replica.name ?? pick(DailyLife.names)
         let topic = broker.map { pick($0.topics.all).topicName } ?? Nomad.topic(below(pick([4, 4, 4, 30, 300])))
-        let order = "ORDER_TOPIC_CONFIG"
+        let namespace = below(4) == 0 ? DailyLife.otherNamespace : "ORDER_TOPIC_CONFIG"
         var request =
             switch below(24) {
             case 0, 1: RemotingCommand(request: RequestCode.getBrokerClusterInfo)
@@ -74,15 +74,22 @@ extension SeededGenerator {
                 RemotingCommand(
                     request: RequestCode.getBrokerMemberGroup,
                     fields: ["clusterName": pick(DailyLife.clusters), "brokerName": name])
-            case 6: RemotingCommand(request: RequestCode.getKVListByNamespace, fields: ["namespace": order])
+            case 6: RemotingCommand(request: RequestCode.getKVListByNamespace, fields: ["namespace": namespace])
             case 7:
                 RemotingCommand(
                     request: RequestCode.getKVConfig,
-                    fields: ["namespace": order, "key": pick(["key-\(below(3))", topic])])
+                    fields: ["namespace": namespace, "key": pick(["key-\(below(3))", topic])])
             case 8, 9:
                 RemotingCommand(
                     request: RequestCode.getRouteInfoByTopic,
-                    fields: ["topic": topic, "__ZONE_MODE": "true", "__ZONE_NAME": "zone-\(below(2))"])
+                    fields: [
+                        "topic": topic, "__ZONE_MODE": below(8) == 0 ? "false" : "true",
+                        "__ZONE_NAME": pick(["zone-0", "zone-0", "zone-1", "Zone-1", " "]),
+                    ])
+            case 10:
+                RemotingCommand(
+                    request: RequestCode.getRouteInfoByTopic,
+                    fields: ["topic": topic, "acceptStandardJsonOnly": pick(["true", "false"])])
             default: RemotingCommand(request: RequestCode.getRouteInfoByTopic, fields: ["topic": topic])
             }
         // Of 4.9.3, 4.9.8 and 5.3.3: who reads which dialect.

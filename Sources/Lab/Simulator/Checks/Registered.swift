@@ -8,6 +8,14 @@ struct Registered: Equatable {
     var fields: RegistrationFields
     var topics: [String: ImageTopic] = [:]
 
+    /// Of a first-hand entry.
+    init?(_ token: ReplicaToken, in tables: borrowing NameServer) {
+        guard let summary = tables.summary(of: token) else { return nil }
+        var image = ByteWriter()
+        tables.encodeImages(of: [token], into: &image)
+        self.init(summary, image: image)
+    }
+
     init(_ summary: RegistrationSummary, image: borrowing ByteWriter) {
         fields = RegistrationFields(summary)
         (try? RegistrationImages.decode(image.array(), replicas: 1))?.forEachTopic(of: 0) {
@@ -22,23 +30,31 @@ extension SimulatedNode {
         var all: [ReplicaIdentity: Registered] = [:]
         node?.inspectTables { tables in
             for token in tables.firstHandTokens {
-                guard let summary = tables.summary(of: token) else { continue }
-                var image = ByteWriter()
-                tables.encodeImages(of: [token], into: &image)
-                all[summary.identity] = Registered(summary, image: image)
+                if let summary = tables.summary(of: token) { all[summary.identity] = Registered(token, in: tables) }
             }
         }
         return all
     }
 
-    /// All that it serves by hearsay.
-    var learnedRegistrations: [(replica: ReplicaIdentity, content: Registered)] {
+    /// The DataVersions of those.
+    var heardVersions: [ReplicaIdentity: RegistrationVersion] {
+        let summaries = node?.inspectTables { tables in tables.firstHandTokens.compactMap { tables.summary(of: $0) } }
+        return Dictionary((summaries ?? []).map { ($0.identity, $0.version) }) { $1 }
+    }
+
+    /// What it has heard itself of one replica.
+    func heardRegistration(of replica: ReplicaIdentity) -> Registered? {
+        node?.inspectTables { tables in tables.token(of: replica).flatMap { Registered($0, in: tables) } }
+    }
+
+    /// All that it serves by hearsay, or of one group.
+    func learnedRegistrations(of name: String? = nil) -> [(replica: ReplicaIdentity, content: Registered)] {
         var all: [(ReplicaIdentity, Registered)] = []
         node?.inspectTables { tables in
             var next: UInt64 = 0
             while let served = tables.served(from: next) {
                 next = served.number + 1
-                guard served.token == nil else { continue }
+                guard served.token == nil, name == nil || served.summary.identity.name == name else { continue }
                 var image = ByteWriter()
                 tables.encodeServedImages(of: [served.number], into: &image)
                 all.append((served.summary.identity, Registered(served.summary, image: image)))

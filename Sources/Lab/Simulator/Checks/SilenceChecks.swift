@@ -17,6 +17,11 @@ final class PutAsideByMajority: Invariant {
     /// For so long after its clock seems to have jumped, a node takes all that it hears for old.
     private static let readingOut: Int64 = 5_000_000_000
 
+    /// By reason, then node and broker: true time of the last look at which it could have said that the broker is gone.
+    private var saidGoneAt: [AsideReason: [Int: Int64]] = [:]
+    /// A peer's word was given in answer to a question of the last 3 s, and after a look of the checks.
+    private static let wordAge: Int64 = 4_000_000_000
+
     /// A node that hears a broker is asked within a period, and tells what is 5 s old at most.
     private static let patience: Int64 = 8_000_000_000
 
@@ -35,7 +40,11 @@ final class PutAsideByMajority: Invariant {
         else { return nil }
         for broker in cluster.brokers.indices {
             guard let reason = look.hearings[broker]?.aside, last.hearings[broker]?.aside != reason else { continue }
-            let witnesses = cluster.nodes.filter { saysGone($0, broker, reason) }
+            let witnesses = cluster.nodes.filter { other in
+                let saidAt = other === node ? nil : saidGoneAt[reason]?[other.index * cluster.brokers.count + broker]
+                return saysGone(other, watch.hearing(of: broker, at: other), reason)
+                    || saidAt.map { watch.time - $0 <= Self.wordAge } == true
+            }
             if witnesses.count >= 2, witnesses.count * 2 > cluster.nodes.count { continue }
             return "\(node.host.name) put \(cluster.brokers[broker].replica.label) aside (\(reason)) by the word of "
                 + "\(witnesses.map(\.host.name)) of \(cluster.nodes.count) nodes"
@@ -44,10 +53,8 @@ final class PutAsideByMajority: Invariant {
     }
 
     /// Whether the node has listened for long enough, and in vain.
-    private func saysGone(_ node: SimulatedNode, _ broker: Int, _ reason: AsideReason) -> Bool {
-        guard node.node != nil, node.host.pause == nil, let hearing = watch.hearing(of: broker, at: node),
-            let signs = hearing.signs
-        else { return false }
+    private func saysGone(_ node: SimulatedNode, _ hearing: Hearing?, _ reason: AsideReason) -> Bool {
+        guard node.node != nil, node.host.pause == nil, let signs = hearing?.signs else { return false }
         // Less what clocks may be apart, and what is looked at once a second.
         let silence = watch.cluster.options.heartbeat * 34 / 30 - .seconds(2)
         switch reason {
@@ -55,6 +62,13 @@ final class PutAsideByMajority: Invariant {
             let listening = max(node.startedAt, watch.cluster.truth.listensSince[node.host.index])
             return node.host.now - signs.machineHeard >= silence && watch.time - listening >= silence.wholeNanoseconds
         case .processHung: return signs.askedAt != nil
+        }
+    }
+
+    private func noteWord(of node: SimulatedNode, on broker: Int) {
+        for reason in [AsideReason.machineSilent, .processHung]
+        where saysGone(node, watch.looks[node.index]?.hearings[broker], reason) {
+            saidGoneAt[reason, default: [:]][node.index * watch.hashes.count + broker] = watch.time
         }
     }
 
@@ -82,6 +96,11 @@ final class PutAsideByMajority: Invariant {
                 heard.note($0.index * cluster.brokers.count + broker, hears($0, broker), at: watch.time) > Self.patience
             }
             for node in cluster.nodes where node.host.pause == nil {
+                if !hearing.contains(where: { $0 === node })
+                    || watch.looks[node.index]?.hearings[broker]?.signs?.askedAt != nil
+                {
+                    noteWord(of: node, on: broker)
+                }
                 guard watch.looks[node.index]?.hearings[broker]?.aside == .machineSilent else { continue }
                 guard let witness = hearing.first(where: { answering[node.index].contains($0.index) }) else { continue }
                 return "\(node.host.name) leaves \(cluster.brokers[broker].replica.label) out, whose machine "
@@ -100,7 +119,9 @@ final class PutAsideByMajority: Invariant {
 
     /// Whether the broker's machine has been heard there a moment ago.
     private func hears(_ node: SimulatedNode, _ broker: Int) -> Bool {
-        guard node.node != nil, let signs = watch.looks[node.index]?.hearings[broker]?.signs else { return false }
+        guard node.node != nil, let signs = watch.looks[node.index]?.hearings[broker]?.signs,
+            !watch.mayHaveRestarted(watch.cluster.brokers[broker])
+        else { return false }
         return node.host.now - signs.machineHeard < .seconds(6)
     }
 }

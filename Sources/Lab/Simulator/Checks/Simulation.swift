@@ -15,7 +15,7 @@ public struct SimulationOptions {
     public var script: ((Simulation) -> Void)?
     /// Only these numbers of the drawn schedule happen; nil = all.
     public var only: Set<Int>?
-    /// Whether every answer is held against the protocol (32).
+    /// Whether every answer is held against the protocol (32), and against the others (35).
     public var checksAnswers = true
     /// Lines of trace kept for a violation.
     public var traceLines = 0
@@ -86,9 +86,8 @@ public final class Simulation {
         cluster.world.trace.onLine = options.onLine
         injector = FaultInjector(cluster)
         watch = options.cluster.mode == .off ? nil : GossipWatch(cluster)
-        afterAnything =
-            (options.checksAnswers ? [AnswerChecks(cluster, options.script == nil ? schedule : nil)] : [])
-            + (options.extraInvariants?(cluster) ?? [])
+        let answers = options.checksAnswers ? AnswerChecks(cluster, options.script == nil ? schedule : nil) : nil
+        afterAnything = (answers.map { [$0] } ?? []) + (options.extraInvariants?(cluster) ?? [])
         afterGossip =
             watch.map {
                 [
@@ -99,7 +98,9 @@ public final class Simulation {
         let ofTables: [any Invariant] =
             watch.map { [OneAddress($0), DepartureChecks($0), NoFalseEviction($0), PutAsideByMajority($0)] } ?? []
         afterChange = [NoZombies(), SameAsStock(cluster)] + ofTables
-        invariants = [afterChange, afterGossip, Self.slowInvariants(cluster, watch), afterAnything].flatMap { $0 }
+        var slow = Self.slowInvariants(cluster, watch)
+        if let answers, options.cluster.mode >= .protect { slow.append(OneView(cluster, answers)) }
+        invariants = [afterChange, afterGossip, slow, afterAnything].flatMap { $0 }
         options.script?(self)
     }
 
@@ -118,7 +119,8 @@ public final class Simulation {
             Liveness(), NothingLeft(), OneNodeAName(watch), LearnedAnswersNobody(cluster), UnionBound(watch),
             GossipLiveness(watch), DeadBrokersLeave(watch), ManyAreSpared(watch), HungBrokersLeave(watch),
             DifferencesAreTold(watch), GapsAreBridged(watch),
-            LearnedAsRegistered(watch), WritesArrive(watch),
+            LearnedAsRegistered(watch), WritesArrive(watch), GoodbyesArrive(watch), ToldAsRegistered(watch),
+            NodesMeet(watch), StatesInTime(watch),
         ]
     }
 

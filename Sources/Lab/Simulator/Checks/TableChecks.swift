@@ -24,7 +24,7 @@ final class FirstHandUntouched: Invariant {
                     // After a silent close each gives it its usual interval to return, and each has measured that by itself.
                     // With other pasts they may even differ on whether there was a silence.
                     let view = cluster.truth.views[node.index][broker.index]
-                    if !hearing.isConnected, silence > hearing.interval || view.hasOutlivedShadow { return false }
+                    if !hearing.isConnected, silence > hearing.interval || view.hasOtherPast { return false }
                     // If it has let that one go, only a registration brings it back; the shadow goes on by light heartbeats.
                     let awake = cluster.truth.resumedAt[node.host.index] + 100_000_000
                     let registeredAt = watch.time - (node.host.now - hearing.registeredAt).wholeNanoseconds

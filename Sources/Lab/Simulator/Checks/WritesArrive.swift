@@ -2,6 +2,7 @@ import Basics
 import GossipCore
 import NameServerCore
 import NameServerNode
+import Remoting
 
 /// 24, of what `replicate:` names: a write that a node has acknowledged, and that is surely the latest, is in force at all of them once they
 /// have compared for 10 s.
@@ -13,8 +14,18 @@ final class WritesArrive: Invariant {
     private var judged = 0
     /// Stamps come from wall clocks: once one has been far off, a later write may have an earlier stamp.
     private var areClocksRight = true
-    /// By deed: what a permission was given to, at each node, and how often the nodes' sets had changed.
-    private var bases: [(byNode: [UInt64?], changes: Int)] = []
+    /// By deed.
+    private var circumstances: [Circumstances] = []
+
+    /// How things stood when a command was given.
+    private struct Circumstances {
+        /// What a permission was given to, at each node.
+        var bases: [UInt64?]
+        /// How often the nodes' sets had changed.
+        var setChanges: Int
+        /// How many deeds all nodes knew of: over those it wins whatever the clocks show.
+        var known: Int
+    }
 
     private static let patience: Int64 = 10_000_000_000
     /// How far a wall clock may be off.
@@ -22,67 +33,106 @@ final class WritesArrive: Invariant {
 
     init(_ watch: GossipWatch) {
         self.watch = watch
-        watch.cluster.administrator.onDeed = { [unowned self] in
-            let cluster = self.watch.cluster
-            areClocksRight =
-                areClocksRight
-                && cluster.nodes.allSatisfy {
-                    abs($0.host.wallTime.milliseconds * 1_000_000 - World.wallOrigin - self.watch.time) < Self.skew
-                }
-            bases.append((bases(of: $0), self.watch.setChanges))
+        watch.cluster.administrator.onDeed = { [unowned self] in note($0) }
+    }
+
+    private func note(_ command: OperatorCommand) {
+        areClocksRight =
+            areClocksRight
+            && watch.cluster.nodes.allSatisfy {
+                abs($0.host.wallTime.milliseconds * 1_000_000 - World.wallOrigin - watch.time) < Self.skew
+            }
+        // A node may have restarted since the last look.
+        let isCalm =
+            watch.calm.duration > Self.patience
+            && watch.cluster.nodes.allSatisfy { watch.time - $0.startedAt > Self.patience }
+        circumstances.append(
+            Circumstances(
+                bases: bases(of: command), setChanges: watch.setChanges, known: isCalm && isAgreed(command) ? judged : 0
+            ))
+    }
+
+    /// A write that changes no value, such as the same one at several nodes, leaves its stamp where it was made.
+    private func isAgreed(_ command: OperatorCommand) -> Bool {
+        guard case .key(let key)? = command.subject else { return false }
+        let place = OperatorCommand.place(of: key)
+        let stamps = watch.cluster.nodes.map {
+            $0.node?.inspectGossip { $0.inspectedStamps["\(place.namespace)/\(place.key)"] }
         }
+        return Set(stamps).count == 1
     }
 
     private func bases(of command: OperatorCommand) -> [UInt64?] {
-        guard case .wipeWritePermission(let broker) = command else { return [] }
+        guard case .permission(let broker)? = command.subject else { return [] }
         return watch.cluster.nodes.map { $0.node?.inspectTables { $0.permissionBasis(ofGroup: broker) } }
     }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
-        guard node == nil, cluster.options.mode == .replicate, areClocksRight, watch.calm.duration > Self.patience
-        else { return nil }
+        guard node == nil, cluster.options.mode == .replicate, watch.calm.duration > Self.patience else { return nil }
         let deeds = cluster.administrator.deeds
         while judged < deeds.count, watch.time - deeds[judged].time > Self.patience {
             defer { judged += 1 }
-            let deed = deeds[judged]
-            // What was never answered may come into force at any time.
-            let isLatest = deeds.allSatisfy {
-                $0.command.subject != deed.command.subject || $0.time == deed.time && $0.command == deed.command
-                    || $0.isAcknowledged && deed.time - $0.time > 3 * Self.skew
-            }
-            guard deed.isAcknowledged, isLatest,
-                let node = cluster.nodes.first(where: { lacks($0, deed, bases[judged]) })
-            else { continue }
-            return "\(node.host.name) lacks \(deed.command) of \(seconds(deed.time))"
+            if let text = judge(judged) { return text }
         }
         return nil
     }
 
-    private func lacks(_ node: SimulatedNode, _ deed: Operator.Deed, _ then: (byNode: [UInt64?], changes: Int)) -> Bool
-    {
+    /// Nor has anything undone it since.
+    func checkAfterHealing(_ cluster: Cluster) -> String? { (0..<judged).lazy.compactMap(judge).first }
+
+    private func judge(_ number: Int) -> String? {
+        let deeds = watch.cluster.administrator.deeds
+        let deed = deeds[number]
+        guard deed.isAcknowledged, let subject = deed.command.subject else { return nil }
+        let isLatest = deeds.enumerated().allSatisfy { place, other in
+            if other.command.subject != subject || other.time == deed.time && other.command == deed.command {
+                return true
+            }
+            // What was never answered may come into force at any time.
+            guard other.isAcknowledged else { return false }
+            if place < circumstances[number].known { return true }
+            return areClocksRight && deed.time - other.time > 3 * Self.skew
+        }
+        guard isLatest, let node = watch.cluster.nodes.first(where: { lacks($0, deed, circumstances[number]) }) else {
+            return nil
+        }
+        return "\(node.host.name) lacks \(deed.command) of \(seconds(deed.time))"
+    }
+
+    private func lacks(_ node: SimulatedNode, _ deed: Operator.Deed, _ then: Circumstances) -> Bool {
         guard let settings = node.node?.inspectGossip({ $0.settings }) else { return false }
         switch deed.command {
-        case .putKeyValue(let key, let value): return settings.replicatesKeyValues && node.order[key] != value
-        case .deleteKeyValue(let key): return settings.replicatesKeyValues && node.order[key] != nil
-        case .wipeWritePermission(let broker):
+        case .putKeyValue(let key, let value): return settings.replicatesKeyValues && node.value(of: key) != value
+        case .deleteKeyValue(let key): return settings.replicatesKeyValues && node.value(of: key) != nil
+        case .wipeWritePermission(let broker), .addWritePermission(let broker):
             // It belongs to one registration, and travels between nodes that have heard the same.
             guard settings.replicatesPermissions, watch.calm.duration > watch.time - deed.time,
-                then.changes == watch.setChanges, then.byNode[0] != nil,
-                Set(then.byNode + bases(of: deed.command)).count == 1, Set(watch.looks.map { $0?.root }).count == 1
+                then.setChanges == watch.setChanges, then.bases[0] != nil,
+                Set(then.bases + bases(of: deed.command)).count == 1, Set(watch.looks.map { $0?.root }).count == 1,
+                let topic = watch.cluster.brokers.first(where: { $0.replica.name == broker })?.ownTopic,
+                let permission = node.node?.inspectTables({ $0.inspectPermission(topic, at: broker) })
             else { return false }
-            // No other command touches this topic.
-            return node.node?.inspectTables { $0.inspectIsWritable("only-\(broker)", at: broker) } == true
+            return (permission & PermissionBits.write != 0) != (deed.command == .addWritePermission(broker: broker))
         default: return false
         }
     }
 }
 
+extension SimulatedNode {
+    fileprivate func value(of key: String) -> String? {
+        let place = OperatorCommand.place(of: key)
+        return keyValues[place.namespace]?[place.key]
+    }
+}
+
 extension OperatorCommand {
+    fileprivate enum Subject: Equatable { case key(String), permission(broker: String) }
+
     /// What it writes, of that which may be replicated.
-    fileprivate var subject: String? {
+    fileprivate var subject: Subject? {
         switch self {
-        case .putKeyValue(let key, _), .deleteKeyValue(let key): key
-        case .wipeWritePermission(let broker), .addWritePermission(let broker): broker
+        case .putKeyValue(let key, _), .deleteKeyValue(let key): .key(key)
+        case .wipeWritePermission(let broker), .addWritePermission(let broker): .permission(broker: broker)
         default: nil
         }
     }

@@ -42,6 +42,7 @@ public final class Cluster {
             }
             nodes.append(node)
         }
+        world.names[SimulatedNode.commonName] = nodes.map(\.host)
         let nameServers = nodes.map(\.address)
         for index in 0..<options.brokers {
             let host = makeHost("b-\(index + 1)", "10.1.\(index / 250).\(index % 250 + 1)", &random)

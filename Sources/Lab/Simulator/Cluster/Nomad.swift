@@ -19,10 +19,13 @@ public struct Guise: Hashable, Sendable, CustomStringConvertible {
     var actingMaster: Bool?
     /// Its controller's term.
     var stateVersion: Int64
+    /// Nil = the node's.
+    var timeoutSeconds: Int?
 
     /// For schedules.
     public var description: String {
         "\(name):\(id) at \(address) in \(cluster) \(zone ?? "without zone"), \(actingMaster.map { $0 ? "acting" : "5.x" } ?? "4.9"), term \(stateVersion)"
+            + (timeoutSeconds.map { ", timeout \($0) s" } ?? "")
     }
 }
 
@@ -108,8 +111,11 @@ final class Nomad: SimulatedMachine {
     }
 
     private func change() {
+        // Two changes may come within a millisecond, and a reinstalled broker counts up to where it was.
+        let kept = version == .zero ? nil : random.below(8)
         version = DataVersion(
-            counter: (version.counter ?? 0) + 1, timestamp: host.wallTime.milliseconds,
+            counter: (version.counter ?? 0) + (kept == 0 ? 0 : 1),
+            timestamp: kept == 1 ? version.timestamp : host.wallTime.milliseconds,
             stateVersion: guise?.stateVersion ?? 0)
         let all = topics.keys.sorted()
         let size = options.has(.split, index) ? Self.pieceSize : max(1, all.count)
@@ -164,6 +170,7 @@ final class Nomad: SimulatedMachine {
             request["compressed"] = "\(options.has(.compressed, index))"
             request["enableActingMaster"] = guise.actingMaster?.description
             request["__ZONE_NAME"] = guise.zone
+            request["heartbeatTimeoutMillis"] = guise.timeoutSeconds.map { "\($0 * 1_000)" }
         }
         for (node, connection) in connections.enumerated() where reach >> UInt64(node % 64) & 1 == 1 {
             connection.call(request, timeout: .seconds(24)) { _ in }

@@ -10,7 +10,7 @@ public enum OperatorCommand: Hashable, Sendable {
     case addWritePermission(broker: String)
     /// 216.
     case deleteTopic(String)
-    /// 100.
+    /// 100; a key is one of the order of topics, or `namespace/key`.
     case putKeyValue(String, String)
     /// 102.
     case deleteKeyValue(String)
@@ -25,6 +25,11 @@ public enum OperatorCommand: Hashable, Sendable {
         var route = TopicRouteData()
         route.queueDatas = [QueueData(brokerName: broker, readQueueNums: queues, writeQueueNums: queues, perm: 6)]
         return route.encoded(.standard)
+    }
+
+    static func place(of key: String) -> (namespace: String, key: String) {
+        let parts = key.split(separator: "/").map(String.init)
+        return parts.count == 2 ? (parts[0], parts[1]) : ("ORDER_TOPIC_CONFIG", key)
     }
 
     var request: RemotingCommand {
@@ -47,10 +52,11 @@ public enum OperatorCommand: Hashable, Sendable {
         case .putKeyValue(let key, let value):
             RemotingCommand(
                 request: RequestCode.putKVConfig,
-                fields: ["namespace": "ORDER_TOPIC_CONFIG", "key": key, "value": value])
+                fields: ["namespace": Self.place(of: key).namespace, "key": Self.place(of: key).key, "value": value])
         case .deleteKeyValue(let key):
             RemotingCommand(
-                request: RequestCode.deleteKVConfig, fields: ["namespace": "ORDER_TOPIC_CONFIG", "key": key])
+                request: RequestCode.deleteKVConfig,
+                fields: ["namespace": Self.place(of: key).namespace, "key": Self.place(of: key).key])
         }
     }
 }
@@ -105,6 +111,13 @@ public final class Operator {
         send(request, to: node) { result in
             guard case .success(let answer) = result else { return }
             completion((answer.fields ?? []).contains { $0.name == "changed" && $0.value == "false" })
+        }
+    }
+
+    /// Whether it has ever set the permissions of a broker, anywhere.
+    func hasSetPermissions(of broker: String) -> Bool {
+        deeds.contains {
+            [.wipeWritePermission(broker: broker), .addWritePermission(broker: broker)].contains($0.command)
         }
     }
 

@@ -18,6 +18,8 @@ public final class SimulatedBroker: SimulatedMachine {
     public private(set) var agent: RegistrationAgent?
     /// True time since which it is down or stopping; nil while it is up.
     public private(set) var downSince: Int64? = 0
+    /// True time of its last start.
+    private(set) var startedAt: Int64 = 0
 
     /// Topics it has dropped, and when in true time; its next full registration no longer names them.
     public private(set) var dropped: [String: Int64] = [:]
@@ -53,12 +55,15 @@ public final class SimulatedBroker: SimulatedMachine {
 
     private static func topic(_ name: String) -> TopicConfig { TopicConfig(name, readQueues: 4, writeQueues: 4) }
 
+    /// The topic that no other group has, and no operator touches by name.
+    var ownTopic: String { "only-\(identity.name)" }
+
     /// Whether it registers at this node.
     public func registers(at node: SimulatedNode) -> Bool { nameServers.contains(node.address) }
 
     /// Starts the agent.
     public override func launch(on platform: SimulatedPlatform, seed: UInt64) {
-        downSince = nil
+        (downSince, startedAt) = (nil, host.world.time)
         let agent = RegistrationAgent(
             platform: platform, identity: guise ?? identity, nameServers: nameServers, timings: timings,
             seed: random.next()

@@ -90,6 +90,8 @@ public final class SimulatedNode: SimulatedMachine {
 
     /// Where other nodes connect.
     public static let gossipPort: UInt16 = 9_877
+    /// What DNS knows all nodes by.
+    static let commonName = "nameservers"
     /// The cluster's.
     static let hash = KeyedHash(low: 0x6865_6172, high: 0x7361_7921)
     static func name(_ index: Int) -> String { "ns-\(index + 1)" }

@@ -17,6 +17,8 @@ public enum Trait: String, CaseIterable, Sendable {
     case replicateKeyValues, replicatePermissions, twoWitnesses, applyUnregister, gateUnknownTopics
     /// Limits so low that routes leave the cache, and registrations of fifty topics count as large.
     case tightLimits
+    /// Nodes list no peers, and find them under one name.
+    case discovery
     /// Nothing befalls networks or clocks, so that every answer is known exactly.
     case calm
 
@@ -30,7 +32,7 @@ public enum Trait: String, CaseIterable, Sendable {
     /// One of so many worlds has it; what hides other things is rare.
     fileprivate var rarity: Int {
         switch self {
-        case .returnOrderTopicConfigToBroker, .enableAllTopicList, .enableTopicList, .needWaitForService: 10
+        case .returnOrderTopicConfigToBroker, .enableAllTopicList, .enableTopicList, .needWaitForService, .discovery: 10
         case .calm, .twoWitnesses, .deleteTopicWithBrokerRegistration, .tightLimits, .manyTopics, .ownTimeouts,
             .lightHeartbeats:
             4
@@ -74,6 +76,12 @@ extension ClusterOptions {
     func applyTraits(to options: inout NodeOptions) {
         if traits.contains(.tightLimits) {
             (options.limits.routeCacheBytes, options.limits.inlineBodyBytes) = (4 << 10, 8 << 10)
+        }
+        if traits.contains(.discovery) {
+            options.gossip?.settings.peers = []
+            options.gossip?.settings.acceptsUnlistedPeers = true
+            options.gossip?.peers = []
+            options.gossip?.discovery = Address(host: SimulatedNode.commonName, port: SimulatedNode.gossipPort)
         }
         if traits.contains(.twoWitnesses) { options.gossip?.settings.witnesses = 2 }
         guard mode >= .protect else { return }

@@ -17,8 +17,8 @@ public final class Truth {
         fileprivate var lastHeard: Instant?
         /// Its first-hand entry.
         var token: ReplicaToken?
-        /// Whether the shadow has lost the broker during the life of that entry, or of the last one: then the two know other pasts.
-        var hasOutlivedShadow = false
+        /// Whether that entry, or the last one, began after the shadow's or outlived it: then the two know other pasts.
+        var hasOtherPast = false
     }
 
     /// A node's answers began or ceased to name a broker.
@@ -130,13 +130,13 @@ public final class Truth {
         let (token, isServed) = server.inspectTables { ($0.token(of: broker.replica), $0.serves(broker.replica)) }
         let time = world.time
         var view = views[node.index][broker.index]
-        if view.token == nil, token != nil { view.hasOutlivedShadow = false }
+        if view.token == nil, token != nil { view.hasOtherPast = view.isServedByShadow }
         view.token = token
         if isServed != view.isServed { note(node.index, broker.index, isServed) }
         view.isServed = isServed
         let isShadowed = node.shadow?.inspectTables { $0.serves(broker.replica) } ?? false
         if view.isServedByShadow || isShadowed { view.lastServedByShadow = time }
-        if view.isServedByShadow, !isShadowed, token != nil { view.hasOutlivedShadow = true }
+        if view.isServedByShadow, !isShadowed, token != nil { view.hasOtherPast = true }
         view.isServedByShadow = isShadowed
         views[node.index][broker.index] = view
     }

@@ -8,6 +8,8 @@ struct DailyLife {
     /// Few, so that they are shared and used again.
     static let names = ["roamer-a", "roamer-b", "roamer-c"]
     static let clusters = ["DefaultCluster", "elsewhere"]
+    /// Has the same keys as the order of topics.
+    static let otherNamespace = "elsewhere"
     private static let addresses = 5
     /// Nanoseconds between two acts, on average.
     private static let interval: Int64 = 12_000_000_000
@@ -54,7 +56,8 @@ struct DailyLife {
             name: Self.names[name], id: id, address: "10.5.0.\(address + 1):10911", cluster: Self.clusters[name % 2],
             zone: has(.zones) ? random.pick(["zone-0", "ZONE-1", nil]) : nil,
             actingMaster: isOld ? nil : has(.actingMasters) && random.below(4) > 0,
-            stateVersion: isOld ? 0 : random.pick([0, 0, 1, 2]))
+            stateVersion: isOld ? 0 : random.pick([0, 0, 1, 2]),
+            timeoutSeconds: has(.ownTimeouts) && !isOld ? random.pick([nil, 80, 200]) : nil)
     }
 
     private mutating func topics() -> Range<Int> {
@@ -66,6 +69,7 @@ struct DailyLife {
     private mutating func command() -> OperatorCommand {
         let broker = random.pick(Self.names + ["roamer-a", "broker-1", "broker-2"])
         let topic = Nomad.topic(random.below(4))
+        let key = random.below(4) == 0 ? "\(Self.otherNamespace)/\(topic)" : topic
         return switch random.below(10) {
         case 0, 1: .wipeWritePermission(broker: broker)
         case 2: .addWritePermission(broker: broker)
@@ -73,8 +77,8 @@ struct DailyLife {
         case 4: .deleteTopicOfCluster(topic, cluster: random.pick(Self.clusters))
         case 5: .registerTopic(topic, broker: broker, queues: Int32(1 + random.below(8)))
         case 6: .set(random.pick([Trait.supportActingMaster, .orderMessageEnable]).rawValue, to: random.below(2) == 0)
-        case 7: .deleteKeyValue(topic)
-        default: .putKeyValue(topic, "\(broker):\(random.below(8))")
+        case 7: .deleteKeyValue(key)
+        default: .putKeyValue(key, "\(broker):\(random.pick(["1", "2", "4", "8", "", "\"\\\n", "é顺"]))")
         }
     }
 }

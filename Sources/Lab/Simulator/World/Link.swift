@@ -29,7 +29,7 @@ final class Link {
     /// Nothing arrives before this true time.
     var stalledUntil: Int64 = 0
     /// When the line is free for the next byte.
-    private var busyUntil: Int64 = 0
+    private(set) var busyUntil: Int64 = 0
 
     init(_ conditions: LinkConditions) { self.conditions = conditions }
 

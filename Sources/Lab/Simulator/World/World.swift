@@ -108,6 +108,8 @@ public final class World {
     func isSound(_ first: Host, _ second: Host, mayBeCut: Bool = false) -> Bool {
         func isSound(_ link: Link) -> Bool {
             (mayBeCut || link.cuts == 0) && link.stalledUntil < time && link.conditions == defaultConditions
+                // What was sent while it was narrow may still be on its way.
+                && link.busyUntil < time + 100_000_000
         }
         return isSound(link(from: first, to: second)) && isSound(link(from: second, to: first))
     }

@@ -141,9 +141,10 @@ extension Gossip {
     mutating func refresh(_ replica: UInt64, now: Instant) {
         guard var known = learned[replica] else { return }
         let lives = usableLives(of: replica, timeout: known.timeout, now: now)
-        if lives.count >= settings.witnesses {
+        let wanted = planted(.learnedOnOneWord) ? 1 : settings.witnesses
+        if lives.count >= wanted {
             known.isProvisional = false
-            known.usableUntil = lives[settings.witnesses - 1].life.usableUntil(timeout: known.timeout)
+            known.usableUntil = lives[wanted - 1].life.usableUntil(timeout: known.timeout)
         } else if known.isProvisional,
             let until = provisionalUntil(of: replica, timeout: known.timeout, handedOn: known.handedOn)
         {

@@ -203,6 +203,7 @@ extension Gossip {
         }
         peers[peer].session.snapshot = nil
         peers[peer].session.hasHandedOver = true
+        if planted(.handoverNeverEnds) { return }
         if peers[peer].handsOver || isMeasure(peer, now: now) { warmUp.completed += 1 }
         advanceWarmUp(now: now)
     }

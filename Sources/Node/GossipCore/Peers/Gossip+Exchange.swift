@@ -93,7 +93,7 @@ extension Gossip {
         counters.missedExchanges += 1
         localHealth.failed()
         peers[peer].session.round = nil
-        peers[peer].session.missed += 1
+        if !planted(.deadLinkKept) { peers[peer].session.missed += 1 }
         peers[peer].nextExchange = now
         guard peers[peer].session.missed >= GossipLimits.missedExchanges, let link = peers[peer].link else { return }
         drop(link, "it has not answered \(peers[peer].session.missed) exchanges", now: now)

@@ -173,7 +173,7 @@ extension Gossip {
     /// Tells the peer of the goodbyes it has not been told on this link, one frame of them; the next exchange goes on.
     mutating func sendTombstones(to peer: Int, now: Instant) {
         let goodbyes = departures.own(after: peers[peer].session.sentTombstone, atMost: WireLimits.tombstones)
-        guard let last = goodbyes.last else { return }
+        guard let last = goodbyes.last, !planted(.goodbyesUntold) else { return }
         peers[peer].session.sentTombstone = last.sequence
         let tombstones = goodbyes.map {
             TombstoneReport(

@@ -54,7 +54,8 @@ extension Gossip {
                 + "first one that it cannot reach")
         mark(
             .permission, peer,
-            digest.root == own.sketch.root && digest.administrationDigest != administrationDigest, now,
+            digest.root == own.sketch.root && digest.administrationDigest != administrationDigest
+                && !planted(.permissionUntold), now,
             "write permissions or topics were changed by request on one of \(here) and \(name) only",
             "Run hearsay diff to see where, then repeat hearsay admin perm or topic delete on the node that missed it")
     }

@@ -222,6 +222,9 @@ extension Gossip {
         (own.all.map(\.item).sorted(), own.sketch.root)
     }
 
+    /// What it would tell its peers now.
+    public var inspectedDigest: Digest { digest }
+
     /// The sketch's root alone.
     public var inspectedRoot: SketchSymbol { own.sketch.root }
 

@@ -121,9 +121,9 @@ extension NameServer {
         defer { firstHand = tracking }
         while tracking.images.count <= live.index { tracking.images.append(RegistrationImage()) }
         tracking.images[live.index].contributes = standing.contributesTopics
-        tracking.images[live.index].zone = registration.request.zone
-        tracking.images[live.index].fieldsHash =
-            registrationFields(of: live, zone: registration.request.zone).hash(under: tracking.hash)
+        let zone = planted(.zoneUntold) ? nil : registration.request.zone
+        tracking.images[live.index].zone = zone
+        tracking.images[live.index].fieldsHash = registrationFields(of: live, zone: zone).hash(under: tracking.hash)
         let isSameVersion = step.mark?.version == body.dataVersion
         let isAnother = step.mark?.brokerID != registration.request.brokerID
         if isAnother || !standing.mayContribute { tracking.images[live.index].removeAll(&tables.topicNames) }

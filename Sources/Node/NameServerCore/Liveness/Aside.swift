@@ -61,7 +61,7 @@ extension RouteTables {
     mutating func setAside(_ id: LiveID, _ reason: AsideReason?) {
         live[id.index].aside = reason
         let hasChanged = reason == nil ? aside.remove(id) != nil : aside.insert(id).inserted
-        guard hasChanged else { return }
+        guard hasChanged, !planted(.asideStaysInRoute) else { return }
         groups[live[id.index].group.index].changedAt = tick()
     }
 

@@ -120,7 +120,8 @@ extension NameServer {
                 .reregistered, request.identity, text,
                 registration.arrival, &directives)
         }
-        if request.brokerID < standing.previousSmallest, properties.notifyMinBrokerIdChanged {
+        if request.brokerID < standing.previousSmallest, properties.notifyMinBrokerIdChanged, !planted(.smallestUntold)
+        {
             notifySmallestID(
                 of: registration.names.group, offline: nil, haAddress: request.haAddress, &directives)
         }

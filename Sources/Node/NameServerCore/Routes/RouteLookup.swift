@@ -82,7 +82,7 @@ extension NameServer {
         _ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter
     ) {
         // A node that is still warming up cannot tell an unknown topic from one it has not heard of yet.
-        if refusesUnknownTopics { return refuseLookup(arrival, &output) }
+        if refusesUnknownTopics, !planted(.gateStaysOpen) { return refuseLookup(arrival, &output) }
         counters.lookupMisses += 1
         let topic = header.string("topic") ?? "null"
         output.answer(

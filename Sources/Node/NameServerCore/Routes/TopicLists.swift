@@ -6,7 +6,7 @@ import Remoting
 extension NameServer {
     mutating func allTopics(_ arrival: Arrival, _ output: inout ByteWriter) {
         guard properties.enableAllTopicList else { return fail("disable", arrival, &output) }
-        if showsTables {
+        if showsTables || planted(.learnedTopicsUnlisted) {
             answerTopics(tables.sortedTopics().lazy.map { ShownTopic(firstHand: $0) }, arrival, &output)
         } else {
             answerTopics(sortedShownTopics(), arrival, &output)

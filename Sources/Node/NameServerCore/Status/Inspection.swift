@@ -1,4 +1,5 @@
 import Basics
+import Remoting
 
 // Read-only looks at the tables, for the simulator's checks and for tests. Nothing here is used to serve a request.
 
@@ -19,11 +20,15 @@ extension NameServer {
 
     /// Whether the broker's first-hand queues of the topic may be written to.
     public func inspectIsWritable(_ topic: String, at broker: String) -> Bool {
+        (inspectPermission(topic, at: broker) ?? 0) & PermissionBits.write != 0
+    }
+
+    /// The permission of those queues; nil when there are none.
+    public func inspectPermission(_ topic: String, at broker: String) -> Int32? {
         guard let group = broker.withBytes({ tables.group(named: $0) }),
-            let topic = topic.withBytes({ tables.topicNames.lookup($0) }),
-            let entry = tables.entry(of: group, in: topic)
-        else { return false }
-        return ShownQueue(group: ShownGroup(firstHand: group), entry).isWritable
+            let topic = topic.withBytes({ tables.topicNames.lookup($0) })
+        else { return nil }
+        return tables.entry(of: group, in: topic)?.permission
     }
 
     /// Every replica that routes and cluster views name, as `name:id at address`, by group name and id.

@@ -1,0 +1,170 @@
+import Basics
+import BrokerAgent
+import NameServerCore
+import NameServerNode
+import Remoting
+
+/// 35: all answers of one instant show the same brokers, those that the node serves, with what they registered.
+///
+/// Of a broker that is learned or put aside the oracle knows only bounds, and the other checks only whether it is served. This one ties
+/// the two together: it asks about one such group in every way there is.
+final class OneView: Invariant {
+    let number = 35
+    let name = "one view"
+    private let cluster: Cluster
+    private let answers: AnswerChecks
+    private var random: SeededGenerator
+    /// By node: its last look, and the groups that gossip had a say about then.
+    private var last: [(time: Int64, revision: UInt64, names: [String])]
+
+    /// Between two looks at one node.
+    private static let pause: Int64 = 8_000_000_000
+
+    init(_ cluster: Cluster, _ answers: AnswerChecks) {
+        (self.cluster, self.answers) = (cluster, answers)
+        random = SeededGenerator(seed: cluster.options.seed ^ 0x5649_4557)
+        last = cluster.nodes.map { _ in (0, 0, []) }
+    }
+
+    func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
+        for node in cluster.nodes where cluster.world.time - last[node.index].time >= Self.pause {
+            guard let server = node.node, server.inspectTables({ $0.revision }) != last[node.index].revision else {
+                continue
+            }
+            let (revision, names) = server.inspectTables { ($0.revision, Self.groupsOfGossip(in: $0)) }
+            let candidates = names + last[node.index].names
+            last[node.index] = (cluster.world.time, revision, names)
+            guard !candidates.isEmpty, let questioner = answers.questioner(of: node) else { continue }
+            if let text = look(at: random.pick(candidates), node, questioner) { return "\(node.host.name): \(text)" }
+        }
+        return nil
+    }
+
+    private static func groupsOfGossip(in tables: borrowing NameServer) -> [String] {
+        let aside = tables.firstHandTokens.filter { tables.hearing(of: $0)?.aside != nil }
+        return tables.learned.map(\.summary.identity.name) + aside.compactMap { tables.summary(of: $0)?.identity.name }
+    }
+
+    private func look(at name: String, _ node: SimulatedNode, _ asker: Questioner) -> String? {
+        guard let all = asker.read(ClusterInfo.self, RequestCode.getBrokerClusterInfo) else {
+            return "106 is not answered"
+        }
+        let members = asker.read(
+            BrokerMemberGroup.self, RequestCode.getBrokerMemberGroup, ["clusterName": "", "brokerName": name])
+        if members?.brokerAddrs != all.brokerAddrTable[name]?.brokerAddrs ?? [:] {
+            return "901 and 106 differ on \(name)"
+        }
+        if let text = served(all, node) ?? clusters(all, asker) { return text }
+        let learned = node.learnedRegistrations(of: name)
+        let broker = cluster.brokers.first { $0.replica.name == name }
+        // Clients ask for the first, so its route is kept.
+        let topics = learned.first?.content.topics.keys.sorted() ?? []
+        let topic = random.pick(["topic-0", broker?.ownTopic ?? (topics.isEmpty ? "topic-1" : random.pick(topics))])
+        let answer = asker.ask(RemotingCommand(request: RequestCode.getRouteInfoByTopic, fields: ["topic": topic]))
+        guard let answer, answer.code != ResponseCode.systemError else { return nil }
+        let route = answer.code == ResponseCode.success ? (try? TopicRouteData.decode(answer.body)) ?? nil : nil
+        let queues = route?.queueDatas.first { $0.brokerName == name }
+        let wrong =
+            replicas(of: route, all) ?? lists(topic, route, all, asker)
+            ?? all.brokerAddrTable[name].flatMap { group in
+                asLearned(queues, of: topic, group, learned, node)
+                    ?? broker.flatMap { topic == $0.ownTopic ? asOwn(queues, of: $0, group, node) : nil }
+            }
+        return wrong.map { "route of \(topic): \($0)" }
+    }
+
+    // MARK: Answers among each other
+
+    private func served(_ all: ClusterInfo, _ node: SimulatedNode) -> String? {
+        let shown = all.brokerAddrTable.flatMap { name, data in
+            data.brokerAddrs.map { "\(name):\($0.key) at \($0.value)" }
+        }.sorted()
+        let served = node.node?.inspectTables { $0.served.sorted() }
+        return shown == served ? nil : "106 names \(shown), served are \(served ?? [])"
+    }
+
+    private func clusters(_ all: ClusterInfo, _ asker: Questioner) -> String? {
+        let listed = all.clusterAddrTable.flatMap { cluster, names in names.map { "\(cluster)/\($0)" } }.sorted()
+        let groups = all.brokerAddrTable.map { "\($0.value.cluster)/\($0.key)" }.sorted()
+        if listed != groups { return "106 lists \(listed), and has \(groups)" }
+        let names = asker.read(TopicList.self, RequestCode.getSystemTopicListFromNameServer)?.topicList ?? []
+        return Set(names) == Set(all.clusterAddrTable.keys).union(all.brokerAddrTable.keys)
+            ? nil : "304 names \(names), 106 \(listed)"
+    }
+
+    /// But that a slave may act under the id 0.
+    private func replicas(of route: TopicRouteData?, _ all: ClusterInfo) -> String? {
+        for shown in route?.brokerDatas ?? [] {
+            guard var group = all.brokerAddrTable[shown.brokerName] else { return "\(shown.brokerName) is not in 106" }
+            if shown.brokerAddrs[0] != nil, group.enableActingMaster == true,
+                let smallest = group.brokerAddrs.keys.min()
+            {
+                group.brokerAddrs[0] = group.brokerAddrs.removeValue(forKey: smallest)
+            }
+            if shown != group { return "\(shown), in 106 \(group)" }
+        }
+        return nil
+    }
+
+    /// Settings may switch either list off.
+    private func lists(_ topic: String, _ route: TopicRouteData?, _ all: ClusterInfo, _ asker: Questioner) -> String? {
+        if let list = asker.read(TopicList.self, RequestCode.getAllTopicListFromNameServer),
+            list.topicList.contains(topic) != (route != nil)
+        {
+            return route == nil ? "there is none, but 206 lists the topic" : "206 does not list the topic"
+        }
+        let cluster = random.pick(DailyLife.clusters)
+        guard let list = asker.read(TopicList.self, RequestCode.getTopicsByCluster, ["cluster": cluster]) else {
+            return nil
+        }
+        let isThere = route?.brokerDatas.contains { $0.cluster == cluster } == true
+        return list.topicList.contains(topic) == isThere ? nil : "224 says otherwise of \(cluster)"
+    }
+
+    // MARK: Answers and registrations
+
+    /// A group that the node does not hear at all has the topics of its learned master.
+    private func asLearned(
+        _ queues: QueueData?, of topic: String, _ group: BrokerData,
+        _ learned: [(replica: ReplicaIdentity, content: Registered)], _ node: SimulatedNode
+    ) -> String? {
+        guard let master = learned.first(where: { $0.replica.id == 0 })?.content,
+            !node.heardVersions.keys.contains(where: { $0.name == group.brokerName }),
+            learned.count == group.brokerAddrs.count
+        else { return nil }
+        if group.zoneName != master.fields.zone { return "\(group.brokerName) is not in the zone that was learned" }
+        let shown = queues.map {
+            ImageTopic(
+                readQueues: $0.readQueueNums, writeQueues: $0.writeQueueNums, permission: $0.perm,
+                systemFlag: $0.topicSysFlag)
+        }
+        return shown == master.topics[topic] ? nil : "\(group.brokerName) is not as it was learned"
+    }
+
+    /// The own topic of a broker that stays who it is: there with its master, and read-only while a slave acts.
+    private func asOwn(_ queues: QueueData?, of master: SimulatedBroker, _ group: BrokerData, _ node: SimulatedNode)
+        -> String?
+    {
+        let hasMaster = group.brokerAddrs[0] != nil
+        guard let queues else {
+            let isRegistered = node.heardRegistration(of: master.replica)?.topics[master.ownTopic] != nil
+            let mayBeDeleted = cluster.options.traits.contains(.deleteTopicWithBrokerRegistration)
+            return hasMaster && isRegistered && !mayBeDeleted ? "lacks \(group.brokerName)" : nil
+        }
+        if cluster.administrator.hasSetPermissions(of: group.brokerName) { return nil }
+        let isWritable = queues.perm & PermissionBits.write != 0
+        return isWritable == (hasMaster || group.enableActingMaster != true)
+            ? nil : "\(group) has the permission \(queues.perm)"
+    }
+}
+
+extension Questioner {
+    /// Nil for a refusal.
+    fileprivate func read<Body: RemotingBody>(
+        _ type: Body.Type, _ code: Int32, _ fields: KeyValuePairs<String, String> = [:]
+    ) -> Body? {
+        guard let answer = ask(RemotingCommand(request: code, fields: fields)), answer.code == ResponseCode.success
+        else { return nil }
+        return try? type.decode(answer.body)
+    }
+}
