@@ -145,6 +145,20 @@ struct InvariantTests {
         #expect(surplus == [1, 0])
     }
 
+    /// Broker 1 is wiped at node 1, changes a topic, and is not heard there until the others have left its image.
+    @Test func aPermissionOutlastsAShrunkenImage() {
+        var options = ClusterOptions(seed: 1)
+        options.mode = .observe
+        let scenario = ScriptedCluster(options)
+        scenario.at(20, .command(.wipeWritePermission(broker: "broker-1"), nodes: 1))
+        scenario.at(50, .topics(broker: 0, creates: true))
+        scenario.at(51, .partition(.broker(0), .node(0), for: 65_000_000_000))
+        scenario.run(until: 200)
+        let node = scenario.cluster.nodes[0].node
+        #expect(node?.inspectTables { $0.inspectIsWritable("topic-0", at: "broker-1") } == false)
+        #expect(node?.inspectGossip { $0.inspectedDigest.administrationDigest != 0 } == true)
+    }
+
     @Test func aSingleNodeMayGossip() {
         var options = Self.options(.replicate, seed: 1)
         options.cluster.nodes = 1

@@ -68,10 +68,13 @@ final class UnionBound: Invariant {
         }
         // A witness that waits out that interval itself vouches meanwhile.
         for other in cluster.nodes where other !== node {
-            guard let hearing = watch.hearing(of: broker, at: other),
-                let closed = other.node?.inspectGossip({ $0.inspectClosing(of: watch.hashes[broker]) }) ?? nil
-            else { continue }
-            if other.host.now - closed.at <= hearing.interval * 5 / 4 + .seconds(2) { return nil }
+            guard let hearing = watch.hearing(of: broker, at: other), !hearing.isConnected else { continue }
+            // Its gossip forgets the close when all peers have answered; its tables wait on, for the timeout at the most.
+            let closed = other.node?.inspectGossip { $0.inspectClosing(of: watch.hashes[broker]) } ?? nil
+            let waits =
+                closed.map { other.host.now - $0.at <= hearing.interval * 5 / 4 + .seconds(2) }
+                ?? (other.host.now - hearing.lastHeard <= hearing.timeout)
+            if waits { return nil }
         }
         // Nor is a node that stood still to blame.
         if cluster.maySpare(node.host) { return nil }

@@ -66,8 +66,10 @@ final class PutAsideByMajority: Invariant {
     }
 
     private func noteWord(of node: SimulatedNode, on broker: Int) {
-        for reason in [AsideReason.machineSilent, .processHung]
-        where saysGone(node, watch.looks[node.index]?.hearings[broker], reason) {
+        guard let hearing = watch.looks[node.index]?.hearings[broker], let signs = hearing.signs,
+            signs.askedAt != nil || !hearing.hearsMachine(at: node.host.now)
+        else { return }
+        for reason in [AsideReason.machineSilent, .processHung] where saysGone(node, hearing, reason) {
             saidGoneAt[reason, default: [:]][node.index * watch.hashes.count + broker] = watch.time
         }
     }
@@ -96,11 +98,7 @@ final class PutAsideByMajority: Invariant {
                 heard.note($0.index * cluster.brokers.count + broker, hears($0, broker), at: watch.time) > Self.patience
             }
             for node in cluster.nodes where node.host.pause == nil {
-                if !hearing.contains(where: { $0 === node })
-                    || watch.looks[node.index]?.hearings[broker]?.signs?.askedAt != nil
-                {
-                    noteWord(of: node, on: broker)
-                }
+                noteWord(of: node, on: broker)
                 guard watch.looks[node.index]?.hearings[broker]?.aside == .machineSilent else { continue }
                 guard let witness = hearing.first(where: { answering[node.index].contains($0.index) }) else { continue }
                 return "\(node.host.name) leaves \(cluster.brokers[broker].replica.label) out, whose machine "

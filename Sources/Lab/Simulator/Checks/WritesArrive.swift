@@ -109,6 +109,8 @@ final class WritesArrive: Invariant {
             guard settings.replicatesPermissions, watch.calm.duration > watch.time - deed.time,
                 then.setChanges == watch.setChanges, then.bases[0] != nil,
                 Set(then.bases + bases(of: deed.command)).count == 1, Set(watch.looks.map { $0?.root }).count == 1,
+                // There a change deletes all other topics, and they come back as they were registered.
+                !watch.cluster.options.traits.contains(.deleteTopicWithBrokerRegistration),
                 let topic = watch.cluster.brokers.first(where: { $0.replica.name == broker })?.ownTopic,
                 let permission = node.node?.inspectTables({ $0.inspectPermission(topic, at: broker) })
             else { return false }

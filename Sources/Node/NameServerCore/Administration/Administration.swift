@@ -125,7 +125,8 @@ extension NameServer {
             firstHand?.administered[group]?.added.remove(topic)
             tables.topicNames.release(topic)
         }
-        var isClean = true
+        // Permissions that were set may show again: in topics that have left the image for a while, and not the tables.
+        var isClean = !tables.exists(group) || !tables.groups[group.index].hasSetPermissions
         forEachAdministered(of: group) { _, _, _ in isClean = false }
         if isClean { firstHand?.administered[group] = nil }
         return true
