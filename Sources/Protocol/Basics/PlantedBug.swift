@@ -175,7 +175,7 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     case masterUntold
     /// The status shows the usual timeout for every broker.
     case usualTimeoutShown
-    /// A slave with a smaller id than all others comes, and nobody is told.
+    /// A replica with a smaller id than all others comes, and nobody is told.
     case smallestUntold
     /// A node that is not ready denies unknown topics, whatever `gateUnknownTopics` says.
     case gateStaysOpen
