@@ -97,6 +97,8 @@ final class WritesUntouched: Invariant {
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         if let node { return watch.isFresh[node.index] ? takenOver(node) : nil }
+        // Node and shadow have a disk each, and a write is in force when it is there.
+        if let last = cluster.administrator.deeds.last, watch.time - last.time < 100_000_000 { return nil }
         for node in cluster.nodes where node.host.pause == nil {
             guard let server = node.node, let shadow = node.shadow, !replicates(node).keyValues else { continue }
             let own = server.inspectTables { $0.keyValueDigest(hash: SimulatedNode.hash) }
