@@ -223,8 +223,11 @@ import Testing
         let kept = try #require(time(.sight(node: 1, broker: 2, .protected)))
         #expect(time(.sight(node: 1, broker: 2, .registered), after: kept) != nil)
         #expect(time(.sight(node: 1, broker: 2, .absent)) == nil)
-        #expect(time(.process(.node(2), .up), after: 90) != nil)
-        #expect(time(.sight(node: 2, broker: 0, .registered), after: 90) != nil)
+        // Only changes are told, and the node may have heard the broker again before it is first asked.
+        let back = try #require(time(.process(.node(2), .up), after: 90))
+        #expect(history.contains { if case .gossipBytes(2, _) = $0.kind { $0.time > back } else { false } })
+        let last = history.last { if case .sight(2, 0, _) = $0.kind { true } else { false } }
+        #expect(last?.kind == .sight(node: 2, broker: 0, .registered))
         let sent = history.contains {
             if case .send(_, let outcome) = $0.kind { outcome.broker == 0 && $0.time > 150 } else { false }
         }
