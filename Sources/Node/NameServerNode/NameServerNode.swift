@@ -58,6 +58,9 @@ public final class NameServerNode {
     private var nextScan = Instant.distantFuture
     /// When it was last noticed that this node had stood still.
     private var awakeSince = Instant.zero
+    /// From then until the sockets have been read.
+    private var hasBacklog = false
+    private lazy var backlogTimer = platform.makeTimer { [unowned self] in hasBacklog = false }
     private lazy var removalTimer = RemovalTimer(node: self) {
         $0.hot.pointee.core.removeDue(
             now: $0.platform.now, wallTime: $0.platform.wallTime, directives: &$0.hot.pointee.directives)
@@ -206,6 +209,7 @@ public final class NameServerNode {
         case .running, .stopped: break
         case .leaving:
             scanTimer.cancel()
+            backlogTimer.cancel()
             removalTimer.stop()
             imageTimer.stop()
             machines.stop()
@@ -257,12 +261,14 @@ public final class NameServerNode {
     /// Looks whether this node has stood still: whether something that should have happened long ago has not. If so no broker is
     /// let go for what this node itself missed (gossip.md 2.7), and peers are told that what was read afterwards is older than it
     /// seems. Asked before anything is judged by the time.
+    ///
+    /// - Returns: whether the sockets are to be read first. All timers that were missed are told so, not only the first to ask.
     func noticeStandstill() -> Bool {
         guard isKeepingTables else { return false }
         let now = platform.now
         let ownDue = max(min(nextScan, machines.wakesAt), awakeSince)
         let due = max(min(ownDue, gossip?.wakesAt ?? .distantFuture), awakeSince)
-        guard due < now else { return false }
+        guard due < now else { return hasBacklog }
         // A late timer of a busy node is none: gossip itself gives its peers as long.
         let isLate = now - due > gossip?.options.settings.period ?? Self.standstillPatience
         // Mode observe changes no answer, so its tables know no more of a standstill than they would without gossip's timer.
@@ -271,7 +277,9 @@ public final class NameServerNode {
         let spares = !options.removesAsStock && (isObserving ? lost > Self.standstillPatience : isLate)
         if isLate || spares { awakeSince = now }
         if isLate { gossip?.core.pointee.stoodStill(for: now - due, now: now) }
-        guard spares else { return false }
+        guard spares else { return hasBacklog }
+        hasBacklog = true
+        backlogTimer.start(at: now)
         hot.pointee.core.stoodStill(for: lost, now: now)
         log.stoodStill(for: lost, now: now)
         scheduleRemovals()

@@ -28,7 +28,7 @@ final class RemovalTimer {
 
     private func wake() {
         due = .distantFuture
-        if node.noticeStandstill() { return }
+        if node.noticeStandstill() { return node.scheduleRemovals() }
         // Of a process that was stopped or very busy the signs of life wait in the sockets.
         socketsCameFirst.toggle()
         if socketsCameFirst { return timer.start(at: node.platform.now) }

@@ -87,28 +87,46 @@ struct InvariantTests {
         #expect(scenario.cluster.truth.views.map { $0[0].isServed } == [false, false, false])
     }
 
-    /// A topic leaves a registration image, which only a node that gossips keeps, 20 ms before another broker's timeout is over.
-    @Test(arguments: [GossipMode.off, .observe]) func imagesPutNoRemovalOff(mode: GossipMode) {
+    /// One node with an even clock, and nobody else.
+    private func loneNode(_ mode: GossipMode) -> ScriptedCluster {
         var options = ClusterOptions(seed: 1)
         (options.mode, options.nodes, options.brokers, options.clients, options.hasUnevenClocks) = (
             mode, 1, 0, 0, false
         )
-        let scenario = ScriptedCluster(options)
-        func register(_ name: String, topics: Int, timeout: Int) {
-            let body = RegistrationBody.encode(
-                topics: (0..<topics).map { TopicConfig(topicName: "t\($0)", readQueueNums: 4, writeQueueNums: 4) },
-                dataVersion: DataVersion(counter: Int64(topics), timestamp: 1), filterServers: [], compressed: false,
-                version: 479)
-            let fields: KeyValuePairs = [
-                "clusterName": "C", "brokerName": name, "brokerId": "0", "brokerAddr": "\(name):1",
-                "heartbeatTimeoutMillis": "\(timeout)",
-            ]
-            scenario.cluster.administrator.send(
-                RemotingCommand(request: RequestCode.registerBroker, fields: fields, body: body), to: 0)
-        }
-        register("a", topics: 3, timeout: 120_000)
-        register("a", topics: 2, timeout: 120_000)
-        register("b", topics: 2, timeout: 65_020)
+        return ScriptedCluster(options)
+    }
+
+    private func register(_ name: String, topics: Int, timeout: Int, in scenario: ScriptedCluster) {
+        let body = RegistrationBody.encode(
+            topics: (0..<topics).map { TopicConfig(topicName: "t\($0)", readQueueNums: 4, writeQueueNums: 4) },
+            dataVersion: DataVersion(counter: Int64(topics), timestamp: 1), filterServers: [], compressed: false,
+            version: 479)
+        let fields: KeyValuePairs = [
+            "clusterName": "C", "brokerName": name, "brokerId": "0", "brokerAddr": "\(name):1",
+            "heartbeatTimeoutMillis": "\(timeout)",
+        ]
+        scenario.cluster.administrator.send(
+            RemotingCommand(request: RequestCode.registerBroker, fields: fields, body: body), to: 0)
+    }
+
+    /// The timeout ends before any timer is missed, so the lost time does not cover it; the heartbeat waits in the socket.
+    @Test(arguments: [GossipMode.off, .observe]) func everyMissedTimerLetsTheSocketsComeFirst(mode: GossipMode) {
+        let scenario = loneNode(mode)
+        register("a", topics: 2, timeout: 65_000, in: scenario)
+        scenario.at(64.9, .pause(.node(0), .process, for: 20_000_000_000, timersFirst: true, wallCatchesUp: true))
+        scenario.run(until: 64.95)
+        register("a", topics: 2, timeout: 65_000, in: scenario)
+        scenario.run(until: 86)
+        let counts = scenario.cluster.nodes[0].node?.inspectTables { $0.eventCounts }
+        #expect(counts?.filter { $0.kind == .registered || $0.kind == .expired }.map(\.count) == [1, 0])
+    }
+
+    /// A topic leaves a registration image, which only a node that gossips keeps, 20 ms before another broker's timeout is over.
+    @Test(arguments: [GossipMode.off, .observe]) func imagesPutNoRemovalOff(mode: GossipMode) {
+        let scenario = loneNode(mode)
+        register("a", topics: 3, timeout: 120_000, in: scenario)
+        register("a", topics: 2, timeout: 120_000, in: scenario)
+        register("b", topics: 2, timeout: 65_020, in: scenario)
         let served = [65.01, 65.03].map { time in
             scenario.run(until: time)
             return scenario.cluster.nodes[0].node?.inspectTables { $0.served.count }
