@@ -341,6 +341,9 @@ public final class NameServerNode {
     /// Looks at the tables, for checks; nothing may be kept of them.
     public func inspectTables<Result>(_ body: (borrowing NameServer) -> Result) -> Result { body(hot.pointee.core) }
 
+    /// How many registrations went to another thread, for checks.
+    public var inspectedLargeRegistrations: Int { registrations.count }
+
     /// Looks at the gossip core, for checks; nil in mode off.
     public func inspectGossip<Result>(_ body: (borrowing Gossip) -> Result) -> Result? {
         guard let core = gossip?.core else { return nil }

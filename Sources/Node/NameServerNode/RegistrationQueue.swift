@@ -21,6 +21,9 @@ final class RegistrationQueue {
     private static let stepsPerTurn = 8
     private static let turnTime = Duration.microseconds(500)
 
+    /// How many have come this way.
+    private(set) var count = 0
+
     private unowned let node: NameServerNode
     private var toDecode: [(PendingRegistration, ClientConnection)] = []
     private var decoding = 0
@@ -44,6 +47,7 @@ final class RegistrationQueue {
 
     /// A registration whose connection waits for `answered`.
     func add(_ registration: PendingRegistration, of connection: ClientConnection) {
+        count += 1
         toDecode.append((registration, connection))
         decodeNext()
     }

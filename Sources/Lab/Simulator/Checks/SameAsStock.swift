@@ -4,6 +4,10 @@ import NameServerCore
 import NameServerNode
 
 /// 5: a node in mode off or observe answers and serves exactly what its stock shadow does.
+///
+/// Registration images, which only gossip keeps, have a say in whether a large registration is read as a difference, at once, or
+/// decoded on another thread, while other requests overtake it. Where one of the two took that way more often they saw requests in
+/// different orders, both right, and the node's present life is left to the oracle.
 final class SameAsStock: Invariant {
     let number = 5
     let name = "same as stock"
@@ -14,9 +18,16 @@ final class SameAsStock: Invariant {
     init(_ cluster: Cluster) {
         compared = Array(repeating: [], count: cluster.nodes.count)
         guard cluster.options.mode == .off || cluster.options.mode == .observe else { return }
-        cluster.world.onMirrorDifference = { [weak self] host, text in
-            if self?.difference == nil { self?.difference = "\(host.name) \(text)" }
+        cluster.world.onMirrorDifference = { [weak self, nodes = cluster.nodes] host, text in
+            guard let self, difference == nil else { return }
+            if !nodes.contains(where: { $0.host === host && Self.haveParted($0) }) {
+                difference = "\(host.name) \(text)"
+            }
         }
+    }
+
+    private static func haveParted(_ node: SimulatedNode) -> Bool {
+        node.node?.inspectedLargeRegistrations != node.shadow?.inspectedLargeRegistrations
     }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
@@ -32,7 +43,7 @@ final class SameAsStock: Invariant {
             if compared[node.index] == ticks { continue }
             compared[node.index] = ticks
             let (own, stock) = (server.inspectTables { $0.served }, shadow.inspectTables { $0.served })
-            if own != stock {
+            if own != stock, !Self.haveParted(node) {
                 return "\(node.host.name) serves \(own), stock would \(stock)"
             }
         }

@@ -191,7 +191,7 @@ public final class World {
 
     /// Ends all processes and forgets all events, so that nothing keeps anything else alive.
     public func tearDown() {
-        (afterEvent, onGossipFrame) = (nil, nil)
+        (afterEvent, onGossipFrame, onMirrorDifference) = (nil, nil, nil)
         for host in hosts { host.powerOff() }
         queue.removeAll()
     }
