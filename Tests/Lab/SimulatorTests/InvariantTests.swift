@@ -140,8 +140,8 @@ struct InvariantTests {
         options.mode = .protect
         let scenario = ScriptedCluster(options)
         scenario.at(70, .dropTopic(broker: 0))
-        scenario.at(110, .reset(.broker(0), .node(0)))
-        scenario.at(110, .partition(.broker(0), .node(0), for: 100_000_000_000))
+        scenario.at(101, .reset(.broker(0), .node(0)))
+        scenario.at(101, .partition(.broker(0), .node(0), for: 100_000_000_000))
         scenario.run(until: 150)
         #expect(scenario.changes(node: 0, broker: 0, after: 60).isEmpty)
     }
