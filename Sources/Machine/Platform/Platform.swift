@@ -52,7 +52,8 @@ public let resolvedAddressLimit = 16
 
 /// A one-shot timer that can be started again and again.
 public protocol PlatformTimer: AnyObject {
-    /// Calls the handler once when `instant` is reached; replaces an earlier start.
+    /// Calls the handler once when `instant` is reached; replaces an earlier start. Timers of one instant are called in the order of
+    /// their starts.
     func start(at instant: Instant)
     /// Stops; the handler is not called until the next start.
     func cancel()

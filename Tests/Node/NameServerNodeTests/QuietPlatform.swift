@@ -4,11 +4,11 @@ import Platform
 import Remoting
 
 /// A machine in virtual time whose streams say what the test wants of the machines at their other ends.
-final class QuietPlatform: Platform {
+final class QuietPlatform: Platform, TimerOwner {
     var now = Instant(nanoseconds: 1_000_000_000_000)
     let wallTime = WallTime(milliseconds: 0)
     var files: any FileStore { fatalError("no files") }
-    private var timers: [QuietTimer] = []
+    private var timers = TimerHeap()
     fileprivate var acceptor: (any ListenerHandler)?
 
     func listen(
@@ -24,11 +24,9 @@ final class QuietPlatform: Platform {
 
     func resolve(_ address: Address, completion: @escaping (Swift.Result<[Address], PlatformError>) -> Void) {}
 
-    func makeTimer(_ handler: @escaping () -> Void) -> any PlatformTimer {
-        let timer = QuietTimer(handler)
-        timers.append(timer)
-        return timer
-    }
+    func makeTimer(_ handler: @escaping () -> Void) -> any PlatformTimer { HeapTimer(self, handler) }
+    func start(_ timer: HeapTimer, at deadline: Instant) { _ = timers.start(timer, at: deadline) }
+    func cancel(_ timer: HeapTimer) { timers.cancel(timer) }
 
     func offload<Result: Sendable>(
         _ work: @escaping @Sendable () -> Result, completion: @escaping (Result) -> Void
@@ -37,9 +35,9 @@ final class QuietPlatform: Platform {
     /// Lets time pass from timer to timer.
     func advance(by duration: Duration) {
         let end = now + duration
-        while let next = timers.filter({ $0.due != nil }).min(by: { $0.due! < $1.due! }), next.due! <= end {
-            now = max(now, next.due!)
-            next.fire()
+        while let next = timers.takeDue(end, upTo: .max) {
+            now = max(now, next.deadline)
+            next.handler()
         }
         now = end
     }
@@ -47,9 +45,9 @@ final class QuietPlatform: Platform {
     /// This machine does nothing for a while.
     func sleep(for duration: Duration) { now = now + duration }
 
-    /// Timers know their node, and it knows them.
+    /// The acceptor knows its node, and that knows this.
     func stop() {
-        timers = []
+        timers.cancelAll()
         acceptor = nil
     }
 }
@@ -59,18 +57,6 @@ private final class QuietListener: Listener {
     var idleTimeout: Duration?
     init(address: Address) { self.address = address }
     func close() {}
-}
-
-private final class QuietTimer: PlatformTimer {
-    private let handler: () -> Void
-    private(set) var due: Instant?
-    init(_ handler: @escaping () -> Void) { self.handler = handler }
-    func start(at instant: Instant) { due = instant }
-    func cancel() { due = nil }
-    func fire() {
-        due = nil
-        handler()
-    }
 }
 
 /// The accepted end of a broker's connection.
