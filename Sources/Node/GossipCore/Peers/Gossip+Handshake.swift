@@ -201,7 +201,8 @@ extension Gossip {
         counters.refusedLinks += 1
         refusedAt = now
         let (text, advice) = explanation(of: refusal, hello)
-        if let peer = peerIndex(named: hello.node) {
+        // A peer that takes part fits: then this is somebody else under its name, or its next life, which will come again.
+        if let peer = peerIndex(named: hello.node), peers[peer].link == nil {
             peers[peer].problem = text
             note(.configuration, peer: peer, text: text, advice: advice, now: now)
         } else {
