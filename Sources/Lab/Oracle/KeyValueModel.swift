@@ -123,7 +123,8 @@ public final class SharedKeyValues {
     /// None yet.
     public init() {}
 
-    func note(_ name: String, _ key: String, _ value: String?) {
+    /// A request has written it, or somebody into a file.
+    public func note(_ name: String, _ key: String, _ value: String?) {
         if let value { written["\(name)\n\(key)", default: []].insert(value) }
     }
 

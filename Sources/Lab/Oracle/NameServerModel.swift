@@ -42,6 +42,8 @@ public struct NameServerModel {
     var lastClusters = ClusterAnswer()
     /// Large registrations that wait for their answers, by connection; void once their broker has said something newer over another.
     var waitingRegistrations: [UInt64: (sender: [String?], isVoid: Bool)] = [:]
+    /// By connection: the settings as they were before a change that waits for the disk.
+    private var settingsBefore: [UInt64: AnswerSettings] = [:]
     private let inPlace = InPlace()
     /// Names that hold a topic or a mapping, or once did.
     private var namesByTopic: [String: Set<String>] = [:]
@@ -82,7 +84,9 @@ public struct NameServerModel {
         case RequestCode.deleteTopicInNameServer: try deleteTopic(request, answer)
         case RequestCode.registerTopicInNameServer: try registerTopic(request, answer)
         case RequestCode.putKVConfig, RequestCode.deleteKVConfig: try write(request, answer)
-        case RequestCode.updateNameServerConfig: try changeSettings(request, answer)
+        case RequestCode.updateNameServerConfig:
+            settings = settingsBefore.removeValue(forKey: connection) ?? settings
+            try changeSettings(request, answer)
         default: if let answer { try read(request, answer) }
         }
     }
@@ -119,6 +123,10 @@ public struct NameServerModel {
         (self.now, self.wallTime) = (now, wallTime)
         switch request.code {
         case RequestCode.putKVConfig, RequestCode.deleteKVConfig: keyValues.begin(request)
+        case RequestCode.updateNameServerConfig:
+            // 5.4: in force while it is being stored.
+            settingsBefore[connection] = settings
+            try? changeSettings(request, nil)
         case RequestCode.registerBroker:
             if let name = request["brokerName"] { withGroup(name) { $0.registrationsUnderWay += 1 } }
             overtake(by: request)

@@ -344,6 +344,13 @@ public final class NameServerNode {
     /// How many registrations went to another thread, for checks.
     public var inspectedLargeRegistrations: Int { registrations.count }
 
+    /// For checks: one page of `/api/topics`.
+    public func inspectTopics(prefix: String, after: String?, limit: Int) -> [UInt8] {
+        JSONWriter.object(.standard) {
+            hot.pointee.core.encodeTopics(prefix: prefix, after: after, limit: limit, to: &$0)
+        }
+    }
+
     /// Looks at the gossip core, for checks; nil in mode off.
     public func inspectGossip<Result>(_ body: (borrowing Gossip) -> Result) -> Result? {
         guard let core = gossip?.core else { return nil }

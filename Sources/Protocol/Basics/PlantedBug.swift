@@ -147,10 +147,16 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     case deletionsUndone
     /// A peer's change of a permission is noted, and not put into force.
     case permissionsUnapplied
+    /// A value that was edited in the file gives way to the write that it replaced.
+    case editsGiveWay
 
     // Links
     /// The digest of an answer that nothing asked for is believed.
     case lateDigestCounts
+    /// A node with another key is let in.
+    case anyKeyFits
+    /// That a peer has other timings is not reported.
+    case timingsUntold
     /// Frames of a link that a newer life has replaced are taken.
     case oldLinkSpeaks
     /// Two nodes of one name both vouch.
@@ -183,6 +189,10 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     case asideStaysInRoute
     /// Topics that only learned brokers have are missing in the list of all.
     case learnedTopicsUnlisted
+    /// One broker more than the limit is taken.
+    case oneBrokerMore
+    /// No event says that a broker which was put aside is back.
+    case returnUntold
 
     #if PLANTED_BUGS
     /// The bug that this task runs with; nil = none. A task's own, as other tests run at the same time.

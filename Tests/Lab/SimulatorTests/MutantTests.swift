@@ -62,12 +62,17 @@ struct MutantTests {
                 cluster.adjustNode = { options, _ in options.gossip?.settings.replicatesPermissions = true }
             case .lastArrivalWins, .deletionsUndone:
                 cluster.adjustNode = { options, _ in options.gossip?.settings.replicatesKeyValues = true }
+            case .anyKeyFits: cluster.traits = [.strangers]
+            case .timingsUntold: cluster.traits = [.mistakes]
+            case .editsGiveWay: cluster.traits = [.tampering, .replicateKeyValues]
+            case .oneBrokerMore: cluster.traits = [.refusals]
+            case .returnUntold: cluster.traits = [.accounts]
             default: break
             }
             var options = SimulationOptions(cluster: cluster)
             options.duration = .seconds(duration)
             options.script = script
-            options.checksAnswers = invariant == 32 || invariant == 35
+            options.checksAnswers = [32, 35, 37, 38].contains(invariant)
             options.stopAt = stopAt.map { .seconds($0) }
             return options
         }
@@ -146,7 +151,10 @@ struct MutantTests {
         Catch(.lastArrivalWins, 24, .replicate, 3, 300, 182),
         Catch(.deletionsUndone, 24, .replicate, written: WrittenRuns.writesAtOneNode, stopAt: 90),
         Catch(.permissionsUnapplied, 24, .replicate, written: WrittenRuns.writesAtOneNode, stopAt: 90),
+        Catch(.editsGiveWay, 24, .replicate, written: WrittenRuns.writtenThenEdited, stopAt: 70),
         // Links
+        Catch(.anyKeyFits, 22, .observe, written: { $0.at(5, .oddity(.visit(.otherKey), node: 0)) }, stopAt: 10),
+        Catch(.timingsUntold, 33, .observe, written: WrittenRuns.otherTimings, stopAt: 90),
         Catch(.lateDigestCounts, 22, .protect, 21, 300, 124),
         Catch(.oldLinkSpeaks, 12, .protect, written: WrittenRuns.twoLives, seed: 2, stopAt: 200),
         Catch(.deadLinkKept, 36, .observe, written: WrittenRuns.linkGoesDead, stopAt: 130),
@@ -164,6 +172,8 @@ struct MutantTests {
         Catch(.asideStaysInRoute, 35, .protect, written: WrittenRuns.brokerDies, stopAt: 125),
         Catch(.learnedTopicsUnlisted, 35, .replicate, written: WrittenRuns.nodeHearsNobody, stopAt: 90),
         Catch(.masterUntold, 32, .off, 1, 300, 10),
+        Catch(.oneBrokerMore, 37, .off, written: { _ in }, stopAt: 300),
+        Catch(.returnUntold, 38, .protect, written: WrittenRuns.heardAgainElsewhere, stopAt: 140),
     ]
 
     @Test func noneIsMissing() { #expect(Set(Self.catches.map(\.bug)) == Set(PlantedBug.allCases)) }

@@ -1,4 +1,6 @@
 import GossipCore
+import NameServerCore
+import NameServerNode
 import Simulator
 import Testing
 
@@ -44,6 +46,41 @@ import Testing
     func allHoldsWithSomeFaults(seed: UInt64, mode: GossipMode, faults: [Int], seconds: Int) {
         var options = SimulationOptions(cluster: world(seed, mode))
         (options.only, options.stopAt) = (Set(faults), .seconds(seconds))
+        #expect(Simulation(options).run().violation == nil)
+    }
+
+    /// One of the same name as a peer is no fault of that peer's.
+    @Test(arguments: Visit.allCases)
+    func aStrangerLeavesNoTrace(_ visit: Visit) {
+        var cluster = ClusterOptions(seed: 1)
+        (cluster.mode, cluster.brokers, cluster.clients, cluster.traits) = (.observe, 1, 0, [.strangers])
+        var options = SimulationOptions(cluster: cluster)
+        (options.script, options.stopAt) = ({ $0.at(5, .oddity(.visit(visit), node: 0)) }, .seconds(90))
+        var warnings = 0
+        let simulation = Simulation(options)
+        simulation.cluster.world.onLog = { if $0.isWarning { warnings += 1 } }
+        #expect(simulation.run().violation == nil)
+        #expect(warnings > 0 || visit == .silence)
+    }
+
+    /// Sketches need several rungs then, and the oldest protocol has no handover.
+    @Test(arguments: [false, true])
+    func aCrowdIsComparedAndHandedOver(hasOlderNode: Bool) {
+        var cluster = world(1, .replicate)
+        cluster.traits = hasOlderNode ? [.olderNode] : []
+        var options = SimulationOptions(cluster: cluster)
+        options.script = { run in
+            for case .nomad(0, .become(let guise)) in FaultSchedule.drawn(cluster, duration: .seconds(20)).map(\.fault)
+            {
+                run.at(1, .nomad(0, .become(guise)))
+            }
+            run.at(2, .nomad(0, .bring(crowd: 150, apart: 45)))
+            run.at(40, .restart(node: 1, after: 1_000_000_000))
+            run.at(59) {
+                #expect(run.cluster.nodes.allSatisfy { $0.node?.inspectTables { $0.served.count } ?? 0 >= 135 })
+            }
+        }
+        options.stopAt = .seconds(60)
         #expect(Simulation(options).run().violation == nil)
     }
 

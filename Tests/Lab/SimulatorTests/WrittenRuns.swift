@@ -167,6 +167,15 @@ enum WrittenRuns {
         }
     }
 
+    /// Node 1 runs with timings of its own.
+    static func otherTimings(_ run: Simulation) { run.at(5, .oddity(.mistake(.timings, for: 100 * second), node: 0)) }
+
+    /// A key is written at node 2, and later edited in the file of node 1.
+    static func writtenThenEdited(_ run: Simulation) {
+        run.at(40, .command(.putKeyValue("edited/0", "value"), nodes: 2))
+        run.at(60, .oddity(.tampering(.edit(key: 0)), node: 0))
+    }
+
     /// Broker 1 dies.
     static func brokerDies(_ run: Simulation) { run.at(70, .powerLoss(.broker(0), restartAfter: nil)) }
 

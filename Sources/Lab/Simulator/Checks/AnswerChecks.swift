@@ -16,7 +16,7 @@ final class AnswerChecks: Invariant {
     private unowned let cluster: Cluster
     private let tables = RegisteredTables()
     private let hearsay: Hearsay
-    private let sharedKeyValues = SharedKeyValues()
+    let sharedKeyValues = SharedKeyValues()
     /// By node: its present life.
     private var lives: [Life?]
     /// Until then nothing has happened that could make the end of a connection say anything but that its broker is gone.
@@ -123,7 +123,8 @@ final class AnswerChecks: Invariant {
         }
         let gossip = server.inspectGossip { $0.settings }
         var keyValues = lives[node.index]?.oracle.model.keyValues ?? KeyValueModel()
-        if gossip?.replicatesKeyValues == true { keyValues.shared = sharedKeyValues }
+        // Of files that were tampered with, too, only that can be said.
+        if gossip?.replicatesKeyValues == true || cluster.tamperer != nil { keyValues.shared = sharedKeyValues }
         var model = NameServerModel(
             settings: settings, keyValues: keyValues, tables: tables, startedAt: node.startedByItsClock)
         let notices = Notices()

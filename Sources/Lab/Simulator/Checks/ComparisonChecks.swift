@@ -3,7 +3,7 @@ import GossipCore
 import NameServerCore
 import NameServerNode
 
-/// 16: what two nodes take for the difference of their sets is the difference.
+/// 16: what two nodes take for the difference of their sets is the difference, as far as they name it.
 final class TrueDifference: Invariant {
     let number = 16
     let name = "true difference"
@@ -21,8 +21,12 @@ final class TrueDifference: Invariant {
             if old?.comparedOwn == own, old?.comparedPeer == theirs { continue }
             guard let here = watch.sets[node.index][own], let there = watch.sets[other][theirs] else { continue }
             let (mine, its) = (Set(here), Set(there))
+            func isNamed(_ items: [UInt64], of real: Set<UInt64>) -> Bool {
+                real.intersection(items).count == items.count
+                    && items.count == min(real.count, GossipLimits.namedDifferences)
+            }
             let isTrue =
-                Set(peer.onlyHere) == mine.subtracting(its) && Set(peer.onlyThere) == its.subtracting(mine)
+                isNamed(peer.onlyHere, of: mine.subtracting(its)) && isNamed(peer.onlyThere, of: its.subtracting(mine))
             if isTrue { continue }
             return
                 "\(node.host.name) and \(peer.name): \(peer.onlyHere.count) and \(peer.onlyThere.count) items, really "

@@ -57,6 +57,8 @@ final class DifferencesAreTold: Invariant {
         let said = told.filter { [.missingHere, .missingThere, .content].contains($0.kind) }.map {
             "\($0.kind) \($0.replica?.label ?? "")"
         }.sorted()
+        // Of so many not all are named, and not at once.
+        if real.count > 1_000 { return said.isEmpty ? "reports none of \(real.count) differences" : nil }
         return said == real ? nil : "reports \(said), really \(real)"
     }
 

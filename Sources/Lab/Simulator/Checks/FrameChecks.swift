@@ -26,6 +26,7 @@ final class FrameChecks: Invariant {
     }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
+        if let name = watch.garbled { return fail(36, "nodes meet", "\(name) sends a frame that cannot be read") }
         guard let node, let look = watch.looks[node.index] else { return nil }
         for frame in watch.frames where frame.from == node.index && frame.life == look.life {
             let text = content(frame, look) ?? need(frame, look) ?? size(frame)
@@ -246,7 +247,10 @@ final class OneNodeAName: Invariant {
         if node != nil || watch.sharedNames.isEmpty { return nil }
         for node in cluster.nodes where node.host.pause == nil {
             for peer in watch.peers[node.index] where peer.isWitness {
-                guard watch.sharedNames.contains(peer.name) else { continue }
+                let bearers = cluster.nodes.filter { $0.node?.inspectGossip { $0.settings.node } == peer.name }
+                guard bearers.count(where: { $0.runs && cluster.world.isSound($0.host, node.host) }) > 1 else {
+                    continue
+                }
                 let key = "\(node.index) \(peer.name)"
                 believed[key, default: 0] += 1
                 if believed[key, default: 0] <= Self.grace { continue }
@@ -274,7 +278,9 @@ final class GossipCost: Invariant {
         guard let node, watch.isFresh[node.index], let look = watch.looks[node.index],
             let last = watch.before[node.index], last.life == look.life
         else { return nil }
-        let inputs = max(1, look.counters.framesReceived - last.counters.framesReceived)
+        // Each goodbye is told at once.
+        let goodbyes = look.tables.unregistrations - last.tables.unregistrations
+        let inputs = max(1, look.counters.framesReceived - last.counters.framesReceived + goodbyes)
         let frames = look.counters.framesSent - last.counters.framesSent + inputs
         let bytes =
             look.counters.bytesSent - last.counters.bytesSent + look.counters.bytesReceived

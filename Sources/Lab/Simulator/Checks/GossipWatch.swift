@@ -23,6 +23,8 @@ final class GossipWatch {
     private(set) var changes: [[(place: Int, old: InspectedPeer?)]]
     /// What the last event sent.
     private(set) var frames: [Frame] = []
+    /// A node that has sent a frame which cannot be read.
+    private(set) var garbled: String?
     /// By node, then broker; the newest last.
     private(set) var heard: [[[Heard]]]
     /// By node, then peer; emptied when the node restarts.
@@ -83,7 +85,13 @@ final class GossipWatch {
         aged = Array(repeating: 0, count: nodes)
         sets = Array(repeating: [:], count: nodes)
         world.onGossipFrame = { [unowned self] from, to, bytes in
-            guard from.index < nodes, to.index < nodes, let message = try? GossipMessage.decode(bytes) else { return }
+            guard from.index < nodes, to.index < nodes else { return }
+            guard let message = try? GossipMessage.decode(bytes) else {
+                // A full connection takes a part of one.
+                if (try? GossipFrame.first(in: bytes)) == .frame(length: bytes.count) { garbled = from.name }
+                return
+            }
+            cluster.stranger?.overhear(bytes, message)
             frames.append(
                 Frame(
                     from: from.index, to: to.index, life: cluster.nodes[from.index].starts, size: bytes.count,

@@ -43,7 +43,11 @@ final class NothingLeft: Invariant {
                 let (names, figures) = node.node?.inspectTables({ ($0.inspectedNames, $0.figures(now: node.host.now)) })
             else { continue }
             let up = cluster.brokers.filter { $0.isUp && $0.registers(at: node) }.map(\.replica)
+            let crowded = node.node?.inspectTables { tables in
+                Nomad.crowdTopics.count { tables.inspectIsNamed(topic: $0) }
+            }
             let counts = [
+                ("topics of a crowd", crowded ?? 0, 0),
                 ("live entries", figures.brokers, up.count), ("addresses", names.addresses, up.count),
                 ("names of groups", names.groups, Set(up.map(\.name)).count),
                 ("clusters", names.clusters, Set(up.map(\.cluster)).count),

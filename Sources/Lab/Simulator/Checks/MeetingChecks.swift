@@ -12,9 +12,9 @@ final class NodesMeet: Invariant {
     private var silent = Lasting()
 
     /// Three attempts to dial, each after the longest wait (gossip.md 2.6).
-    private static let dialling: Int64 = 21_000_000_000
+    static let dialling: Int64 = 21_000_000_000
     /// A link that is dead, and says nothing, is given up after three exchanges of 18 s at the worst.
-    private static let givingUp: Int64 = 54_000_000_000
+    static let givingUp: Int64 = 54_000_000_000
 
     init(_ watch: GossipWatch) { self.watch = watch }
 
@@ -25,6 +25,7 @@ final class NodesMeet: Invariant {
                 let pair = node.index * cluster.nodes.count + other.index
                 let may =
                     watch.calm.duration == 0 && node.runs && other.runs && cluster.world.isSound(node.host, other.host)
+                    && node.mayMeet(other)
                 let peers =
                     may
                     ? [
@@ -84,7 +85,7 @@ final class StatesInTime: Invariant {
     private func canBeFilled(_ node: SimulatedNode) -> Bool {
         let (cluster, peers) = (watch.cluster, watch.peers[node.index].filter(\.isLinked))
         return cluster.options.mode >= .protect && watch.time - node.startedAt > 2_000_000_000
-            && peers.contains(where: \.isWitness)
+            && peers.contains(where: \.isWitness) && cluster.options.olderNode?.version != 1
             && peers.allSatisfy { peer in
                 guard let other = watch.index(of: peer.name), let last = peer.lastExchange else { return false }
                 return node.host.now - last < .seconds(3) && cluster.world.isSound(node.host, cluster.nodes[other].host)
@@ -97,8 +98,4 @@ final class StatesInTime: Invariant {
             return !tokens.isEmpty && tokens.allSatisfy { tables.hearing(of: $0)?.isLate(at: node.host.now) == true }
         } == true
     }
-}
-
-extension SimulatedNode {
-    fileprivate var runs: Bool { isUp && host.pause == nil }
 }

@@ -160,7 +160,7 @@ final class OneView: Invariant {
 
 extension Questioner {
     /// Nil for a refusal.
-    fileprivate func read<Body: RemotingBody>(
+    func read<Body: RemotingBody>(
         _ type: Body.Type, _ code: Int32, _ fields: KeyValuePairs<String, String> = [:]
     ) -> Body? {
         guard let answer = ask(RemotingCommand(request: code, fields: fields)), answer.code == ResponseCode.success

@@ -110,6 +110,7 @@ final class PutAsideByMajority: Invariant {
 
     private func answers(_ other: SimulatedNode, to node: SimulatedNode) -> Bool {
         guard node.host.pause == nil, other.host.pause == nil, watch.looks[other.index] != nil,
+            watch.cluster.options.areBothNew(node.index, other.index),
             let peer = watch.peer(other.host.name, of: node.index)?.now, peer.isWitness, let last = peer.lastExchange
         else { return false }
         return node.host.now - last < .seconds(3)
@@ -136,7 +137,8 @@ final class DeadBrokersLeave: Invariant {
     init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
-        guard node == nil, cluster.options.mode >= .protect, cluster.nodes.count > 2 else { return nil }
+        guard node == nil, cluster.options.mode >= .protect, cluster.nodes.count > 2, cluster.options.olderNode == nil
+        else { return nil }
         let limit = (cluster.options.heartbeat * 34 / 30 + .seconds(3)).wholeNanoseconds
         for broker in cluster.brokers { noteLinks(of: broker, cluster) }
         guard watch.calm.duration > 2 * limit else { return nil }
@@ -204,7 +206,8 @@ final class HungBrokersLeave: Invariant {
     init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
-        guard node == nil, cluster.options.mode >= .protect, cluster.nodes.count > 1 else { return nil }
+        guard node == nil, cluster.options.mode >= .protect, cluster.nodes.count > 1, cluster.options.olderNode == nil
+        else { return nil }
         for broker in cluster.brokers {
             let reached = reachable.note(
                 broker.index, cluster.nodes.allSatisfy { hearsMachine($0, broker.index) }, at: watch.time)

@@ -100,6 +100,7 @@ public final class Simulation {
         afterChange = [NoZombies(), SameAsStock(cluster)] + ofTables
         var slow = Self.slowInvariants(cluster, watch)
         if let answers, options.cluster.mode >= .protect { slow.append(OneView(cluster, answers)) }
+        slow += Self.oddInvariants(cluster, watch, answers)
         invariants = [afterChange, afterGossip, slow, afterAnything].flatMap { $0 }
         options.script?(self)
     }
@@ -122,6 +123,18 @@ public final class Simulation {
             LearnedAsRegistered(watch), WritesArrive(watch), GoodbyesArrive(watch), ToldAsRegistered(watch),
             NodesMeet(watch), StatesInTime(watch),
         ]
+    }
+
+    /// Those of odd traits, which look once a second.
+    private static func oddInvariants(_ cluster: Cluster, _ watch: GossipWatch?, _ answers: AnswerChecks?)
+        -> [any Invariant]
+    {
+        let traits = cluster.options.traits
+        var all: [(any Invariant)?] = [cluster.stranger, cluster.tamperer]
+        if let watch, !traits.isDisjoint(with: [.mistakes, .strangers]) { all.append(MistakesAreTold(watch)) }
+        if let answers, traits.contains(.refusals) { all.append(Refusals(cluster, answers)) }
+        if let answers, traits.contains(.accounts) { all += [TrueAccounts(cluster, answers), EventsTellAll(cluster)] }
+        return all.compactMap { $0 }
     }
 
     /// Runs everything once and tears the world down.

@@ -136,6 +136,9 @@ final class WritesUntouched: Invariant {
             node.node.map { (node.host.name, $0.inspectTables { $0.keyValueDigest(hash: SimulatedNode.hash) }) }
         }
         guard let first = all.first, let other = all.first(where: { $0.1 != first.1 }) else { return nil }
+        // What nobody can decide is named, key by key.
+        let isNamed = cluster.nodes.contains { $0.reportedDivergences.contains { $0.advice.contains("once more") } }
+        if isNamed, cluster.tamperer?.lastAt != nil { return nil }
         return "\(first.0) and \(other.0) have other key-values"
     }
 }

@@ -84,6 +84,12 @@ final class WritesArrive: Invariant {
         let deeds = watch.cluster.administrator.deeds
         let deed = deeds[number]
         guard deed.isAcknowledged, let subject = deed.command.subject else { return nil }
+        // A value that has lost its stamp gives way only to a write that is later by the clocks.
+        if case .key = subject, let tampered = watch.cluster.tamperer?.lastAt,
+            !areClocksRight || deed.time - tampered <= 3 * Self.skew
+        {
+            return nil
+        }
         let isLatest = deeds.enumerated().allSatisfy { place, other in
             if other.command.subject != subject || other.time == deed.time && other.command == deed.command {
                 return true
@@ -128,10 +134,10 @@ extension SimulatedNode {
 }
 
 extension OperatorCommand {
-    fileprivate enum Subject: Equatable { case key(String), permission(broker: String) }
+    enum Subject: Equatable { case key(String), permission(broker: String) }
 
     /// What it writes, of that which may be replicated.
-    fileprivate var subject: Subject? {
+    var subject: Subject? {
         switch self {
         case .putKeyValue(let key, _), .deleteKeyValue(let key): .key(key)
         case .wipeWritePermission(let broker), .addWritePermission(let broker): .permission(broker: broker)

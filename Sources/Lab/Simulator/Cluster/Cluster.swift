@@ -18,6 +18,8 @@ public final class Cluster {
     public private(set) var clients: [SimulatedClient] = []
     /// The administrator.
     public private(set) var administrator: Operator!
+    /// In worlds with the traits `strangers` and `tampering`.
+    private(set) var stranger: Stranger?, tamperer: Tamperer?
     /// What really happened, for the checks.
     public private(set) var truth: Truth!
     /// Which nodes each node lists as its peers, in ascending order.
@@ -72,7 +74,16 @@ public final class Cluster {
             let host = makeHost("nomad-\(index + 1)", "10.4.\(index / 250).\(index % 250 + 1)", &random)
             nomads.append(Nomad(index, on: host, nameServers: nameServers, options: options, seed: random.next()))
         }
+        addOddities(&random)
         truth = Truth(self)
+    }
+
+    private func addOddities(_ random: inout SeededGenerator) {
+        if options.traits.contains(.strangers) {
+            stranger = Stranger(on: makeHost("stranger", "10.8.0.1", &random), seed: random.next())
+        }
+        if options.traits.contains(.tampering) { tamperer = Tamperer(self) }
+        if options.traits.contains(.olderNode) { world.translateGossip = options.asSpoken }
     }
 
     private func makeHost(_ name: String, _ ip: String, _ random: inout SeededGenerator) -> Host {

@@ -41,6 +41,8 @@ public enum NomadAct: Hashable, Sendable {
     case drop(topics: Range<Int>)
     /// Speaks only to the nodes whose bit is set; connections stay open.
     case reach(nodes: UInt64)
+    /// From now on so many masters register over its connections, too; the first ones, those `apart`, each at one node only.
+    case bring(crowd: Int, apart: Int)
 }
 
 /// A broker that changes who it is, and registers in the less usual ways.
@@ -52,6 +54,7 @@ final class Nomad: SimulatedMachine {
     private var connections: [RemotingConnection] = []
     private var timer: (any PlatformTimer)?
     private var reach = UInt64.max
+    private var crowd = (count: 0, apart: 0)
     /// Variants by the topics' numbers.
     private var topics: [Int: Int32] = [0: 0, 1: 0, 2: 0]
     private var version = DataVersion.zero
@@ -63,6 +66,9 @@ final class Nomad: SimulatedMachine {
 
     /// Those whose names are as long as RocketMQ allows.
     static let longTopics = 1_000..<1_520
+
+    /// Those of every member of a crowd, and of nobody else.
+    static let crowdTopics = ["crowded-0", "crowded-1"]
 
     /// The first ones are those that all brokers have.
     static func topic(_ number: Int) -> String {
@@ -97,7 +103,10 @@ final class Nomad: SimulatedMachine {
             change()
             beat()
         case .leave(let saysGoodbye):
-            if saysGoodbye { send(RequestCode.unregisterBroker) }
+            if saysGoodbye {
+                send(RequestCode.unregisterBroker)
+                sendForCrowd(RequestCode.unregisterBroker)
+            }
             kill()
         case .set(let numbers, let variant):
             for number in numbers { topics[number] = variant }
@@ -107,6 +116,9 @@ final class Nomad: SimulatedMachine {
             for number in numbers { topics[number] = nil }
             change()
         case .reach(let nodes): reach = nodes
+        case .bring(let count, let apart):
+            crowd = (count, apart)
+            sendForCrowd(RequestCode.registerBroker)
         }
     }
 
@@ -129,6 +141,7 @@ final class Nomad: SimulatedMachine {
         case 1: send(RequestCode.queryDataVersion, version.encoded())
         default: table.forEach(register)
         }
+        sendForCrowd(RequestCode.registerBroker)
     }
 
     // MARK: Requests
@@ -156,8 +169,26 @@ final class Nomad: SimulatedMachine {
 
     private func register(_ body: [UInt8]) { send(RequestCode.registerBroker, body) }
 
+    private func sendForCrowd(_ code: Int32) {
+        guard var member = guise, crowd.count > 0 else { return }
+        let body = RegistrationBody.encode(
+            topics: Self.crowdTopics.map { TopicConfig($0, readQueues: 4, writeQueues: 4) },
+            dataVersion: DataVersion(counter: 1, timestamp: 1, stateVersion: 0), filterServers: [], compressed: false,
+            version: release, mappingInfos: [])
+        (member.id, member.cluster) = (0, DailyLife.clusters[0])
+        for number in 0..<crowd.count {
+            (member.name, member.address) = ("crowd-\(number)", "10.7.\(number / 250).\(number % 250 + 1):10911")
+            var request = request(code, code == RequestCode.registerBroker ? body : [], as: member)
+            request["compressed"] = nil
+            send(request, to: number < crowd.apart ? 1 << (number % min(connections.count, 64)) : .max)
+        }
+    }
+
     private func send(_ code: Int32, _ body: [UInt8] = []) {
-        guard let guise else { return }
+        if let guise { send(request(code, body, as: guise), to: .max) }
+    }
+
+    private func request(_ code: Int32, _ body: [UInt8], as guise: Guise) -> RemotingCommand {
         var request = RemotingCommand(
             request: code,
             fields: [
@@ -172,7 +203,11 @@ final class Nomad: SimulatedMachine {
             request["__ZONE_NAME"] = guise.zone
             request["heartbeatTimeoutMillis"] = guise.timeoutSeconds.map { "\($0 * 1_000)" }
         }
-        for (node, connection) in connections.enumerated() where reach >> UInt64(node % 64) & 1 == 1 {
+        return request
+    }
+
+    private func send(_ request: RemotingCommand, to nodes: UInt64) {
+        for (node, connection) in connections.enumerated() where (reach & nodes) >> UInt64(node % 64) & 1 == 1 {
             connection.call(request, timeout: .seconds(24)) { _ in }
         }
     }

@@ -29,6 +29,13 @@ public final class SimulatedNode: SimulatedMachine {
     /// Changes what the process is told at its next starts; not its shadow.
     public var adjust: ((inout NodeOptions) -> Void)?
 
+    /// What is wrong with that.
+    var mistake: Mistake?
+    /// What the running process was told.
+    private(set) var startedWith: NodeOptions?
+    /// Whether it does anything.
+    var runs: Bool { isUp && host.pause == nil }
+
     private let hasShadow: Bool
     private let makeOptions: (SimulatedNode, _ isShadow: Bool) -> NodeOptions
 
@@ -64,7 +71,14 @@ public final class SimulatedNode: SimulatedMachine {
 
     private func makeNode(on platform: SimulatedPlatform) -> NameServerNode {
         var options = makeOptions(self, platform.isShadow)
-        if !platform.isShadow { adjust?(&options) }
+        if !platform.isShadow {
+            adjust?(&options)
+            if var gossip = options.gossip, let mistake {
+                mistake.apply(to: &gossip, ofNode: index)
+                options.gossip = gossip
+            }
+            startedWith = options
+        }
         do throws(PlatformError) {
             let node = try NameServerNode(
                 platform: platform, options: options, logger: host.world.logger(for: host, platform.isShadow))

@@ -22,6 +22,28 @@ public enum Trait: String, CaseIterable, Sendable {
     /// Nothing befalls networks or clocks, so that every answer is known exactly.
     case calm
 
+    // Odd ones (Oddities/).
+    /// Nothing goes wrong but incidents, one after the other, each after a calm.
+    case drills
+    /// A nomad brings hundreds of brokers along for a while.
+    case crowds
+    /// One node speaks an older protocol of gossip with the others.
+    case olderNode
+    /// See `Visit`, `Mistake` and `Tampering`.
+    case strangers, mistakes, tampering
+    /// Nodes store what requests change of their settings, or know that they cannot.
+    case storedSettings
+    /// Nodes are asked for too much (37), and for their accounts of themselves (38).
+    case refusals, accounts
+
+    /// Only one world in six has any of these, and then each with even chances.
+    private static let odd: Set<Trait> = [
+        .drills, .crowds, .olderNode, .strangers, .mistakes, .tampering, .storedSettings, .refusals, .accounts,
+    ]
+
+    /// Whether it is one of those.
+    public var isOdd: Bool { Self.odd.contains(self) }
+
     /// RocketMQ's settings, and what they are where the trait is.
     static let properties: [(trait: Trait, value: Bool)] = [
         (.supportActingMaster, true), (.orderMessageEnable, true), (.returnOrderTopicConfigToBroker, false),
@@ -45,11 +67,12 @@ extension ClusterOptions {
     /// Lets the seed decide how many brokers there are, 3 to 60 and mostly few, and which traits the world has.
     public mutating func drawWorld() {
         var random = SeededGenerator(seed: seed ^ 0x57_4F52_4C44)
-        traits = Set(Trait.allCases.filter { random.below($0.rarity) == 0 })
+        traits = Set(Trait.allCases.filter { !$0.isOdd && random.below($0.rarity) == 0 })
         // Each piece of a table would delete the others.
         if traits.contains(.deleteTopicWithBrokerRegistration) { traits.remove(.split) }
         brokers = 3 + random.below(random.below(30) == 0 ? 58 : 4)
         nomads = 1 + random.below(4)
+        if random.below(6) == 0 { traits.formUnion(Trait.allCases.filter { $0.isOdd && random.below(2) == 0 }) }
         hasOwnTimeouts = hasOwnTimeouts || traits.contains(.ownTimeouts)
     }
 
@@ -76,6 +99,14 @@ extension ClusterOptions {
     func applyTraits(to options: inout NodeOptions) {
         if traits.contains(.tightLimits) {
             (options.limits.routeCacheBytes, options.limits.inlineBodyBytes) = (4 << 10, 8 << 10)
+        }
+        if traits.contains(.refusals) {
+            (options.limits.clusters, options.limits.keyValueBytes) = (Refusals.clusters, Refusals.keyValueBytes)
+        }
+        if traits.contains(.storedSettings) {
+            let keys = ["orderMessageEnable": "nodes.orderMessageEnable"]
+            options.properties.origin = SettingsOrigin(file: has(.storedSettings, 0) ? "cluster.yaml" : nil, keys: keys)
+            if has(.storedSettings, 1) { options.properties.configStorePath = "namesrv.properties" }
         }
         if traits.contains(.discovery) {
             options.gossip?.settings.peers = []

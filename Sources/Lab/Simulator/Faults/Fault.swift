@@ -63,6 +63,8 @@ public enum Fault: Hashable, Sendable {
     case nomad(Int, NomadAct)
     /// SIGTERM: a node takes leave of its peers and writes its files; it starts again after a while.
     case restart(node: Int, after: Int64)
+    /// Something that few clusters ever meet.
+    case oddity(Oddity, node: Int)
 }
 
 /// A fault with its time and its number in the schedule.
@@ -115,6 +117,7 @@ extension Fault: CustomStringConvertible {
         case .command(let command, let nodes): "operator: \(command) at nodes of mask \(nodes)"
         case .topics(let broker, let creates): "b-\(broker + 1) \(creates ? "creates" : "changes") a topic"
         case .restart(let node, let after): "ns-\(node + 1) stops\(Fault.back(after))"
+        case .oddity(let oddity, let node): "ns-\(node + 1): \(oddity)"
         case .nomad(let nomad, let act): "nomad-\(nomad + 1): \(act)"
         case .dropTopic(let broker): "b-\(broker + 1) drops a topic"
         case .fullDisk(let node, let time): "ns-\(node + 1)'s disk is full for \(seconds(time))"

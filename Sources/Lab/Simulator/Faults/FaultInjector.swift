@@ -80,6 +80,7 @@ public final class FaultInjector {
             }
         case .topics(let broker, let creates): cluster.brokers[broker].changeTopics(creates: creates)
         case .nomad(let nomad, let act): cluster.nomads[nomad].perform(act)
+        case .oddity(let oddity, let node): apply(oddity, to: cluster.nodes[node])
         case .dropTopic(let broker): cluster.brokers[broker].dropTopic()
         case .fullDisk(let node, let time):
             let platforms = [cluster.nodes[node].platform, cluster.nodes[node].platform?.shadow]
@@ -116,6 +117,22 @@ public final class FaultInjector {
     }
 
     // MARK: Machines
+
+    private func apply(_ oddity: Oddity, to node: SimulatedNode) {
+        func restart(with mistake: Mistake?) {
+            node.kill()
+            node.mistake = mistake
+            node.start()
+        }
+        switch oddity {
+        case .visit(let visit): cluster.stranger?.pay(visit, to: node)
+        case .mistake(let mistake, let time):
+            restart(with: mistake)
+            last(time) { restart(with: nil) }
+        case .tampering(let tampering): cluster.tamperer?.tamper(tampering, with: node)
+        case .week: cluster.tamperer?.letWeekPass()
+        }
+    }
 
     private func stop(_ machine: SimulatedMachine, for time: Int64?) {
         machine.stop()

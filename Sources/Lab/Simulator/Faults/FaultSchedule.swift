@@ -36,12 +36,13 @@ public struct FaultSchedule {
         if options.traits.contains(.calm) { kinds = [.kill, .stop, .wallStep, .command, .topics, .fullDisk] }
         if below(3) > 0 { kinds = (0..<(2 + below(5))).map { _ in kinds[below(kinds.count)] } }
         var faults: [(time: Int64, fault: Fault)] = []
-        for _ in 0..<count {
+        for _ in 0..<count where !options.traits.contains(.drills) {
             // The first seconds belong to the start.
             let time = 5_000_000_000 + Int64(random.next() % UInt64(max(end - 5_000_000_000, 1)))
             faults.append((time, draw(kinds[below(kinds.count)])))
         }
         faults += DailyLife.drawn(options, until: end) + Incidents.drawn(options, until: end)
+        faults += Oddities.drawn(options, until: end)
         let sorted = faults.enumerated().sorted { ($0.element.time, $0.offset) < ($1.element.time, $1.offset) }
         return sorted.enumerated().map { number, item in
             ScheduledFault(number: number + 1, time: item.element.time, fault: item.element.fault)

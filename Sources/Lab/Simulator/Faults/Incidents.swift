@@ -11,10 +11,14 @@ struct Incidents {
     /// Nanoseconds between two, on average.
     private static let interval: Int64 = 400_000_000_000
 
-    /// In no order; for every second drawn world that is not calm.
+    /// What gossip must do is owed only after a calm, of 135 s at the most.
+    private static let calm: Int64 = 140_000_000_000
+
+    /// In no order; for drills, and for every second drawn world that is not calm.
     static func drawn(_ options: ClusterOptions, until end: Int64) -> [(time: Int64, fault: Fault)] {
-        guard options.nomads > 0, !options.traits.contains(.calm) else { return [] }
         var incidents = Incidents(options, SeededGenerator(seed: options.seed ^ 0x494E_4349))
+        if options.traits.contains(.drills) { return incidents.drills(until: end) }
+        guard options.nomads > 0, !options.traits.contains(.calm) else { return [] }
         if incidents.random.below(2) == 0 { return [] }
         for _ in 0..<max(1, end / interval) {
             incidents.time = Int64(incidents.random.below(Int(end)))
@@ -68,6 +72,54 @@ struct Incidents {
                 .pause(.broker(broker), .process, for: span(20, 200), timersFirst: false, wallCatchesUp: true), after: 0
             )
             add(.reset(.broker(broker), .node(node)), after: span(0, 30))
+        }
+    }
+
+    private mutating func drills(until end: Int64) -> [(time: Int64, fault: Fault)] {
+        while time < end {
+            time += Self.calm + span(0, 60)
+            if random.below(3) == 0 { draw() } else { drawFine() }
+            time += span(30, 120)
+        }
+        return faults.filter { $0.time < end }
+    }
+
+    /// Those that show nothing while other faults are about.
+    private mutating func drawFine() {
+        let (node, broker) = (random.below(options.nodes), random.below(options.brokers))
+        let (next, last) = ((node + 1) % options.nodes, (node + 2) % options.nodes)
+        func pause(_ machine: Machine, _ kind: HostPause, for time: Int64) -> Fault {
+            .pause(machine, kind, for: time, timersFirst: false, wallCatchesUp: true)
+        }
+        switch random.below(7) {
+        case 0:  // A process hangs, and its machine answers.
+            add(pause(.broker(broker), .process, for: span(60, 120)), after: 0)
+        case 1:  // The last heartbeat of a broker waits for a node that stands still.
+            add(pause(.node(node), .process, for: span(200, 300)), after: 0)
+            add(.powerLoss(.broker(broker), restartAfter: span(400, 450)), after: span(30, 60))
+        case 2:  // One node has listened in vain, another stood still, a third is away.
+            cut(broker, from: node, for: span(80, 100))
+            add(.partition(.node(node), .node(last), for: span(80, 100)), after: 0)
+            add(pause(.node(next), .machine(clockRuns: true), for: span(42, 50)), after: 0)
+            cut(broker, from: next, for: span(55, 70))
+        case 3:  // Nodes restart in turn, and brokers are slow to come back to them.
+            for each in 0..<options.nodes {
+                add(.kill(.node(each), restartAfter: span(0, 2)), after: span(2, 6))
+                for broker in 0..<options.brokers {
+                    add(.partition(.broker(broker), .node(each), for: span(20, 30)), after: 0)
+                }
+            }
+        case 4:  // A node hears nobody for long, while a broker changes.
+            for each in 0..<options.brokers { cut(each, from: node, for: span(250, 300)) }
+            add(.topics(broker: broker, creates: random.below(2) == 0), after: span(100, 200))
+        case 5:  // A goodbye overtakes a registration on its way to a node that the goodbye never reaches.
+            add(.slow(.broker(broker), .node(node), latency: 1_500_000_000, for: span(5, 20)), after: 0)
+            add(.topics(broker: broker, creates: true), after: span(0, 1))
+            add(.stop(broker: broker, restartAfter: span(150, 200)), after: 200_000_000)
+            add(.partition(.broker(broker), .node(node), for: span(150, 200)), after: 1_400_000_000)
+        default:  // All brokers are dark for a while; later one dies alone.
+            for each in 0..<options.brokers { add(.powerLoss(.broker(each), restartAfter: span(50, 70)), after: 0) }
+            add(.powerLoss(.broker(broker), restartAfter: span(60, 100)), after: span(150, 220))
         }
     }
 

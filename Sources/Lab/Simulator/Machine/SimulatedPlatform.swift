@@ -48,7 +48,8 @@ public final class SimulatedPlatform: Platform {
     private var armedAt = Int64.max
     private let wake = Wake()
     /// Where this process's file store looks: a shadow has files of its own.
-    var filePrefix: String { isShadow ? "shadow:" : "" }
+    var filePrefix: String { isShadow ? Self.shadowPrefix : "" }
+    static let shadowPrefix = "shadow:"
 
     /// Starts a process on a host that has power.
     ///

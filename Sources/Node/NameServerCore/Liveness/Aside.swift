@@ -34,6 +34,7 @@ extension NameServer {
 
     mutating func bringBack(_ live: LiveID, _ cause: String, _ arrival: Arrival, _ directives: inout [Directive]) {
         tables.setAside(live, nil)
+        if planted(.returnUntold) { return }
         let broker = identity(of: live)
         note(.broughtBack, broker, "\(broker.label) is back in the answers: \(cause)", arrival, &directives)
     }

@@ -101,7 +101,7 @@ extension NameServer {
         if longest > limits.nameBytes {
             return "a name of \(longest) bytes is above the limit of \(limits.nameBytes)"
         }
-        if standing.live == nil, tables.liveCount >= limits.brokers {
+        if standing.live == nil, tables.liveCount >= limits.brokers + (planted(.oneBrokerMore) ? 1 : 0) {
             return "the limit of \(limits.brokers) brokers is reached"
         }
         if tables.clusterCount >= limits.clusters, !tables.exists(registration.names.cluster) {

@@ -12,6 +12,11 @@ extension NameServer {
         (tables.groupNames.count, tables.addressNames.count, tables.clusterNames.count)
     }
 
+    /// The same of one topic.
+    public func inspectIsNamed(topic: String) -> Bool {
+        topic.withBytes { tables.topicNames.lookup($0) != nil || hearsay.topicNames.lookup($0) != nil }
+    }
+
     /// Whether routes and cluster views name the replica at this address, first-hand or learned.
     public func serves(_ replica: ReplicaIdentity) -> Bool {
         guard let group = replica.name.withBytes({ shownGroup(named: $0) }) else { return false }
