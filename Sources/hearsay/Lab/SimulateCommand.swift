@@ -23,6 +23,7 @@ struct SimulateCommand: ParsableCommand {
     @Option(help: "The seed; with --seeds the first one. Default: drawn, or 1 with --seeds.") var seed: UInt64?
     @Option(help: "Run this many seeds.") var seeds: Int?
     @Option(help: "Seeds at once, with --seeds. Default: one a processor.") var jobs: Int?
+    @Flag(help: "With --seeds: only those of them that draw an odd world, one in six.") var odd = false
     @Option(help: "NameServer nodes.") var nodes = 3
     @Option(
         help:
@@ -57,6 +58,7 @@ struct SimulateCommand: ParsableCommand {
         guard seeds ?? 1 >= 1 else { throw ValidationError("--seeds must be 1 or more") }
         guard (1...1_000).contains(jobs ?? 1) else { throw ValidationError("--jobs must be 1 to 1000") }
         guard seeds == nil || !trace else { throw ValidationError("--trace is for one seed") }
+        guard !odd || seeds != nil else { throw ValidationError("--odd chooses among --seeds") }
         guard degree.map({ $0 >= 2 && $0.isMultiple(of: 2) && $0 <= 64 }) ?? true else {
             throw ValidationError("--degree must be an even number, 2 to 64")
         }
@@ -136,17 +138,21 @@ struct SimulateCommand: ParsableCommand {
         var failed: [UInt64] = []
         var (events, simulated) = (0, Int64(0))
         let (options, watchdog) = (try simulations(), Watchdog())
+        let odds =
+            odd ? (first..<first + UInt64(count)).filter { options($0).cluster.traits.contains(where: \.isOdd) } : nil
+        let runs = odds?.count ?? count
+        let seedOf = { @Sendable (number: Int) in odds?[number] ?? first + UInt64(number) }
         #if PLANTED_BUGS
         let plant = plant
         let play = { @Sendable (number: Int) in
             // What a task's thread knows of the bug, others do not.
-            PlantedBug.$active.withValue(plant) { watchdog.run(Simulation(options(first + UInt64(number)))) }
+            PlantedBug.$active.withValue(plant) { watchdog.run(Simulation(options(seedOf(number)))) }
         }
         #else
-        let play = { @Sendable (number: Int) in watchdog.run(Simulation(options(first + UInt64(number)))) }
+        let play = { @Sendable (number: Int) in watchdog.run(Simulation(options(seedOf(number)))) }
         #endif
-        inOrder(count, threads: jobs ?? processorCount, work: play) { number, result in
-            let seed = first + UInt64(number)
+        inOrder(runs, threads: jobs ?? processorCount, work: play) { number, result in
+            let seed = seedOf(number)
             events += result.events
             simulated += result.time
             if json { printJSON(Summary(seed: seed, result, reproduction(seed, result))) }
@@ -159,13 +165,13 @@ struct SimulateCommand: ParsableCommand {
             }
             if clock.now - shown >= .seconds(1) {
                 shown = clock.now
-                printError("\(number + 1) of \(count) seeds, \(failed.count) failed")
+                printError("\(number + 1) of \(runs) seeds, \(failed.count) failed")
             }
         }
         if !json {
             let hours = oneDecimal(Double(simulated) / 3.6e12)
             printLine(
-                "\(count) seeds from \(first), \(failed.count) failed; \(hours) simulated hours, \(events) events in "
+                "\(odd ? "\(runs) odd of " : "")\(count) seeds from \(first), \(failed.count) failed; \(hours) simulated hours, \(events) events in "
                     + "\(oneDecimal((clock.now - start).seconds)) s")
         }
         if !failed.isEmpty { throw ExitCode(1) }

@@ -33,6 +33,13 @@ import Testing
         #expect(sweeps[0] == sweeps[1] && sweeps[0].count == 3)
     }
 
+    /// Seeds, and how many of them are odd.
+    @Test(arguments: [("1", 0), ("20", 1)])
+    func oddWorldsAreChosen(seeds: String, odd: Int) throws {
+        let sweep = try simulate("--seed", "2", "--seeds", seeds, "--odd", "--duration", "10s")
+        #expect(sweep.lines.last?.hasPrefix("\(odd) odd of \(seeds) seeds from 2, 0 failed") == true, "\(sweep.lines)")
+    }
+
     /// The faults come first, then the verdict; a sweep ends with its summary.
     @Test func printsFaultsFirst() throws {
         let one = try simulate("--seed", "2", "--duration", "2m")

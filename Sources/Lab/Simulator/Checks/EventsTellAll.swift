@@ -29,8 +29,7 @@ final class EventsTellAll: Invariant {
     private func follow(_ tables: borrowing NameServer, of node: SimulatedNode, _ cluster: Cluster) -> String? {
         var (life, sequence, told) = read[node.index]
         if life != node.starts { (sequence, told) = (0, [:]) }
-        let page = JSONWriter.object(.standard) { tables.encodeEvents(since: sequence, to: &$0) }
-        guard let events = page.withUnsafeBytes({ try? JSONReader.decode(Page.self, from: $0) })?.events else {
+        guard let events = events(since: sequence, tables, node.host.now) else {
             return "the events of \(node.host.name) cannot be read"
         }
         for event in events {
@@ -52,5 +51,11 @@ final class EventsTellAll: Invariant {
         return cluster.brokers.first { told[$0.replica.address] != real[$0.replica.address] }.map {
             "the events of \(node.host.name) do not tell what became of \($0.replica.label)"
         }
+    }
+
+    private func events(since sequence: UInt64, _ tables: borrowing NameServer, _ now: Instant) -> [Page.Event]? {
+        if tables.figures(now: now).lastEvent == sequence { return [] }
+        let page = JSONWriter.object(.standard) { tables.encodeEvents(since: sequence, to: &$0) }
+        return page.withUnsafeBytes { try? JSONReader.decode(Page.self, from: $0) }?.events
     }
 }

@@ -4,7 +4,7 @@ import GossipCore
 import NameServerCore
 import NameServerNode
 
-/// 7, 11, 12, 17, 21, 27 and 28: what may be sent, and by whom. Looks at every frame on the way out.
+/// 7, 11, 12, 17, 21, 27, 28 and 36: what may be sent, and by whom. Looks at every frame on the way out.
 final class FrameChecks: Invariant {
     private(set) var number = 7
     private(set) var name = ""

@@ -47,7 +47,9 @@ final class MistakesAreTold: Invariant {
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         guard watch.sharedNames.isEmpty else { return nil }
         for node in cluster.nodes {
-            let reported = node.reportedDivergences.filter { $0.kind == .configuration }.map(\.peer)
+            let reported = (node.node?.inspectGossip { $0.figures(now: node.host.now).peers } ?? []).filter {
+                $0.divergences[.configuration] != nil
+            }.map(\.name)
             for other in cluster.nodes where other !== node {
                 let mayMeet = node.mayMeet(other)
                 if !mayMeet, watch.exchangedAt[node.index][other.index] ?? 0 > max(node.startedAt, other.startedAt) {

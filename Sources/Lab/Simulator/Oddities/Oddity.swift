@@ -32,7 +32,9 @@ struct Oddities {
             for _ in 0..<8 { oddities.add { .visit($0.pick(Visit.allCases)) } }
         }
         if options.traits.contains(.mistakes), options.mode != .off {
-            oddities.add { .mistake($0.pick(Mistake.allCases), for: Int64($0.below(300_000_000_000))) }
+            // Of two nodes of one name alone, neither has a peer.
+            let mistakes = Mistake.allCases.filter { $0 != .name || options.nodes > 2 }
+            oddities.add { .mistake($0.pick(mistakes), for: Int64($0.below(300_000_000_000))) }
         }
         return oddities.faults.filter { $0.time < end }
     }
@@ -45,7 +47,7 @@ struct Oddities {
 
     /// Enough for sketches to be worth while, seldom more than one exchange asks about or one frame lists. A node restarts meanwhile.
     private mutating func drawCrowd() {
-        let count = random.below(8) > 0 ? random.pick([60, 150, 400]) : random.below(6) > 0 ? 1_100 : 4_400
+        let count = random.below(24) > 0 ? random.pick([60, 60, 150, 150, 400]) : random.below(6) > 0 ? 1_100 : 4_400
         let (start, stay) = (moment(), Int64(10_000_000_000 + random.below(90_000_000_000)))
         faults.append((start, .nomad(0, .bring(crowd: count, apart: random.pick([0, 6, 30, count])))))
         faults.append((start + stay / 2, .restart(node: random.below(options.nodes), after: 1_000_000_000)))
@@ -69,6 +71,8 @@ struct Oddities {
                 ))
         }
         if random.below(3) == 0 { add { _ in .week } }
+        // More than one frame of writes holds.
+        if random.below(10) == 0 { add { _ in .tampering(.add(keys: 1_100)) } }
     }
 }
 

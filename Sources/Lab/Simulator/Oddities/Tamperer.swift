@@ -11,13 +11,15 @@ public enum Tampering: Hashable, Sendable {
     case edit(key: Int), add(keys: Int)
     /// kvConfig.json is deleted, or cut short.
     case deletion, cut
-    /// Bytes that are no record stand in front of the journal's last ones; the file of stamps has lost its end.
+    /// The journal ends in bytes that are no record; the file of stamps has lost its end.
     case journal, stamps
 
     /// Clients never ask for it, and operators never write its last key.
     static let namespace = "edited"
     static let keys = 3
-    static let others: [Tampering] = [.add(keys: 100), .add(keys: 1_100), .deletion, .cut, .journal, .stamps]
+    static let others: [Tampering] = [.add(keys: 100), .deletion, .cut, .journal, .stamps]
+
+    fileprivate var sparesStamps: Bool { ![.deletion, .cut, .stamps].contains(self) }
 }
 
 /// Tampers, and checks 24 of it: a node starts with what its files say, and an edited value gives way to no write of before.
@@ -32,13 +34,15 @@ final class Tamperer: Invariant {
     private var edits: [(node: SimulatedNode, key: String, value: String, deeds: Int)] = []
     private var count = 0
     private static let path = "kvConfig.json"
+    /// In milliseconds.
+    private static let week: Int64 = 7 * 86_400_000
     private typealias Table = [String: [String: String]]
 
     init(_ cluster: Cluster) { self.cluster = cluster }
 
     func letWeekPass() {
         lastAt = cluster.world.time
-        for node in cluster.nodes { node.host.stepWallClock(by: 8 * 86_400_000_000_000) }
+        for node in cluster.nodes { node.host.stepWallClock(by: Self.week * 1_000_000 * 8 / 7) }
     }
 
     func tamper(_ tampering: Tampering, with node: SimulatedNode) {
@@ -76,7 +80,11 @@ final class Tamperer: Invariant {
         case .journal: host.files[Self.path + ".journal"]?.append(contentsOf: [0xFF, 0, 0x7F])
         case .stamps: host.files[Self.path + ".stamps"] = host.files[Self.path + ".stamps"]?.dropLast()
         }
+        let before = stamps(at: node)
         restart(node)
+        if tampering.sparesStamps, stamps(at: node).contains(where: { before[$0.key] ?? $0.value != $0.value }) {
+            complaint = "\(node.host.name) has lost the stamp of a value, after \(tampering)"
+        }
         if !Self.fits(node.keyValues, expected, mayLack: mayLack) {
             complaint = "\(node.host.name) starts with other key-values than its files have, after \(tampering)"
         }
@@ -89,6 +97,13 @@ final class Tamperer: Invariant {
         return (0..<Tampering.keys).map { "\($0)" }.first {
             held[$0] != stored[$0] && deeds(on: $0).allSatisfy(\.isAcknowledged)
         }
+    }
+
+    /// By value: each is written once.
+    private func stamps(at node: SimulatedNode) -> [String: UInt64] {
+        let stamps = node.node?.inspectGossip { $0.inspectedStamps } ?? [:]
+        let values = node.keyValues[Tampering.namespace] ?? [:]
+        return Dictionary(values.map { ($0.value, stamps["\(Tampering.namespace)/\($0.key)"] ?? 0) }) { $1 }
     }
 
     /// Its shadow finds the same.
@@ -130,5 +145,19 @@ final class Tamperer: Invariant {
             return "\(edit.node.host.name) gives up the edited key \(edit.key), which nobody has written since"
         }
         return complaint
+    }
+
+    /// Deletions are forgotten after a week.
+    func checkAfterHealing(_ cluster: Cluster) -> String? {
+        for node in cluster.nodes {
+            let (values, forgotten) = (node.keyValues, node.host.wallTime.milliseconds - Self.week)
+            let stamps = node.node?.inspectGossip { $0.inspectedStamps } ?? [:]
+            for (name, stamp) in stamps.sorted(by: { $0.key < $1.key }) {
+                let place = OperatorCommand.place(of: name)
+                guard stamp > 0, stamp >> 16 < forgotten, values[place.namespace]?[place.key] == nil else { continue }
+                return "\(node.host.name) still remembers the deletion of \(name)"
+            }
+        }
+        return nil
     }
 }

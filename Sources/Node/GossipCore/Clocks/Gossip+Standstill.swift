@@ -40,7 +40,7 @@ extension Gossip {
             let entry = own.replica(hash: replica), standstill?.onlyHere?.contains(entry.item) == false,
             let hearing = tables.hearing(of: entry.token), hearing.lastHeard < end
         else { return }
-        // In mode observe a node that stood still itself has dropped everybody.
+        // In mode observe a node whose clock stood still, too, has dropped everybody.
         guard peers[peer].isWitness, peers[peer].session.digest?.mode != .observe,
             peers[peer].startedAt + settings.brokersReturn < end
         else { return }
