@@ -54,6 +54,15 @@ import Testing
         #expect(node.topicList() == #"{"topicList":["B","X"]}"#)
     }
 
+    /// What has come and gone is cleared out of the list as a further topic comes.
+    @Test func everyTopicIsListedHoweverOftenItWasLearnedBefore() {
+        let node = CoreNode.tracking()
+        for round in 0..<12 {
+            _ = node.learn(Hearsay().with { $0.topics = (0..<100).map { Hearsay.topic("T\(round % 2)-\($0)") } })
+        }
+        #expect(node.topicList().split(separator: ",").count == 100)
+    }
+
     // MARK: Hostile or damaged
 
     struct Fault: Sendable, CustomTestStringConvertible {

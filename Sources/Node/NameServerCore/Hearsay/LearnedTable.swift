@@ -192,9 +192,10 @@ struct LearnedTable: ~Copyable {
     ) -> LearnedEntry.Place {
         let number = topicNames.retain(name)
         while topics.count <= number.index { topics.append([]) }
-        if topics[number.index].isEmpty { topicAppeared(number) }
         topics[number.index].append(
             LearnedQueue(replica: id, place: UInt32(place), topic: topic, isReadOnly: isReadOnly))
+        // Not before it has a queue: the directory may be cleared of those without one.
+        if topics[number.index].count == 1 { topicAppeared(number) }
         return .init(topic: number, position: UInt32(topics[number.index].count - 1))
     }
 
