@@ -75,10 +75,12 @@ final class CoreCluster {
     }
 
     /// The broker registers with a node.
-    func register(_ broker: Int, at node: CoreNode, content: UInt64 = 1, timeout: Duration = .seconds(120)) {
+    func register(
+        _ broker: Int, at node: CoreNode, content: UInt64 = 1, counter: Int64 = 1, timeout: Duration = .seconds(120)
+    ) {
         let summary = RegistrationSummary(
             identity: Self.identity(broker), timeoutMillis: timeout.wholeMilliseconds,
-            version: RegistrationVersion(stateVersion: 0, timestamp: 1, counter: 1), registrationHash: content,
+            version: RegistrationVersion(stateVersion: 0, timestamp: 1, counter: counter), registrationHash: content,
             topicCount: 1)
         let at = clock(node)
         let isRepeated = node.tables.rows[UInt32(broker)]?.summary == summary

@@ -28,6 +28,24 @@ struct GossipReplicateTests {
         #expect(cluster.clock(a) <= last + .seconds(122) && cluster.clock(a) > last + .seconds(118))
     }
 
+    /// The DataVersion that the second peer has heard, and what is served then.
+    @Test(
+        "of two registrations that peers hold the newer one is learned, and stays", arguments: [(1, 1), (2, 1), (3, 2)])
+    func peersDiffer(counter: Int64, served: UInt64) {
+        let cluster = CoreCluster(["a", "b", "c"], mode: .replicate)
+        let a = cluster["a"]
+        cluster.run(.seconds(3))
+        cluster.register(1, at: cluster["b"], content: 1, counter: 2)
+        cluster.run(.seconds(8))
+        cluster.register(1, at: cluster["c"], content: 2, counter: counter)
+        cluster.run(.seconds(30))
+        #expect(a.learned[CoreCluster.identity(1)]?.summary.registrationHash == served)
+        #expect(a.core.counters.learned == Int(served))
+        cluster.leave(1, at: cluster["b"], .expired)
+        cluster.run(.seconds(8))
+        #expect(a.learned[CoreCluster.identity(1)]?.summary.registrationHash == 2)
+    }
+
     @Test("a registration of its own ends what was learned, without a word to forget it")
     func registered() {
         let cluster = CoreCluster(["a", "b"], mode: .replicate)

@@ -54,12 +54,25 @@ extension Gossip {
         while let item = peers[peer].session.pullable.popLast() {
             guard let remote = peers[peer].session.remote[item], remote.restsUntil <= now,
                 own.replica(hash: remote.replica) == nil || planted(.learnedBesideFirstHand),
-                learned[remote.replica]?.item != item,
+                learned[remote.replica]?.item != item, replacesLearned(remote),
                 // Silent for everybody: there is nothing to learn until somebody hears it.
                 absences[remote.replica]?.verdict == nil,
                 usableUntil(remote, now: now) != nil
             else { continue }
             return askForImage(of: item, from: peer, offset: 0, now: now)
+        }
+    }
+
+    /// While a witness still holds what was learned, only a later DataVersion takes its place: else routes would follow two peers
+    /// that differ in turn.
+    private func replacesLearned(_ remote: RemoteItem) -> Bool {
+        guard let item = learned[remote.replica]?.item else { return true }
+        let new = remote.summary.version
+        return peers.allSatisfy { peer in
+            guard peer.isWitness, let old = peer.session.remote[item]?.summary.version else { return true }
+            return (old.stateVersion, old.counter ?? 0, old.timestamp) < (
+                new.stateVersion, new.counter ?? 0, new.timestamp
+            )
         }
     }
 
