@@ -166,6 +166,22 @@ struct GossipOperationsTests {
         #expect(a.core.status(tables: a.tables, now: cluster.clock(a)).divergences.isEmpty)
     }
 
+    @Test("a key that has lost its stamp is decided at its own node, also when the clock there is behind")
+    func lostStampIsDecided() {
+        let cluster = cluster()
+        let a = cluster["a"]
+        cluster.put("old", at: "k", cluster["b"])
+        cluster.run(.seconds(1))
+        a.tables.keyValues["n/k"] = "edited"
+        a.wallError = .seconds(-3_600)
+        cluster.restart(a, incarnation: 99, ready: true)
+        cluster.run(.seconds(10))
+        #expect(a.lostStamps == ["n/k"])
+        cluster.put("decided", at: "k", a)
+        cluster.run(.seconds(5))
+        #expect(values(cluster) == Array(repeating: ["n/k": "decided"], count: 3))
+    }
+
     @Test("a later write of a peer that came while an own one was on its way to the disk stands")
     func overtaken() {
         let cluster = cluster(["a", "b"])

@@ -44,7 +44,7 @@ extension Gossip {
         return writes.map { write in
             guard replicatesKeyValues else { return 0 }
             let key = OperationLog.Key(namespace: write.namespace, key: write.key)
-            let stamp = clock.stamp(at: wallTime, after: latest[key] ?? operations[key]?.stamp ?? 0)
+            let stamp = clock.stamp(at: wallTime, after: latest[key] ?? operations.latestStamp(of: key))
             latest[key] = stamp
             return stamp
         }
@@ -72,7 +72,7 @@ extension Gossip {
         if planted(.deletionsUndone), value == nil, let winner = winner(of: place) {
             return outbox.append(.applyKeyValues([winner]))
         }
-        let stamp = stamp > 0 ? stamp : clock.stamp(at: wallTime, after: replaced)
+        let stamp = stamp > 0 ? stamp : clock.stamp(at: wallTime, after: operations.latestStamp(of: place))
         operations.record(
             KVOperation(namespace: namespace, key: key, value: value, hlc: stamp, node: settings.node))
         for peer in peers.indices { peers[peer].session.quarantined[place] = nil }
