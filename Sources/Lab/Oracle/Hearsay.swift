@@ -81,7 +81,12 @@ public final class Hearsay {
 
     /// Whether some node heard a broker so recently that others may keep it.
     public func isAlive(_ broker: SilentBroker) -> Bool {
-        claims[broker.name]?.contains { $0.address == broker.address && isAlive($0) } ?? false
+        (claims[broker.name] ?? []).contains { claim in
+            // A node goes by the timeout that it was told itself.
+            var claim = claim
+            claim.timeout = max(claim.timeout, broker.timeout)
+            return claim.address == broker.address && isAlive(claim)
+        }
     }
 
     /// Whether somebody lives who registered this place of a group.

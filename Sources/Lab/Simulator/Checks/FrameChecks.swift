@@ -188,6 +188,8 @@ final class FrameChecks: Invariant {
         let peer = watch.peer(watch.cluster.nodes[frame.to].host.name, of: frame.from)
         guard let digest = peer?.now.digest, digest.root == look.root,
             let last = watch.before[frame.from], last.root == look.root,
+            // A comparison that began before the two were equal is finished.
+            peer?.now.comparedOwn ?? look.root == look.root,
             // Of several frames that came at once, one may have told of another set.
             look.counters.framesReceived - last.counters.framesReceived <= 1
         else { return nil }

@@ -50,6 +50,8 @@ final class GossipWatch {
     /// As of the last look at everything.
     private(set) var calm = Calm()
     private let numbers: [String: Int]
+    /// Which of its node's lives an incarnation is.
+    private var lives: [UInt64: Int] = [:]
     /// The nodes whose `isFresh` is to be reset.
     private var freshNodes: [Int] = []
     /// By node, then peer in the node's order: its number.
@@ -149,6 +151,7 @@ final class GossipWatch {
         if last == nil, let name = server.inspectGossip({ $0.settings.node }), name != node.host.name {
             sharedNames.insert(name)
         }
+        if last == nil, let incarnation = server.inspectGossip({ $0.incarnation }) { lives[incarnation] = node.starts }
         if look.root != last?.root { setChanges += 1 }
         before[index] = last
         looks[index] = look
@@ -298,7 +301,9 @@ final class GossipWatch {
             exchangedAt[node][other] = time - peer.roundTrip.wholeNanoseconds
         }
         if let reading = peer.firstContact, reading != old?.firstContact {
-            contacts[node][other].append(Contact(peerLife: cluster.nodes[other].starts, time: time, reading: reading))
+            // The answer may have been on its way while the peer restarted.
+            let life = peer.incarnation.flatMap { lives[$0] } ?? cluster.nodes[other].starts
+            contacts[node][other].append(Contact(peerLife: life, time: time, reading: reading))
         }
     }
 

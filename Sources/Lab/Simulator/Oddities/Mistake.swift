@@ -52,7 +52,9 @@ final class MistakesAreTold: Invariant {
             }.map(\.name)
             for other in cluster.nodes where other !== node {
                 let mayMeet = node.mayMeet(other)
-                if !mayMeet, watch.exchangedAt[node.index][other.index] ?? 0 > max(node.startedAt, other.startedAt) {
+                if !mayMeet, node.isUp, other.isUp,
+                    watch.exchangedAt[node.index][other.index] ?? 0 > max(node.startedAt, other.startedAt)
+                {
                     return "\(node.host.name) compares with \(other.host.name), of another label or key"
                 }
                 let differs = !mayMeet || (node.mistake == .timings) != (other.mistake == .timings)

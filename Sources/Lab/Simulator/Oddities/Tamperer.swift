@@ -85,6 +85,13 @@ final class Tamperer: Invariant {
         if tampering.sparesStamps, stamps(at: node).contains(where: { before[$0.key] ?? $0.value != $0.value }) {
             complaint = "\(node.host.name) has lost the stamp of a value, after \(tampering)"
         }
+        // The file may have a peer's write that the journal never had, and then counts.
+        for change in found.changes where node.node?.inspectGossip({ $0.settings.replicatesKeyValues }) == true {
+            let value = node.keyValues[change.namespace]?[change.key]
+            if value == file?.configTable[change.namespace]?[change.key] {
+                expected[change.namespace]?[change.key] = value
+            }
+        }
         if !Self.fits(node.keyValues, expected, mayLack: mayLack) {
             complaint = "\(node.host.name) starts with other key-values than its files have, after \(tampering)"
         }
