@@ -146,9 +146,12 @@ final class AnswerChecks: Invariant {
         let state = cluster.nodes[node].node?.inspectGossip { $0.state }
         rules.mayBeWarming = uptime < warmUp && state == .warming
         // Topics that were handed over stay until their broker can have named them all itself.
-        // A node that stood still reads its sockets before it lets them go.
-        let isWaking = cluster.world.time - cluster.truth.resumedAt[cluster.nodes[node].host.index] < 100_000_000
-        rules.mayLearn = cluster.options.mode == .replicate || uptime < warmUp + cluster.options.timeout || isWaking
+        // A node that stood still meanwhile reads its sockets before it lets them go, and then that time begins.
+        let (host, handedOver) = (cluster.nodes[node].host.index, warmUp + cluster.options.timeout)
+        let stoodEarly = cluster.truth.pausedAt[host] - cluster.nodes[node].startedAt < handedOver.wholeNanoseconds
+        let awake = cluster.world.time - cluster.truth.resumedAt[host]
+        let isWaking = awake < (stoodEarly ? cluster.options.timeout.wholeNanoseconds : 100_000_000)
+        rules.mayLearn = cluster.options.mode == .replicate || uptime < handedOver || isWaking
         // One that stops tells only its peers so.
         rules.mayGate =
             gatesUnknownTopics && (state == .draining ? life.oracle.model.rules?.mayGate == true : state != .ready)

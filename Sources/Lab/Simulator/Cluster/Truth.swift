@@ -52,7 +52,8 @@ public final class Truth {
     public private(set) var resumedAt: [Int64]
     /// The same after a pause of two seconds by the host's clock: a shorter one may leave no timer late by a period, and goes unnoticed.
     public private(set) var listensSince: [Int64]
-    private var pausedAt: [Int64]
+    /// True time when a host last began to stand still, by host.
+    private(set) var pausedAt: [Int64]
 
     private unowned let cluster: Cluster
     private let world: World
