@@ -109,9 +109,14 @@ struct Incidents {
                     add(.partition(.broker(broker), .node(each), for: span(20, 30)), after: 0)
                 }
             }
-        case 4:  // A node hears nobody for long, while a broker changes.
-            for each in 0..<options.brokers { cut(each, from: node, for: span(250, 300)) }
-            add(.topics(broker: broker, creates: random.below(2) == 0), after: span(100, 200))
+        case 4:  // A node hears nobody for long, while a broker changes. Those that say goodbye and return it must learn.
+            for each in 0..<options.brokers { cut(each, from: node, for: span(300, 350)) }
+            if random.below(2) == 0 { add(.kill(.node(node), restartAfter: span(0, 2)), after: span(0, 2)) }
+            time += span(5, 30)
+            for each in 0..<options.brokers where random.below(2) == 0 {
+                add(.stop(broker: each, restartAfter: span(1, 20)), after: span(0, 1))
+            }
+            add(.topics(broker: broker, creates: random.below(2) == 0), after: span(100, 220))
         case 5:  // A goodbye overtakes a registration on its way to a node that the goodbye never reaches.
             add(.slow(.broker(broker), .node(node), latency: 1_500_000_000, for: span(5, 20)), after: 0)
             add(.topics(broker: broker, creates: true), after: span(0, 1))
