@@ -117,6 +117,8 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     case slavesUnlearned
     /// What was learned is not fetched again when it changes.
     case learnedOnce
+    /// Where peers hold different registrations of a broker, each is learned in turn.
+    case learnedInTurn
     /// What one peer vouches for stays learned, however many witnesses are configured.
     case learnedOnOneWord
 

@@ -137,6 +137,7 @@ struct MutantTests {
         Catch(.slavesUnlearned, 34, .replicate, written: WrittenRuns.nodeHearsNobody, stopAt: 180),
         Catch(.learnedOnOneWord, 4, .replicate, written: WrittenRuns.witnessLosesBroker, stopAt: 130),
         Catch(.learnedOnce, 34, .replicate, written: WrittenRuns.nodeHearsNobody, stopAt: 130),
+        Catch(.learnedInTurn, 34, .replicate, written: WrittenRuns.peersDiffer, stopAt: 130),
         // Comparing
         Catch(.sketchKeepsOld, 7, .protect, 1, 300, 11),
         Catch(.compareEquals, 17, .protect, 1, 300, 2),

@@ -112,6 +112,13 @@ enum WrittenRuns {
         run.at(70, .topics(broker: 0, creates: false))
     }
 
+    /// Node 1 knows broker 1 by hearsay only, and one of its two peers misses a change.
+    static func peersDiffer(_ run: Simulation) {
+        run.at(0, .partition(.broker(0), .node(0), for: 600 * second))
+        run.at(40, .partition(.broker(0), .node(1), for: 600 * second))
+        run.at(41, .topics(broker: 0, creates: true))
+    }
+
     /// Node 1 misses a change of broker 1.
     static func changeIsMissed(_ run: Simulation) {
         run.at(20, .partition(.broker(0), .node(0), for: 60 * second))

@@ -94,3 +94,34 @@ final class LearnedAsRegistered: Invariant {
         return nil
     }
 }
+
+/// 34, of rest: while nothing changes, what mode replicate serves by hearsay does not go to and fro, though peers differ.
+final class LearningEnds: Invariant {
+    let number = 34
+    let name = "gaps are bridged"
+    private let watch: GossipWatch
+    /// By node: what was served at the last look, and how often it has changed since all became steady.
+    private var served: [Int: [ReplicaIdentity: (version: RegistrationVersion, changes: Int)]] = [:]
+
+    init(_ watch: GossipWatch) { self.watch = watch }
+
+    func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
+        guard node == nil, cluster.options.mode == .replicate else { return nil }
+        guard watch.calm.steadiness > 0 else {
+            if !served.isEmpty { served = [:] }
+            return nil
+        }
+        for node in cluster.nodes where watch.looks[node.index]?.learned.isEmpty == false {
+            for summary in node.node?.inspectTables({ $0.learned.map(\.summary) }) ?? [] {
+                let last = served[node.index]?[summary.identity] ?? (summary.version, 0)
+                let changes = last.changes + (last.version == summary.version ? 0 : 1)
+                served[node.index, default: [:]][summary.identity] = (summary.version, changes)
+                // What a handover brought may give way to the registration of each peer, once.
+                if changes >= cluster.nodes.count {
+                    return "\(node.host.name) has changed \(summary.identity.label) \(changes) times, and no peer has"
+                }
+            }
+        }
+        return nil
+    }
+}

@@ -120,8 +120,8 @@ public final class Simulation {
             Liveness(), NothingLeft(), OneNodeAName(watch), LearnedAnswersNobody(cluster), UnionBound(watch),
             GossipLiveness(watch), DeadBrokersLeave(watch), ManyAreSpared(watch), HungBrokersLeave(watch),
             DifferencesAreTold(watch), GapsAreBridged(watch),
-            LearnedAsRegistered(watch), WritesArrive(watch), GoodbyesArrive(watch), ToldAsRegistered(watch),
-            NodesMeet(watch), StatesInTime(watch),
+            LearnedAsRegistered(watch), LearningEnds(watch), WritesArrive(watch), GoodbyesArrive(watch),
+            ToldAsRegistered(watch), NodesMeet(watch), StatesInTime(watch),
         ]
     }
 

@@ -66,13 +66,13 @@ extension Gossip {
     /// While a witness still holds what was learned, only a later DataVersion takes its place: else routes would follow two peers
     /// that differ in turn.
     private func replacesLearned(_ remote: RemoteItem) -> Bool {
-        guard let item = learned[remote.replica]?.item else { return true }
-        let new = remote.summary.version
+        guard let item = learned[remote.replica]?.item, !planted(.learnedInTurn) else { return true }
+        func rank(_ version: RegistrationVersion) -> (Int64, Int64, Int64) {
+            (version.stateVersion, version.counter ?? 0, version.timestamp)
+        }
         return peers.allSatisfy { peer in
-            guard peer.isWitness, let old = peer.session.remote[item]?.summary.version else { return true }
-            return (old.stateVersion, old.counter ?? 0, old.timestamp) < (
-                new.stateVersion, new.counter ?? 0, new.timestamp
-            )
+            guard peer.isWitness, let old = peer.session.remote[item] else { return true }
+            return rank(old.summary.version) < rank(remote.summary.version)
         }
     }
 
