@@ -8,7 +8,7 @@ final class Watchdog: Sendable {
     /// Of each run's thread: processor time does not pass while the machine is busy or a trace waits for its reader.
     private struct Run {
         var clock = clockid_t()
-        /// When it was first looked at since simulated time went on.
+        /// When it was first looked at since it last told of progress.
         var stuckSince: Int?
     }
 
@@ -17,7 +17,8 @@ final class Watchdog: Sendable {
 
     private let runs = Mutex<[UInt64: Run]>([:])
 
-    /// - Parameter patience: seconds of processor time for one simulated second; a thousand nodes take less than one.
+    /// - Parameter patience: seconds of processor time for a few events. A simulated second may take longer, when thousands of brokers
+    ///   come in it.
     init(
         patience: Int = 30,
         onHang: @escaping @Sendable (String) -> Void = {
@@ -33,8 +34,8 @@ final class Watchdog: Sendable {
         let seed = simulation.options.cluster.seed
         var run = Run()
         pthread_getcpuclockid(pthread_self(), &run.clock)
-        simulation.onSecond = { [self, run] in runs.withLock { $0[seed] = run } }
-        simulation.onSecond?()
+        simulation.onProgress = { [self, run] in runs.withLock { $0[seed] = run } }
+        simulation.onProgress?()
         defer { runs.withLock { $0[seed] = nil } }
         return simulation.run()
     }

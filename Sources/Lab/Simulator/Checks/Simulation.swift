@@ -57,8 +57,8 @@ public final class Simulation {
     public let options: SimulationOptions
     /// What will go wrong.
     public let schedule: [ScheduledFault]
-    /// Called once a simulated second.
-    public var onSecond: (() -> Void)?
+    /// Called once in every few events.
+    public var onProgress: (() -> Void)?
     /// The cluster under test.
     public let cluster: Cluster
 
@@ -74,6 +74,8 @@ public final class Simulation {
 
     /// Events of one machine in one second: a hundred times what the busiest has.
     private static let eventLimit = 20_000
+    /// So many that telling of them costs nothing, and so few that the slowest take less than a second together.
+    private static let progressEvents = 32
 
     /// Draws the schedule and makes the cluster; nothing runs before `run`.
     public init(_ options: SimulationOptions) {
@@ -168,6 +170,7 @@ public final class Simulation {
 
     private func afterEvent() {
         if !cluster.world.touched.isEmpty { checkTouchedNodes() }
+        if cluster.world.events.isMultiple(of: Self.progressEvents) { onProgress?() }
         if cluster.world.events - eventsAtLook > Self.eventLimit * cluster.hosts.count, violation == nil {
             violation = Violation(
                 number: 0, name: "time goes on", time: cluster.world.time, text: "events follow each other without end")
@@ -175,7 +178,6 @@ public final class Simulation {
         guard cluster.world.time >= nextLook, cluster.world.isInstantOver else { return }
         nextLook = cluster.world.time + 1_000_000_000
         eventsAtLook = cluster.world.events
-        onSecond?()
         watch?.beginLook()
         check(invariants, at: nil)
     }
