@@ -29,6 +29,10 @@ import Testing
         (22, .protect, 100),
         // A large registration is overtaken by the next one, and answered with the order of topics all the same.
         (2_514, .observe, 265),
+        // A link is refused before its first frame, and the next frame is a peer's.
+        (9_810, .observe, 890),
+        // The answers to a crowd pile up, so that the node reads its heartbeats later than the shadow.
+        (8_101, .observe, 970),
     ])
     func allHolds(seed: UInt64, mode: GossipMode, seconds: Int) {
         var options = SimulationOptions(cluster: world(seed, mode))

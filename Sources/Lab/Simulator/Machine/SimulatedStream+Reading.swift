@@ -24,6 +24,7 @@ extension SimulatedStream {
             makeMirror(on: shadow, listener.address.port)
             mirror?.occur(Happening.accept.rawValue)
         }
+        if isThrottled, mirror != nil { platform.hasFallenBehindShadow = true }
         mirror?.arrived(bytes)
     }
 

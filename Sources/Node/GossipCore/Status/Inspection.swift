@@ -175,7 +175,7 @@ extension Gossip {
     /// Changes whenever anything was received, sent or decided.
     public var inspectionTick: Int {
         counters.framesReceived + counters.framesSent + counters.malformedFrames + counters.holds + counters.learned
-            + counters.putAside + counters.broughtBack + periods
+            + counters.putAside + counters.broughtBack + counters.refusedLinks + periods
     }
 
     /// Whether the replica's connection closed and its removal was put off.
