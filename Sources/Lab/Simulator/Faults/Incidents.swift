@@ -109,7 +109,7 @@ struct Incidents {
                     add(.partition(.broker(broker), .node(each), for: span(20, 30)), after: 0)
                 }
             }
-        case 4:  // A node hears nobody for long, while a broker changes. Those that say goodbye and return it must learn.
+        case 4:  // A node hears nobody for long, while brokers return and one changes: it must learn them.
             for each in 0..<options.brokers { cut(each, from: node, for: span(300, 350)) }
             if random.below(2) == 0 { add(.kill(.node(node), restartAfter: span(0, 2)), after: span(0, 2)) }
             time += span(5, 30)
