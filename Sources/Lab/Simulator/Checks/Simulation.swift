@@ -74,7 +74,7 @@ public final class Simulation {
 
     /// Events of one machine in one second: a hundred times what the busiest has.
     private static let eventLimit = 20_000
-    /// So many that telling of them costs nothing, and so few that the slowest take less than a second together.
+    /// So many that telling of them costs nothing, and so few that slow ones together do not look like a hang.
     private static let progressEvents = 32
 
     /// Draws the schedule and makes the cluster; nothing runs before `run`.
