@@ -31,7 +31,7 @@ import Testing
         (2_514, .observe, 265),
         // A link is refused before its first frame, and the next frame is a peer's.
         (9_810, .observe, 890),
-        // The answers to a crowd pile up, so that the node reads its heartbeats later than the shadow.
+        // The answers to a crowd pile up, and the shadow puts off reading as long as the node does.
         (8_101, .observe, 970),
     ])
     func allHolds(seed: UInt64, mode: GossipMode, seconds: Int) {

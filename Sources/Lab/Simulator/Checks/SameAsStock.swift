@@ -7,8 +7,7 @@ import NameServerNode
 ///
 /// Registration images, which only gossip keeps, have a say in whether a large registration is read as a difference, at once, or
 /// decoded on another thread, while other requests overtake it. Where one of the two took that way more often they saw requests in
-/// different orders, both right, and the node's present life is left to the oracle. So it is once the node has put off reading
-/// because its answers piled up.
+/// different orders, both right, and the node's present life is left to the oracle.
 final class SameAsStock: Invariant {
     let number = 5
     let name = "same as stock"
@@ -29,7 +28,6 @@ final class SameAsStock: Invariant {
 
     private static func haveParted(_ node: SimulatedNode) -> Bool {
         node.node?.inspectedLargeRegistrations != node.shadow?.inspectedLargeRegistrations
-            || node.platform?.hasFallenBehindShadow == true
     }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {

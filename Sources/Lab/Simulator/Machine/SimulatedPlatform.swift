@@ -33,8 +33,6 @@ public final class SimulatedPlatform: Platform {
     let timers: SimulatedTimerQueue
     var output = ByteWriter(capacity: 4 << 10)
     var afterOutput = ByteWriter()
-    /// Whether requests have waited for its answers to be taken. Those of a shadow go nowhere, so it read them sooner.
-    var hasFallenBehindShadow = false
     /// The stream whose handler is in `received`.
     var delivering: UInt64 = 0
     /// For the durations of this process; a shadow draws the same.

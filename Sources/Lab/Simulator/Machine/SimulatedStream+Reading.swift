@@ -24,9 +24,12 @@ extension SimulatedStream {
             makeMirror(on: shadow, listener.address.port)
             mirror?.occur(Happening.accept.rawValue)
         }
-        if isThrottled, mirror != nil { platform.hasFallenBehindShadow = true }
+        throttleMirror()
         mirror?.arrived(bytes)
     }
+
+    /// A shadow's answers go nowhere and never pile up: it puts off reading where its node does, and for as long.
+    func throttleMirror() { mirror?.unreadByOriginal = isThrottled ? unreadBytes : nil }
 
     func peerEnded() {
         isPeerEnded = true
@@ -61,7 +64,15 @@ extension SimulatedStream {
 
     // MARK: Process
 
-    private var mayRead: Bool { phase == .open && !isPaused && !isThrottled && !offersHeld }
+    private var mayRead: Bool { wantsBytes && !offersHeld }
+
+    private var wantsBytes: Bool {
+        if let unreadByOriginal, unreadBytes <= unreadByOriginal { return false }
+        return phase == .open && !isPaused && !isThrottled
+    }
+
+    /// What has arrived and was not consumed by the handler.
+    private var unreadBytes: Int { inboxBytes + held.count }
 
     func pauseReading() { isPaused = true }
 
@@ -74,7 +85,7 @@ extension SimulatedStream {
 
     /// Makes what is waiting come, as an event of its own.
     func updateReading() {
-        guard phase == .open, !isPaused, !isThrottled else { return }
+        guard wantsBytes else { return }
         if offersHeld {
             if awaitsRedelivery { return }
             awaitsRedelivery = true
@@ -87,7 +98,7 @@ extension SimulatedStream {
 
     func redeliver() {
         awaitsRedelivery = false
-        guard offersHeld, phase == .open, !isPaused, !isThrottled else { return }
+        guard offersHeld, wantsBytes else { return }
         offersHeld = false
         if !held.isEmpty, held.count >= needed {
             let offered = held

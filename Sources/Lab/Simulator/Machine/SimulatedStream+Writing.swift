@@ -50,7 +50,9 @@ extension SimulatedStream {
     private func enqueue(_ bytes: UnsafeRawBufferPointer) {
         if unsent.count + bytes.count > options.unsentLimit { return finish(.slowPeer) }
         unsent.append(contentsOf: bytes)
-        if unsent.count > options.highWaterMark { isThrottled = true }
+        guard unsent.count > options.highWaterMark else { return }
+        isThrottled = true
+        throttleMirror()
     }
 
     /// The kernel has room again.
@@ -64,7 +66,9 @@ extension SimulatedStream {
         if unsent.isEmpty { touch() }
         if isThrottled, unsent.count <= options.highWaterMark / 2 {
             isThrottled = false
+            throttleMirror()
             updateReading()
+            mirror?.updateReading()
         }
         finishIfDrained()
     }

@@ -56,6 +56,8 @@ final class SimulatedStream: EventTarget, ByteStream {
     var needed = 0
     var isPaused = false
     var isThrottled = false
+    /// Of a mirror whose original is throttled: the bytes which that one has not consumed.
+    var unreadByOriginal: Int?
     var offersHeld = false
     var awaitsRedelivery = false
     var isReadQueued = false
@@ -257,9 +259,13 @@ final class SimulatedStream: EventTarget, ByteStream {
     }
 
     /// The shadow usually hangs up at the same instant; where it does not, the broker does as soon as it sees our end.
+    /// One that waits for us to read on would wait for ever.
     private func endMirror(_ mirror: SimulatedStream) {
         let roundTrip = 2 * (outgoing?.link.conditions.latency ?? 0) + 1_000_000
-        world.at(world.time + roundTrip) { if !mirror.isSocketClosed { mirror.peerEnded() } }
+        world.at(world.time + roundTrip) { [closeReason] in
+            if mirror.isSocketClosed { return }
+            if mirror.unreadByOriginal == nil { mirror.peerEnded() } else { mirror.finish(closeReason) }
+        }
     }
 
     private func reportClosed() {
