@@ -32,8 +32,9 @@ import Testing
         return (process, port)
     }
 
+    /// Whether a request is answered. An open port says less: `run` opens each for a moment, to see that it is free.
     private func isServed(_ port: UInt16) -> Bool {
-        poll(within: .seconds(30)) { (try? RawConnection(port: port)) != nil }
+        poll(within: .seconds(30)) { (try? RawConnection(port: port).call(106)) != nil }
     }
 
     /// A request whose line is half a kilobyte.
@@ -110,6 +111,7 @@ import Testing
             case "record": "record --listen \(proxy.address) --to \(node.address) --output \(directory.file("record"))"
             default: "serve --config \(cluster.file) --node \(node.name)"
             }
+        if command == "record" { try node.start() }
         let process = try start(words, ">\(path) 2>&1")
         #expect(isServed(command == "record" ? proxy.port : node.port))
         #expect(try process.terminate() == .exit(0))
