@@ -17,7 +17,7 @@ import Testing
         let producer = try CppClient.producer(cluster, topics: ["orders"], count: 1_000, pause: 0)
         try producer.waitUntilDone()
         #expect(producer.numbers("sent") == Array(0..<1_000))
-        #expect(producer.numbers("retry") == [])
+        #expect(producer.numbers("retry") == [], "\(producer.process.outputLines.filter { $0.hasPrefix("retry") })")
         try expectReceived(by: [consumer], 0..<1_000, within: .seconds(30))
         // Nothing failed, so nothing was sent twice.
         #expect(consumer.numbers("received").count == 1_000)

@@ -10,6 +10,7 @@
 With ACCESS_KEY and SECRET_KEY in the environment requests are signed with them.
 """
 
+import glob
 import os
 import signal
 import sys
@@ -58,11 +59,20 @@ def give_credentials(client):
         client.set_session_credentials(os.environ["ACCESS_KEY"], os.environ["SECRET_KEY"], "ALIYUN")
 
 
+def wait_for_first_heartbeat():
+    """The client sends heartbeats at its start, and again 10 ms later from another thread. A send that meets the second
+    one fails at once on the client's connection lock. Before the first send it knows no broker, and only logs that."""
+    pattern = os.path.expanduser("~/logs/rocketmq-cpp/%d_*" % os.getpid())
+    while sum(open(path, "rb").read().count(b"brokeradd is empty") for path in glob.glob(pattern)) < 2:
+        time.sleep(0.01)
+
+
 def produce(namesrv, topics, count, pause):
     producer = Producer("PG_hearsay")
     producer.set_namesrv_addr(namesrv)
     give_credentials(producer)
     producer.start()
+    wait_for_first_heartbeat()
     say("ready")
     each = count // len(topics)
     for number in range(each * len(topics)):
