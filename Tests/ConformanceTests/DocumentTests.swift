@@ -95,12 +95,14 @@ private struct Document {
 
     init(_ path: String) throws {
         var isCode = false
+        // A regular expression is compiled each time its literal is evaluated.
+        let (title, code, link) = (/#+ (.+)/, /`[^`]*`/, /\]\(([^)\s]+)\)/)
         for line in try #require(text(of: path), "\(path)").split(separator: "\n") {
             if line.hasPrefix("```") { isCode.toggle() }
             if isCode { continue }
-            if let heading = line.wholeMatch(of: /#+ (.+)/) { headings.append(String(heading.1)) }
-            let plain = line.replacing(/`[^`]*`/, with: "")
-            links += plain.matches(of: /\]\(([^)\s]+)\)/).map { String($0.1) }
+            if let heading = line.wholeMatch(of: title) { headings.append(String(heading.1)) }
+            guard line.contains("]" as Character) else { continue }
+            links += line.replacing(code, with: "").matches(of: link).map { String($0.1) }
         }
     }
 

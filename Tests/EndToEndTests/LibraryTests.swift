@@ -9,6 +9,9 @@ import Testing
     /// The longest that a build may take on a machine that does much else.
     private static let buildLimit = Duration.seconds(1_800)
 
+    /// The options only save time.
+    private static let build = ["swift", "build", "-debug-info-format", "none", "--disable-index-store"]
+
     private let directory = TemporaryDirectory()
 
     /// Runs what a developer types, with nothing of this build's settings around it, and answers its output.
@@ -51,8 +54,7 @@ import Testing
         try write(package, to: "Package.swift")
         try write(code[1], to: "Sources/Orders/main.swift")
         try write(code[2], to: "Sources/Frames/main.swift")
-        // Other tests have clocks in them.
-        try run(["nice", "swift", "build"])
+        try run(Self.build)
         let frame = try run([directory.file(".build/debug/Frames")])
         #expect(frame.last?.hasSuffix(" bytes: code 105 for topic orders") == true)
 
@@ -63,7 +65,7 @@ import Testing
 
         // SwiftPM asks more of releases than of branches: none of their products may have unsafe flags.
         try write(package.replacing(#"branch: "main""#, with: #"from: "1.0.0""#), to: "Package.swift")
-        try run(["nice", "swift", "build"])
+        try run(Self.build)
     }
 
     @Test func importsThatPointUpAreRefused() throws {

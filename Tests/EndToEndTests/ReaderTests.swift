@@ -63,9 +63,11 @@ import Testing
         var (numbers, missing) = ([Int](), 0)
         // The last one may have been cut in two, and counts as missing.
         for line in log.split(separator: "\n", omittingEmptySubsequences: false).dropLast() {
-            for word in line.split(separator: " ") {
+            let words = line.split(separator: " ")
+            let isNotice = words.contains("event=linesLost")
+            for word in words {
                 if word.hasPrefix("broker=n-") { numbers.append(Int(word.split(separator: "-").last!)!) }
-                if line.contains("event=linesLost"), word.hasPrefix("count=") { missing += Int(word.dropFirst(6))! }
+                if isNotice, word.hasPrefix("count=") { missing += Int(word.dropFirst(6))! }
             }
         }
         return (numbers, missing)

@@ -9,7 +9,9 @@ public final class Browser {
     /// Chromium on this machine, or nil.
     public static let executable: String? = {
         if let named = ProcessInfo.processInfo.environment["CHROMIUM"] { return named }
-        return ["/usr/bin/chromium", "/usr/bin/chromium-browser"].first { access($0, X_OK) == 0 }
+        // The first is Chromium without its user interface, and starts with less than half of the work.
+        let paths = ["/usr/bin/chromium-headless-shell", "/usr/bin/chromium", "/usr/bin/chromium-browser"]
+        return paths.first { access($0, X_OK) == 0 }
     }()
 
     /// How long the browser may take for one answer: it starts some ten processes on a machine that may be busy.

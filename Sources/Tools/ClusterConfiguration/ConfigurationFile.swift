@@ -9,13 +9,12 @@ package enum ConfigurationFile {
         guard descriptor >= 0 else { throw fault(path, errno) }
         defer { close(descriptor) }
         var bytes: [UInt8] = []
-        let chunk = 64 << 10
+        let chunk = UnsafeMutableBufferPointer<UInt8>.allocate(capacity: 64 << 10)
+        defer { chunk.deallocate() }
         while true {
-            let filled = bytes.count
-            bytes.append(contentsOf: repeatElement(0, count: chunk))
-            let count = bytes.withUnsafeMutableBytes { Glibc.read(descriptor, $0.baseAddress! + filled, chunk) }
+            let count = Glibc.read(descriptor, chunk.baseAddress, chunk.count)
             let error = errno
-            bytes.removeLast(chunk - max(count, 0))
+            bytes += UnsafeBufferPointer(start: chunk.baseAddress, count: max(count, 0))
             if count == 0 { return bytes }
             if count < 0, error != EINTR { throw fault(path, error) }
             // One byte more is enough for the parser to refuse it; a pipe without end is not read to its end.
