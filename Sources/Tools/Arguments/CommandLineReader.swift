@@ -17,6 +17,19 @@ extension ParsableCommand {
     ///   - words: without the program's name.
     ///   - columns: the width of the terminal, for texts.
     public static func request(_ words: [String], columns: Int = 80) -> CommandRequest {
+        var named = CommandPath(types: [self])
+        // The last word of a question for completions is not complete yet.
+        var complete = words.first == Shell.question ? words.dropFirst().dropLast() : words[...]
+        _ = named.descend(along: &complete)
+        if named.type is any ExternalCommand.Type { return external(named.type) }
+        return ownRequest(words, columns: columns)
+    }
+
+    private static func external(_ type: any ParsableCommand.Type) -> CommandRequest {
+        .run(type.init(), complain: { "Error: \($0)" })
+    }
+
+    private static func ownRequest(_ words: [String], columns: Int) -> CommandRequest {
         if words.first == Shell.question { return .show(completions(of: words.dropFirst()).joined(separator: "\n")) }
         var path = CommandPath(types: [self])
         var words = words[...]
@@ -31,6 +44,10 @@ extension ParsableCommand {
             try reader.command.validateAll()
             return .run(reader.command, complain: { help().complaint($0) })
         } catch let flag as StandardFlag {
+            let subcommands = path.type.configuration.subcommands
+            if case .description = flag, let other = subcommands.first(where: { $0 is any ExternalCommand.Type }) {
+                return external(other)
+            }
             return .show(flag.text(path, columns: columns))
         } catch {
             return .refuse(help().complaint(error as? ValidationError ?? ValidationError("\(error)")))

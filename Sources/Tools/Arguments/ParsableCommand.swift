@@ -38,6 +38,12 @@ extension ParsableCommand {
     static var name: String { configuration.commandName ?? "\(Self.self)".dashed }
 }
 
+/// A subcommand that another program implements. Its `run()` executes that program with the same command line.
+///
+/// Only its name and its abstract are used here. The other program reads its arguments, and prints its help and its completions.
+/// That program also prints the description of a command that has an external subcommand, so it must know those commands too.
+public protocol ExternalCommand: ParsableCommand {}
+
 /// What a command says of itself.
 public struct CommandConfiguration: Sendable {
     /// The word that calls it; the type's name when left out.
