@@ -1,11 +1,12 @@
 # make run     the cluster of cluster.yaml on this machine, with a live screen
-# make test    all tests, ends with a count
-# make check   format and imports, without running anything
+# make build   all programs, in .build/release
+# make test    all tests, ends with a count; ONLY=GossipCore for a module or a filter, LIMIT=60 for the seconds until a test counts as hung
+# make check   linters and imports, without running anything
 # make bench   the benchmarks (ARGS="--help")
 # make experiments   every shipped experiment in virtual time, one on real processes; reports in experiment-results/
 # make package  a tarball, an .rpm and a Debian package, in .build/package
 # make clean   removes what was built
-# make sanitize, make fuzz SECONDS=60, make format
+# make sanitize, make fuzz SECONDS=60, make format, make lint
 
 MAKEFLAGS += --no-print-directory
 CONFIG ?= cluster.yaml
@@ -17,20 +18,33 @@ SOURCES := Package.swift Sources Tests bench scripts
 # The Swift runtime goes into the programs: they start faster, and run where there is no toolchain.
 # Results name the commit that made them.
 COMMIT := $(shell git describe --always --dirty --exclude '*' 2>/dev/null || echo unknown)
-RELEASE := env HEARSAY_COMMIT=$(COMMIT) swift build -c release --static-swift-stdlib
+# deploy/link/whole reads a file that only the native build system writes.
+# Line tables are all that deploy/package/where needs, and full debug information takes longer to build.
+RELEASE := env HEARSAY_COMMIT=$(COMMIT) swift build --build-system native -c release --static-swift-stdlib \
+    -Xswiftc -gline-tables-only
+TEST = scripts/test $(if $(ONLY),--filter "$$ONLY") $(if $(LIMIT),--limit $(LIMIT))
 
-.PHONY: run test check bench experiments package clean sanitize fuzz format lint install
+.PHONY: run build programs test check bench experiments package clean sanitize fuzz format lint install install-package
 
 run: install
+	@test -x .build/release/hearsay || echo "The first build takes about 6 minutes on two cores. Later ones compile only what changed."
 	@scripts/quiet "building hearsay" $(RELEASE) --product hearsay
 	@exec .build/release/hearsay run --config $(CONFIG)
 
+build: programs
+	@scripts/quiet "building hearsay-bench" $(RELEASE) --product hearsay-bench
+
+# What the packages ship. hearsay-lab needs nearly all modules, so with it first the cores have the most to do side by side.
+programs: install
+	@scripts/quiet "building hearsay-lab" $(RELEASE) --product hearsay-lab
+	@scripts/quiet "building hearsay" $(RELEASE) --product hearsay
+
 test:
 	@scripts/install tests
-	@scripts/test
+	@$(TEST)
 
-check: install lint
-	@scripts/quiet "building with import checks" swift build --build-tests --explicit-target-dependency-import-check error
+check: lint
+	@scripts/test --build-only
 
 bench: install
 	@scripts/quiet "building hearsay" $(RELEASE) --product hearsay
@@ -38,23 +52,21 @@ bench: install
 	@exec .build/release/hearsay-bench $(ARGS)
 
 # LIVE is run on real processes, too, in the two arms that differ most: a minute and a half. LIVE= leaves that out.
-experiments: install
-	@scripts/quiet "building hearsay" $(RELEASE) --product hearsay
+experiments: programs
 	@.build/release/hearsay experiment run $(notdir $(basename $(wildcard bench/experiments/*.yaml))) --driver simulated \
 	    --quiet --output experiment-results/simulated
 	@$(if $(LIVE),.build/release/hearsay experiment run $(LIVE) --arms off$(comma)protect --output experiment-results/live)
 
-package:
-	@scripts/install package
-	@scripts/quiet "building hearsay" $(RELEASE) --product hearsay
+package: install-package programs
 	@deploy/package/build
 	@deploy/package/check
 
+sanitize: LIMIT ?= 1800
 sanitize:
 	@scripts/install tests
 # Memory errors, not leaks: what a finished command or test held onto in circles ends with its process.
-	@ASAN_OPTIONS=detect_leaks=0 scripts/test --sanitize=address --scratch-path .build-asan
-	@scripts/test --sanitize=thread --scratch-path .build-tsan
+	@ASAN_OPTIONS=detect_leaks=0 $(TEST) -Xswiftc -gline-tables-only --sanitize=address --scratch-path .build-asan
+	@$(TEST) -Xswiftc -gline-tables-only --sanitize=thread --scratch-path .build-tsan
 
 fuzz: install
 	@scripts/fuzz $(SECONDS)
@@ -63,10 +75,15 @@ format:
 	@swift format -i -r -p $(SOURCES)
 
 lint:
+	@scripts/install lint
+	@scripts/quiet "checking Python and shell scripts" scripts/lint
 	@scripts/quiet "checking the format" swift format lint -s -r -p $(SOURCES)
 
 install:
 	@scripts/install
+
+install-package:
+	@scripts/install package
 
 clean:
 	@rm -rf .build .build-* .build_*

@@ -1,4 +1,4 @@
-// swift-tools-version: 6.2
+// swift-tools-version: 6.3
 // Hearsay: a NameServer cluster for Apache RocketMQ. docs/architecture.md explains the module map.
 import PackageDescription
 
@@ -11,6 +11,27 @@ let strict: [SwiftSetting] = [
     // Overlapping accesses to members of classes are for tests to find, which run with the check: it takes a tenth of a sweep's time.
     .unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release)),
 ]
+
+/// The test targets that scripts/test wants, with commas between, or `all`. nil in every other build.
+let wantedTests = Context.environment["HEARSAY_TESTS"]
+
+/// The modules in which the tests spend most of their time. For the others, optimising takes longer than it saves.
+let busyInTests = [
+    "Basics", "Remoting", "Platform", "RemotingTransport", "NameServerCore", "GossipCore", "NameServerNode",
+    "BrokerAgent", "Simulator", "TestSupport",
+]
+
+/// How a module is optimised, by its place below Sources. See docs/building.md.
+func optimisation(_ path: String) -> [SwiftSetting] {
+    if wantedTests != nil, busyInTests.contains(name(path)) {
+        // The assert configuration keeps the checks and the trap messages of a debug build.
+        let wholeModule = ["-whole-module-optimization", "-disable-batch-mode", "-num-threads", "2"]
+        return [.unsafeFlags(["-O", "-assert-config", "Debug"] + wholeModule)]
+    }
+    // No heartbeat, registration or lookup passes through these, and -Osize compiles faster.
+    let isCold = path.hasPrefix("Tools/") || path.hasPrefix("Programs/")
+    return isCold ? [.unsafeFlags(["-Osize"], .when(configuration: .release))] : []
+}
 
 /// For the program as it is shipped: nothing that a machine may lack (deploy/link has libgcc_s and libstdc++ for
 /// static linking), and no table of symbols for others, since nobody loads it.
@@ -25,7 +46,15 @@ func module(
 ) -> Target {
     .target(
         name: name(path), dependencies: dependencies, path: "Sources/" + path, exclude: exclude, resources: resources,
-        swiftSettings: strict)
+        swiftSettings: strict + optimisation(path))
+}
+
+/// A program that the packages ship.
+func program(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
+    .executableTarget(
+        name: name, dependencies: dependencies, path: "Sources/Programs/" + name,
+        swiftSettings: strict + optimisation("Programs/" + name),
+        linkerSettings: [.unsafeFlags(lean, .when(configuration: .release))])
 }
 
 /// Tests, by their place below Tests.
@@ -45,6 +74,7 @@ let package = Package(
     name: "hearsay",
     products: [
         .executable(name: "hearsay", targets: ["hearsay"]),
+        .executable(name: "hearsay-lab", targets: ["hearsay-lab"]),
         .executable(name: "hearsay-bench", targets: ["hearsay-bench"]),
         .executable(name: "limit-server", targets: ["limit-server"]),
         // For other packages (docs/libraries.md): each with the modules whose types its own show.
@@ -141,15 +171,21 @@ let package = Package(
             swiftSettings: strict),
 
         // Programs: argument parsing and printing only.
-        .executableTarget(
-            name: "hearsay",
-            dependencies: [
+        module(
+            "Programs/Commands",
+            [
                 "Basics", "Platform", "Remoting", "RemotingTransport", "EventLoop", "NameServerCore",
                 "NameServerNode", "HTTPServer", "ClusterPage", "GossipCore", "AccessControl", "SecureTransport",
                 "BrokerAgent", "RouteClient", "ClusterConfiguration", "TerminalText", "ClusterView", "Migration",
-                "Supervisor", "LocalCluster", "Simulator", "Experiments", "Arguments",
-            ], swiftSettings: strict,
-            linkerSettings: [.unsafeFlags(lean, .when(configuration: .release))]),
+                "Supervisor", "LocalCluster", "Arguments",
+            ]),
+        program("hearsay", ["Arguments", "Commands"]),
+        program(
+            "hearsay-lab",
+            [
+                "Basics", "Platform", "Remoting", "GossipCore", "ClusterConfiguration", "TerminalText", "Simulator",
+                "Experiments", "Arguments", "Commands",
+            ]),
         .executableTarget(
             name: "hearsay-bench",
             dependencies: [
@@ -180,9 +216,9 @@ let package = Package(
             name: "TestSupport",
             dependencies: ["Basics", "Platform", "Remoting", "EventLoop", "SecureTransport", "COpenSSL"],
             path: "Tests/TestSupport",
-            swiftSettings: strict),
+            swiftSettings: strict + optimisation("TestSupport")),
         tests("Protocol/BasicsTests", ["Basics"]),
-        tests("Tools/ArgumentsTests", ["Arguments", "TestSupport", "hearsay"]),
+        tests("Tools/ArgumentsTests", ["Arguments", "TestSupport", "hearsay", "hearsay-lab"]),
         tests("Protocol/RemotingTests", ["Basics", "Remoting", "CUniversalHash", "TestSupport"]),
         tests("Machine/EventLoopTests", ["Basics", "Platform", "EventLoop", "TestSupport"]),
         tests(
@@ -190,7 +226,8 @@ let package = Package(
             ["Basics", "Platform", "EventLoop", "SecureTransport", "COpenSSL", "TestSupport"]),
         tests("Node/NameServerCoreTests", ["Basics", "Remoting", "NameServerCore"]),
         tests("Node/GossipCoreTests", ["Basics", "GossipCore"]),
-        tests("Lab/FuzzTests", ["FuzzTargets"], exclude: ["Corpus"]),
+        // CI runs the program Fuzz of the tests' build.
+        tests("Lab/FuzzTests", ["FuzzTargets", "Fuzz"], exclude: ["Corpus"]),
         tests("Lab/OracleTests", ["Basics", "Remoting", "Oracle", "TestSupport"], exclude: ["Captures"]),
         tests("Bench/GossipBenchTests", ["GossipBench"]),
         tests("Machine/HTTPServerTests", ["Basics", "Platform", "EventLoop", "HTTPServer", "TestSupport"]),
@@ -229,17 +266,18 @@ let package = Package(
             "Lab/SimulatorTests",
             [
                 "Basics", "Platform", "Remoting", "RemotingTransport", "EventLoop", "NameServerCore", "NameServerNode",
-                "GossipCore", "BrokerAgent", "RouteClient", "Simulator", "TestSupport", "hearsay",
+                "GossipCore", "BrokerAgent", "RouteClient", "Simulator", "TestSupport", "hearsay", "hearsay-lab",
             ]),
         tests(
             "Lab/ExperimentsTests",
             [
                 "Basics", "Platform", "Remoting", "RemotingTransport", "EventLoop", "BrokerAgent", "RouteClient",
                 "ClusterConfiguration", "ClusterView", "LocalCluster", "Simulator", "Experiments", "TestSupport",
-                "hearsay",
+                "hearsay", "hearsay-lab",
             ]),
         tests("Node/AccessControlTests", ["Basics", "Remoting", "AccessControl", "TestSupport"]),
         tests("Tools/ClusterConfigurationTests", ["Basics", "AccessControl", "ClusterConfiguration", "TestSupport"]),
+        tests("ScriptTests", ["TestSupport"]),
         tests(
             "ConformanceTests", ["Basics", "Remoting", "TestSupport", "hearsay"], exclude: ["tls_client.py"],
             resources: [.copy("Captures")]),
@@ -250,8 +288,13 @@ let package = Package(
     swiftLanguageModes: [.v6]
 )
 
+// SwiftPM links all test targets into one program, so the others must go if only some are to be built.
+if let wanted = wantedTests?.split(separator: ",").map(String.init), wanted != ["all"] {
+    package.targets.removeAll { $0.type == .test && !wanted.contains($0.name) }
+}
+
 /// The folders of Sources, from the bottom up. What lies outside of them, bench and Tests, may use them all.
-let layers = ["C", "Protocol", "Machine", "Node", "Peers", "Tools", "Lab", "hearsay"]
+let layers = ["C", "Protocol", "Machine", "Node", "Peers", "Tools", "Lab", "Programs"]
 
 func layer(_ target: Target) -> Int {
     let folder = (target.path ?? "Sources/" + target.name).split(separator: "/")

@@ -50,7 +50,7 @@ class Workshop:
 
     def build(self, *options):
         """What the compiler said if it fails, else None."""
-        result = subprocess.run(["swift", "build", "-c", "release", "-debug-info-format", "none", *options], cwd=self.tree,
+        result = subprocess.run(["swift", "build", "--build-system", "native", "-c", "release", "-debug-info-format", "none", *options], cwd=self.tree,
                                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
         return result.stdout if result.returncode else None
 

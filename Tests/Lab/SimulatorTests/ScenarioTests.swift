@@ -6,7 +6,7 @@ import Testing
 /// gossip.md section 4: every scenario, in every mode, with its expected outcome. The expectations stand beside the
 /// scripts in Sources/Lab/Simulator/Scenarios; here they are held to, and shown to be able to fail.
 @Suite struct ScenarioTests {
-    /// `HEARSAY_SCENARIOS=all swift test --filter ScenarioTests` plays every one in every mode, `long` also as large as
+    /// `HEARSAY_SCENARIOS=all make test ONLY=ScenarioTests` plays every one in every mode, `long` also as large as
     /// they are written down.
     private static let extent = getenv("HEARSAY_SCENARIOS").map { String(cString: $0) } ?? ""
     private static let isLong = extent == "long"

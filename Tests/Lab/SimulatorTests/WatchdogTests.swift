@@ -3,7 +3,7 @@ import Simulator
 import Synchronization
 import Testing
 
-@testable import hearsay
+@testable import hearsay_lab
 
 @Suite struct WatchdogTests {
     @Test func anEventWithoutEndIsToldWithItsSeed() {

@@ -1,9 +1,14 @@
 import Arguments
 
 /// Ends the program with one line on standard error and exit status 2: wrong usage, a wrong file, a port in use.
-func failUsage(_ message: some CustomStringConvertible) -> ExitCode {
+package func failUsage(_ message: some CustomStringConvertible) -> ExitCode {
     printError("hearsay: \(message)")
-    return ExitCode(2)
+    return .wrongUsage
+}
+
+extension ExitCode {
+    /// The exit status for wrong usage and for every other mistake of the caller.
+    package static let wrongUsage = ExitCode(2)
 }
 
 /// Why a node's configuration cannot be used, besides the faults of a cluster.yaml.
@@ -15,10 +20,10 @@ struct ConfigurationFailure: Error, CustomStringConvertible {
 }
 
 /// Writes one line to standard error.
-func printError(_ line: String) { writeAll(2, line + "\n") }
+package func printError(_ line: String) { writeAll(2, line + "\n") }
 
 /// Writes one line to standard output, at once.
-func printLine(_ line: String) { writeAll(1, line + "\n") }
+package func printLine(_ line: String) { writeAll(1, line + "\n") }
 
 /// Writes to standard output or standard error; see `ProgramOutput`.
-func writeAll(_ descriptor: Int32, _ text: String) { ProgramOutput.write(text, to: descriptor) }
+package func writeAll(_ descriptor: Int32, _ text: String) { ProgramOutput.write(text, to: descriptor) }

@@ -47,7 +47,7 @@ final class ProgressLine {
 }
 
 /// `12.3` for 12.34 seconds.
-func oneDecimal(_ value: Double) -> String {
+package func oneDecimal(_ value: Double) -> String {
     guard value.isFinite else { return "-" }
     let tenths = (value * 10).rounded()
     let whole = Int64(tenths / 10)
@@ -56,7 +56,7 @@ func oneDecimal(_ value: Double) -> String {
 
 extension Duration {
     /// Seconds with their fraction.
-    var seconds: Double { Double(wholeNanoseconds) / 1e9 }
+    package var seconds: Double { Double(wholeNanoseconds) / 1e9 }
     /// Milliseconds with their fraction.
     var milliseconds: Double { Double(wholeNanoseconds) / 1e6 }
 }

@@ -1,5 +1,6 @@
 import Arguments
 import Basics
+import Commands
 import Glibc
 import GossipCore
 import Simulator
@@ -8,7 +9,7 @@ import Simulator
 struct SimulateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "simulate",
-        abstract: "Run a whole cluster in virtual time, let things go wrong, and check that it stays safe.",
+        abstract: LabAbstract.simulate,
         discussion: """
             The seed decides everything: the same seed is the same run, on any machine. After --duration of faults \
             everything heals, and after a quiet time all must be well. Exits with 0 when every check held, with 1 when \

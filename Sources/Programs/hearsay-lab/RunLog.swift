@@ -1,3 +1,4 @@
+import Commands
 import Experiments
 import FoundationEssentials
 import Glibc

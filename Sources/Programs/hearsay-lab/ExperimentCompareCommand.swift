@@ -1,4 +1,5 @@
 import Arguments
+import Commands
 import Experiments
 
 /// `hearsay experiment compare`: results side by side.

@@ -7,7 +7,7 @@ import TerminalText
 // them here; no topic, broker, host or cipher has one of these letters in its name.
 
 /// The names, none twice, in their order.
-func namesListed(in text: some StringProtocol) -> [String] {
+package func namesListed(in text: some StringProtocol) -> [String] {
     var seen: Set<String> = []
     let words = text.split(whereSeparator: { (letter: Character) in
         letter == "," || letter == ";" || letter.isWhitespace

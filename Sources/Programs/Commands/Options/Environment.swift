@@ -10,7 +10,7 @@ func environment(_ name: String) -> String? {
 }
 
 /// The path of this very program.
-func ownExecutable() -> String {
+package func ownExecutable() -> String {
     var buffer = [CChar](repeating: 0, count: 4096)
     let length = readlink("/proc/self/exe", &buffer, buffer.count)
     guard length > 0 else { return programWords.first ?? "hearsay" }
@@ -18,14 +18,14 @@ func ownExecutable() -> String {
 }
 
 /// What packages put beside the program: `name` in ../share/hearsay, seen from it; nil where there is none.
-func installedPath(_ name: String) -> String? {
+package func installedPath(_ name: String) -> String? {
     let folders = ownExecutable().split(separator: "/", omittingEmptySubsequences: false).dropLast(2)
     let path = (folders + ["share", "hearsay", name[...]]).joined(separator: "/")
     return access(path, R_OK) == 0 ? path : nil
 }
 
 /// Makes a directory and those above it.
-func makeDirectories(_ path: String) throws(PlatformError) {
+package func makeDirectories(_ path: String) throws(PlatformError) {
     var prefix = path.hasPrefix("/") ? "/" : ""
     for part in path.split(separator: "/") {
         prefix += part
@@ -52,7 +52,7 @@ func makeDirectories(_ path: String) throws(PlatformError) {
 }
 
 /// The wall clock as `2026-11-24T20:54:19.123Z`.
-func utcTimestamp() -> String {
+package func utcTimestamp() -> String {
     var time = timespec()
     clock_gettime(CLOCK_REALTIME, &time)
     var parts = tm()
@@ -64,7 +64,7 @@ func utcTimestamp() -> String {
 }
 
 /// All bytes of a file, at most `limit`.
-func readFile(_ path: String, limit: Int) throws(PlatformError) -> [UInt8] {
+package func readFile(_ path: String, limit: Int) throws(PlatformError) -> [UInt8] {
     func failure(_ operation: String) -> PlatformError {
         PlatformError(
             operation: "\(operation) \(path)", name: "errno \(errno)", message: String(cString: strerror(errno)))

@@ -1,4 +1,5 @@
 import Arguments
+import Commands
 import Experiments
 import Glibc
 
@@ -6,7 +7,7 @@ import Glibc
 struct ExperimentCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "experiment",
-        abstract: "Run a fault schedule with and without gossip, and report what it did to nodes, brokers and clients.",
+        abstract: LabAbstract.experiment,
         discussion: """
             A scenario file says who takes part, what goes wrong when, and what must hold; docs/experiments.md \
             explains it from the beginning. The shipped ones are found by their names in the repository, and where a \

@@ -1,3 +1,4 @@
+import Commands
 import Experiments
 
 /// Tells on standard error how far an experiment is: a line for each fault, and one every ten seconds.

@@ -1,5 +1,6 @@
 import Arguments
 import Basics
+import Commands
 import Experiments
 import Glibc
 import Platform

@@ -1,5 +1,6 @@
 import Arguments
 import ClusterConfiguration
+import Commands
 import Experiments
 import Glibc
 import TerminalText

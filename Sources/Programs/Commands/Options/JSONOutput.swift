@@ -1,7 +1,7 @@
 import FoundationEssentials
 
 /// Prints one value as one line of JSON, members sorted by name.
-func printJSON(_ value: some Encodable) {
+package func printJSON(_ value: some Encodable) {
     let encoder = JSONEncoder()
     encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
     // Values of strings, whole numbers and finite fractions always encode.

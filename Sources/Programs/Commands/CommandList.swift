@@ -1,0 +1,55 @@
+import Arguments
+
+/// The command line of `hearsay` and of `hearsay-lab`. Each subcommand has a file of its own, with argument parsing and printing only.
+///
+/// - Parameters:
+///   - simulate: the command itself in `hearsay-lab`; in `hearsay`, a command that executes `hearsay-lab`.
+///   - experiment: the same for `experiment`.
+package func commandList(
+    simulate: any ParsableCommand.Type, experiment: any ParsableCommand.Type
+) -> CommandConfiguration {
+    CommandConfiguration(
+        commandName: "hearsay",
+        abstract: "A NameServer cluster for Apache RocketMQ.",
+        discussion: """
+            Brokers and clients of RocketMQ 4.9 and 5.3 use it unchanged: give them the addresses of all nodes, for \
+            example namesrvAddr=host1:9876;host2:9876;host3:9876.
+            """,
+        version: softwareVersion,
+        subcommands: [
+            ServeCommand.self, RunCommand.self, CheckCommand.self, BrokerCommand.self, RouteCommand.self,
+            ProduceCommand.self, ConsumeCommand.self,
+            StatusCommand.self, DiffCommand.self, ExplainCommand.self, EventsCommand.self, AdminCommand.self,
+            simulate,
+            ShadowCommand.self, RecordCommand.self, ReplayCommand.self,
+            experiment, VersionCommand.self,
+        ], otherWords: mqadmin)
+}
+
+/// RocketMQ's words for what the commands do.
+private let mqadmin = [
+    "mqnamesrv": "serve", "start": "serve", "topicRoute": "route", "clusterList": "status",
+    "getNamesrvConfig": "admin config get", "updateNamesrvConfig": "admin config set",
+    "updateKvConfig": "admin kv put", "deleteKvConfig": "admin kv delete", "wipeWritePerm": "admin perm wipe",
+    "addWritePerm": "admin perm add", "deleteTopic": "admin topic delete", "sendMessage": "produce",
+    "consumeMessage": "consume",
+]
+
+/// The summaries of the lab's commands. `hearsay --help` lists them also when `hearsay-lab` is not built.
+package enum LabAbstract {
+    package static let simulate =
+        "Run a whole cluster in virtual time, let things go wrong, and check that it stays safe."
+    package static let experiment =
+        "Run a fault schedule with and without gossip, and report what it did to nodes, brokers and clients."
+}
+
+/// `hearsay version`, as other programs have it.
+struct VersionCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "version", abstract: "Show the version, as --version does.")
+
+    func run() { printLine(softwareVersion) }
+}
+
+/// Program name and version, as shown by `--version` and in a node's status.
+package let softwareVersion = "hearsay 0.1.0"

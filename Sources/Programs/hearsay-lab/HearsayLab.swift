@@ -1,0 +1,13 @@
+import Arguments
+import Commands
+
+/// `hearsay` with the simulator and the experiments. `hearsay` executes it for `simulate` and `experiment`.
+///
+/// It has the other commands too. So it can describe the whole command line for the manual pages, and the nodes and brokers that
+/// an experiment starts are always of the commit that the results name.
+@main
+struct HearsayLab: ParsableCommand {
+    static let configuration = commandList(simulate: SimulateCommand.self, experiment: ExperimentCommand.self)
+
+    static func main() { main(wrongUsage: .wrongUsage) }
+}

@@ -1,0 +1,60 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// scripts/test on a small package whose tests end in every possible way.
+@Suite struct TestScriptTests {
+    private static let package = [
+        "Package.swift": """
+        // swift-tools-version: 6.3
+        import PackageDescription
+        let wanted = Context.environment["HEARSAY_TESTS"]!.split(separator: ",").map(String.init)
+        let package = Package(name: "hearsay", targets: wanted.map { .testTarget(name: $0) })
+        """,
+        "Tests/BrokenTests/Broken.swift": "This module does not compile, so it must not be built.",
+        "Tests/SampleTests/Sample.swift": """
+        import Dispatch
+        import Glibc
+        import Testing
+        struct Endings {
+            @Test func passes() {}
+            @Test func fails() { #expect(Int("1") == 2) }
+            @Test(.disabled("no tool")) func isSkipped() {}
+            @Test func crashes() { fatalError("a wrong state") }
+            @Test(arguments: [1, 7]) func hangs(number: Int) { while number == 7 { pause() } }
+            @Test func passesAfterThem() {}
+            @Test func failsOnAnotherThread() {
+                let done = DispatchSemaphore(value: 0)
+                DispatchQueue.global().async { Issue.record("from a thread"); done.signal() }
+                done.wait()
+            }
+        }
+        @Suite(.disabled("no browser")) struct Pages { @Test func one() {} }
+        """,
+    ]
+
+    @Test func everyEndingIsReportedWithTheNameOfItsTest() throws {
+        let checkout = try Checkout(Self.package)
+        let all = try checkout.run("SWIFT_BACKTRACE=enable=no scripts/test --filter Sample --limit 15")
+        #expect(all.ending == .exit(1))
+        #expect(all.text.hasSuffix("\n2 passed, 4 failed, 2 skipped"), "\(all.text)")
+        for expected in [
+            "failed: SampleTests.Endings/fails()\n    Expectation failed", "at SampleTests/Sample.swift:6",
+            "failed: SampleTests.Endings/failsOnAnotherThread()", "from a thread",
+            "failed: SampleTests.Endings/crashes()\n    the process ended with signal", "a wrong state",
+            "failed: SampleTests.Endings/hangs(number:)\n    the test hung", "with the arguments 7",
+            "skipped: SampleTests.Endings/isSkipped()", " s  SampleTests.Endings/hangs(number:)", "slowest suites:",
+        ] {
+            #expect(all.text.contains(expected), "\(all.text)")
+        }
+
+        let some = try checkout.run("scripts/test --filter Endings/passes --skip After")
+        #expect(some.ending == .exit(0) && some.text.hasSuffix("\n1 passed, 0 failed"), "\(some.text)")
+    }
+
+    @Test(arguments: [("Nothing", 1, "no test matches Nothing"), ("'a('", 2, "nor a regular expression")])
+    func aFilterThatSelectsNothingFails(filter: String, status: Int32, message: String) throws {
+        let (ending, text) = try Checkout(Self.package).run("scripts/test --filter \(filter)")
+        #expect(ending == .exit(status) && text.contains(message), "\(text)")
+    }
+}

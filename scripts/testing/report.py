@@ -1,0 +1,33 @@
+"""The text that ends a test run."""
+
+from collections import Counter, defaultdict
+from collections.abc import Mapping, Sequence
+from textwrap import indent
+
+from .processes import Result, suite_of
+
+SLOWEST = 20
+# Tests and suites that take fewer seconds are not listed as slow.
+SLOW = 1
+
+
+def slowest(what: str, seconds: Mapping[str, float]) -> list[str]:
+    names = sorted((name for name in seconds if seconds[name] >= SLOW), key=lambda name: -seconds[name])[:SLOWEST]
+    return [f"slowest {what}:", *(f"{seconds[name]:7.1f} s  {name}" for name in names)] if names else []
+
+
+def report(results: Sequence[Result], seconds: float) -> str:
+    """The slowest tests and suites, what was skipped, what failed, and as the last line the count."""
+    results = sorted(results, key=lambda result: result.name)
+    suites: defaultdict[str, float] = defaultdict(float)
+    for result in results:
+        suites[suite_of(result.name)] += result.seconds
+    lines = slowest("tests", {result.name: result.seconds for result in results}) + slowest("suites", suites)
+    for outcome in ("skipped", "failed"):
+        for result in results:
+            if result.outcome == outcome:
+                lines += [f"{outcome}: {result.name}", *(indent(message, "    ") for message in result.messages)]
+    counts = Counter(result.outcome for result in results)
+    skipped = f", {counts['skipped']} skipped" if counts["skipped"] else ""
+    lines += [f"the tests took {seconds:.0f} s", f"{counts['passed']} passed, {counts['failed']} failed{skipped}"]
+    return "\n".join(lines)
