@@ -1,5 +1,5 @@
-# What a change must pass: `.ci/run`, on Debian 12 with Swift 6.3. That is format and imports, 20 seconds of fuzzing, the
-# shipped experiments in virtual time, the packages, and all tests. It installs what it needs from Debian and PyPI.
+# What a change must pass: `.ci/run`, on Debian 12 with Swift 6.3. That is the linters, all tests, the shipped
+# experiments in virtual time, the packages, and a short fuzz run. It installs what it needs from Debian and PyPI.
 name: CI
 
 on:
@@ -14,7 +14,7 @@ jobs:
   run:
     runs-on: ubuntu-latest
     container: swift:6.3-bookworm
-    timeout-minutes: 180
+    timeout-minutes: 90
     steps:
       # `.ci/run` installs all else; git must be there before the checkout.
       - run: apt-get update && apt-get install -y --no-install-recommends make git
