@@ -36,7 +36,8 @@ struct DepartureTable {
         if own.count >= GossipLimits.departures { own.removeFirst(own.count / 2) }
         own.append(OwnGoodbye(sequence: lastSequence, replica: replica, saidAt: now, timeout: timeout))
         if planted(.forgetTombstones) { return }
-        put(Departed(event: AgeBound(heardAt: now), keptUntil: now + Self.retention(timeout)), replica, in: &tombstones)
+        Self.put(
+            Departed(event: AgeBound(heardAt: now), keptUntil: now + Self.retention(timeout)), replica, in: &tombstones)
     }
 
     /// A peer says that the replica said goodbye to it at least `age` ago. Needs no round trip: only how new it can be
@@ -46,13 +47,13 @@ struct DepartureTable {
         if let known = tombstones[replica], known.event.latest >= event.latest { return false }
         // Half of the room is this node's own, whatever peers tell.
         guard tombstones[replica] != nil || tombstones.count < GossipLimits.departures / 2 else { return false }
-        put(Departed(event: event, keptUntil: now + Self.retention(timeout)), replica, in: &tombstones)
+        Self.put(Departed(event: event, keptUntil: now + Self.retention(timeout)), replica, in: &tombstones)
         return true
     }
 
     /// The replica was evicted here; `event` is the newest sign of life known of it.
     mutating func evicted(_ replica: UInt64, event: AgeBound, timeout: Duration, at now: Instant) {
-        put(Departed(event: event, keptUntil: now + timeout), replica, in: &floors)
+        Self.put(Departed(event: event, keptUntil: now + timeout), replica, in: &floors)
     }
 
     /// Whether the replica is known to have gone after this sign of life, or may have.
@@ -94,7 +95,8 @@ struct DepartureTable {
         planted(.shortRetention) ? timeout / 8 : timeout * 2
     }
 
-    private func put(_ entry: Departed, _ replica: UInt64, in table: inout [UInt64: Departed]) {
+    /// Static, because a method would hold a second reference to the table, and each insertion would copy it.
+    private static func put(_ entry: Departed, _ replica: UInt64, in table: inout [UInt64: Departed]) {
         guard table[replica] != nil || table.count < GossipLimits.departures else { return }
         // Who tells of it later may not know the replica's timeout any more.
         table[replica] = Departed(
