@@ -149,4 +149,4 @@ class TestProgram:
                     return f"the process ended with {f'signal {-status}' if status < 0 else f'status {status}'}"
                 if self.is_stopped or time.monotonic() - last_event > self.limit:
                     process.kill()
-                    return f"the test hung: it was stopped after {self.limit:g} s (LIMIT)"
+                    return f"the test hung: it was stopped after {self.limit:g} s. If it is only slow, raise LIMIT."
