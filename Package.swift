@@ -18,7 +18,7 @@ let wantedTests = Context.environment["HEARSAY_TESTS"]
 /// The modules in which the tests spend most of their time. For the others, optimising takes longer than it saves.
 let busyInTests = [
     "Basics", "Remoting", "Platform", "RemotingTransport", "NameServerCore", "GossipCore", "NameServerNode",
-    "BrokerAgent", "Simulator", "TestSupport",
+    "FailureDetector", "BrokerAgent", "Simulator", "TestSupport",
 ]
 
 /// How a module is optimised, by its place below Sources. See docs/building.md.
@@ -85,8 +85,8 @@ let package = Package(
         .library(
             name: "Simulator",
             targets: [
-                "Simulator", "NameServerNode", "NameServerCore", "GossipCore", "BrokerAgent", "RouteClient",
-                "RemotingTransport", "Remoting", "Platform", "Basics",
+                "Simulator", "NameServerNode", "NameServerCore", "GossipCore", "FailureDetector", "BrokerAgent",
+                "RouteClient", "RemotingTransport", "Remoting", "Platform", "Basics",
             ]),
     ],
     targets: [
@@ -112,15 +112,16 @@ let package = Package(
         module("Machine/HTTPServer", ["Basics", "Platform"]),
         module("Machine/Supervisor", ["Basics", "Platform"]),
 
-        // Node: three cores, which decide without IO, and the shell around them.
-        module("Node/NameServerCore", ["Basics", "Remoting"]),
+        // Node: four cores, which decide without IO, and the shell around them.
+        module("Node/FailureDetector", ["Basics"]),
+        module("Node/NameServerCore", ["Basics", "Remoting", "FailureDetector"]),
         module("Node/GossipCore", ["Basics"]),
         module("Node/AccessControl", ["Basics", "Remoting", "COpenSSL"]),
         module(
             "Node/NameServerNode",
             [
                 "Basics", "Platform", "Remoting", "RemotingTransport", "SecureTransport", "HTTPServer",
-                "NameServerCore", "GossipCore", "AccessControl",
+                "FailureDetector", "NameServerCore", "GossipCore", "AccessControl",
             ]),
 
         // Peers: who speaks with a node.
@@ -150,7 +151,7 @@ let package = Package(
             "Lab/Simulator",
             [
                 "Basics", "Platform", "Remoting", "RemotingTransport", "NameServerCore", "NameServerNode", "GossipCore",
-                "BrokerAgent", "RouteClient", "AccessControl", "Oracle",
+                "FailureDetector", "BrokerAgent", "RouteClient", "AccessControl", "Oracle",
             ]),
         // One scenario vocabulary, drivers in virtual time and on real processes, figures, the report.
         module(
@@ -224,7 +225,8 @@ let package = Package(
         tests(
             "Machine/SecureTransportTests",
             ["Basics", "Platform", "EventLoop", "SecureTransport", "COpenSSL", "TestSupport"]),
-        tests("Node/NameServerCoreTests", ["Basics", "Remoting", "NameServerCore"]),
+        tests("Node/FailureDetectorTests", ["Basics", "FailureDetector"]),
+        tests("Node/NameServerCoreTests", ["Basics", "Remoting", "FailureDetector", "NameServerCore"]),
         tests("Node/GossipCoreTests", ["Basics", "GossipCore"]),
         // CI runs the program Fuzz of the tests' build.
         tests("Lab/FuzzTests", ["FuzzTargets", "Fuzz"], exclude: ["Corpus"]),
@@ -241,8 +243,8 @@ let package = Package(
             "Node/NameServerNodeTests",
             [
                 "Basics", "Platform", "Remoting", "RemotingTransport", "SecureTransport", "EventLoop", "GossipCore",
-                "HTTPServer", "NameServerCore", "NameServerNode", "AccessControl", "Simulator", "TestSupport",
-                "hearsay",
+                "HTTPServer", "FailureDetector", "NameServerCore", "NameServerNode", "AccessControl", "Simulator",
+                "TestSupport", "hearsay",
             ]),
         tests(
             "Peers/BrokerAgentTests",

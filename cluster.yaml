@@ -130,18 +130,29 @@ gossip:
   # witnesses: how many other nodes must have heard a broker lately to keep it; more than 1 also contains a node that
   #   tells untruths. 1 to 16, fewer than the nodes. Default: 1.
   witnesses: 1
-  # closeGrace: in protect and replicate, how long a broker stays after its connection broke, while the other nodes are
-  #   asked; 0ms removes it at once, as RocketMQ. 0ms to 30s. Default: 1s.
+  # closeGrace: in protect and replicate, how long a broker has to answer a probe from any node after a connection to it
+  #   closed or its port refused; 0ms removes it at once when it closes, as RocketMQ. 0ms to 30s. Default: 1s.
   closeGrace: 1s
-  # outageShare: in protect and replicate, a broker leaves the routes when its machine has not answered for 34 s, if most
-  #   nodes say so. But when more than this share of all brokers, in percent, and at least 3, fall silent together, a
-  #   network is more likely at fault than their machines: then each stays for its own timeout. 0 to 100 (no such care).
-  #   Default: 50.
+  # unreachableAfter: in protect and replicate, a broker is excluded from routes when no node has had a heartbeat or an
+  #   answer from it for this long. 5s to 1h. Default: null (34s; less in proportion where timings.heartbeat is below 30s).
+  unreachableAfter: null
+  # outageShare: when more than this share of the brokers' hosts is silent, in percent, the network is more likely at
+  #   fault than the hosts, and no broker is excluded. 0 to 100 (always exclude). Default: 50.
   outageShare: 50
   # gateUnknownTopics: in protect and replicate, a node that has just started and may not know all brokers yet answers
   #   for an unknown topic with an error that makes clients keep their routes and ask again, instead of saying that
   #   there is no such topic. true or false. Default: false.
   gateUnknownTopics: false
+
+# Probes: a node asks a broker at its listen port whether it is alive. With gossip it does so every 2 s, without gossip
+# only after the broker's connection closed. See docs/failure-detection.md.
+probes:
+  # enabled: whether nodes dial brokers at all. true or false. Default: true.
+  enabled: true
+  # advertisedNetworks: up to 64 blocks of addresses, such as 10.0.0.0/8. A broker that advertises an address in one of
+  #   them is probed there. Any other is probed at the address that its registration came from, with the advertised
+  #   port. Needed where brokers register through a NAT or a proxy. Default: [] (none).
+  advertisedNetworks: []
 
 # The nodes' HTTP ports, where they have one (nodes.http).
 http:

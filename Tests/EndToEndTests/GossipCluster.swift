@@ -49,16 +49,21 @@ final class GossipCluster {
         let brokerPorts = try plan.groups.map { _ in try PortReservation() }
         var links: [String: TestLink] = [:]
         for (name, port) in zip(names, ports) {
-            for group in plan.groups { links["\(group):0 \(name)"] = try TestLink(to: port.port) }
+            for (group, broker) in zip(plan.groups, brokerPorts) {
+                links["\(group):0 \(name)"] = try TestLink(to: port.port, probes: TestLink(to: broker.port))
+            }
         }
         for (name, port) in zip(names, gossipPorts) where plan.linksNodes {
             for other in names where other != name { links["\(other) \(name)"] = try TestLink(to: port.port) }
         }
         let directory = directory
         nodes = zip(names, ports).map { name, port in
-            ClusterMember(
+            let detours = zip(plan.groups, brokerPorts).flatMap { group, broker -> [String] in
+                links["\(group):0 \(name)"]?.probes.map { ["--detour", "\(broker.address)=\($0.address)"] } ?? []
+            }
+            return ClusterMember(
                 name: name, reservation: port,
-                arguments: ["serve", "--config", directory.file("\(name).yaml"), "--node", name],
+                arguments: ["serve", "--config", directory.file("\(name).yaml"), "--node", name] + detours,
                 greeting: "The Name Server boot success.")
         }
         brokers = zip(plan.groups, brokerPorts).map { group, port in

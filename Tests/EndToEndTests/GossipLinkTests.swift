@@ -2,8 +2,8 @@
 // fails, while the third node hears the broker as ever. What the two do about it depends on their modes:
 //
 //     mode       link cut for long   after it healed   late heartbeats   reset      flapping link
-//     off        evicts              had a gap         had a gap         had a gap  evicts each time
-//     observe    says so, evicts     had a gap         had a gap         had a gap  evicts each time, one alarm
+//     off        evicts              had a gap         had a gap         no gap     evicts each time
+//     observe    says so, evicts     had a gap         had a gap         no gap     evicts each time, one alarm
 //     protect    says so, keeps      no gap            no gap            no gap     no gap, one alarm
 //     replicate  as protect
 
@@ -135,7 +135,7 @@ import Testing
             if let eviction { #expect(alarm < eviction, "\(node.log)") }
         }
         guard outcome.keeps else { return }
-        #expect(node.logCount("event=held", "kept though silent for", "ns-1 heard it") == 1, "\(node.log)")
+        #expect(node.logCount("event=held", "a peer has received one") == 1, "\(node.log)")
         let view = try node.gossip()
         #expect(view.reported("lateHere", Self.broker).map(\.peer) == ["ns-1"])
         #expect(try #require(view.brokers[Self.broker]?.evidence["ns-1"]) < Int64(2_500))
@@ -175,7 +175,7 @@ import Testing
         try stage.expectGaps()
     }
 
-    /// A middlebox resets the connection; the broker opens another one with its next registration.
+    /// A middlebox resets the connection; the broker answers a probe, and opens another one with its next registration.
     @Test(arguments: modes) func aConnectionIsReset(_ modes: [String]) throws {
         let stage = try Stage(modes, Rhythm(heartbeat: 1_500, scan: 200, expiry: 30_000, routePoll: 300))
         // Just before a heartbeat the broker may be back before a node has read the end of the old connection.
@@ -183,14 +183,13 @@ import Testing
             try stage.victims.allSatisfy { try ($0.0.view().brokers[Self.broker]?.age ?? .max) < 400 }
         }
         for link in stage.links { link.reset() }
-        for (node, outcome, _) in stage.victims {
-            let kind = outcome.keeps ? "closing" : "connectionClosed"
+        for (node, _, _) in stage.victims {
             try stage.cluster.wait("\(node.name) notices") {
-                try node.view().events(kind, of: Self.broker).count == 1
+                try node.view().events("closing", of: Self.broker).count == 1
             }
         }
         try stage.waitUntilHealed()
-        try stage.expectGaps()
+        for (node, _, watch) in stage.victims { #expect(!watch.hasGap(of: "broker-a"), "\(node.log)") }
     }
 
     /// On and off: nobody who protects flaps, and nobody is told more than once.

@@ -13,45 +13,24 @@ import Testing
 
     /// The broker's connections close everywhere. No node serves it longer than it takes to ask the others.
     @Test(arguments: modes) func aBrokerIsKilled(_ modes: [String]) throws {
-        for _ in 1...8 where try killInMidConversation(modes) { return }
-        Issue.record("a node stood still each time")
-    }
-
-    /// False when a node stood still just before: then the close says nothing there, which is another scenario.
-    private func killInMidConversation(_ modes: [String]) throws -> Bool {
         // By silence alone it would stay for a minute.
         let cluster = try GossipCluster.started(
             GossipCluster.Plan(
                 modes: modes, rhythm: Rhythm(heartbeat: 1_000, scan: 200, expiry: 60_000, routePoll: 300)))
         let watches = cluster.nodes.map { RouteWatch($0, "orders") }
         try cluster.broker("broker-a:0").kill()
-        var isLate = false
         try cluster.wait("all nodes drop the broker") {
-            let views = try cluster.nodes.map { try $0.view() }
-            isLate = views.flatMap { $0.events("closing", of: "broker-a:0") }.contains {
-                $0.text.contains("after a silence")
-            }
-            return isLate || views.allSatisfy { $0.brokers["broker-a:0"] == nil }
+            try cluster.nodes.allSatisfy { try $0.view().brokers["broker-a:0"] == nil }
         }
-        if isLate { return false }
-        for (node, mode) in zip(cluster.nodes, modes) {
-            let view = try node.view()
-            let gone = try #require(view.events("connectionClosed", of: "broker-a:0").last)
-            if mode == "protect" || mode == "replicate" {
-                // At most the grace of a second, and time for a machine that does much else; not until I_b + 5 s.
-                let closing = try #require(view.events("closing", of: "broker-a:0").last, "\(node.log)")
-                #expect(gone.wall - closing.wall < 4_000, "\(node.name), \(mode): \(node.log)")
-            } else {
-                #expect(view.events("closing", of: "broker-a:0").isEmpty)
-            }
-            #expect(view.events("held", of: "broker-a:0").isEmpty)
+        for node in cluster.nodes {
+            let kinds = try node.view().events.filter { $0.broker == "broker-a:0" }.map(\.kind)
+            #expect(kinds == ["registered", "connectionClosed"], "\(node.log)")
         }
         for watch in watches {
             #expect(poll { watch.answers.last == .brokers(["broker-b"]) }, "\(watch.node): \(watch.answers)")
             // Gone is gone.
             #expect(watch.answers.filter(\.isRoute).count <= 2, "\(watch.node): \(watch.answers)")
         }
-        return true
     }
 
     /// The broker's machine loses power: nothing of it arrives any more, anywhere, and nobody learns why.

@@ -9,11 +9,14 @@ import TestSupport
 final class TestLink: Sendable {
     /// Where callers connect instead of to the target: `127.0.0.1:port`.
     let address: String
+    /// The link on which the node probes the broker that calls over this one. Every change applies to both.
+    let probes: TestLink?
     private let loop: Mailbox<LoopTask>
     private let changes: Mailbox<@Sendable (LinkProxy) -> Void>
 
     /// A link to a port of 127.0.0.1 that passes everything.
-    init(to target: UInt16) throws {
+    init(to target: UInt16, probes: TestLink? = nil) throws {
+        self.probes = probes
         let begun = DispatchSemaphore(value: 0)
         nonisolated(unsafe) var made: (String, Mailbox<LoopTask>, Mailbox<@Sendable (LinkProxy) -> Void>)?
         Thread.detachNewThread {
@@ -42,6 +45,7 @@ final class TestLink: Sendable {
             done.signal()
         }
         done.wait()
+        probes?.change(body)
     }
 
     private func set(_ directions: [LinkProxy.Direction], _ conditions: ProxyConditions) {

@@ -206,7 +206,7 @@ final class BenchCluster {
         case .close(let link): close(link, node)
         case .event(let event): node.onEvent?(event)
         case .learn(let batch, _): for replica in batch { node.learned[replica.summary.identity.name] = now }
-        case .hold, .release, .giveUp, .ask, .putAside, .bringBack, .extend, .forget, .state, .unregister,
+        case .evidence, .learnedEvidence, .extend, .forget, .state, .unregister,
             .applyKeyValues, .applyPermissions,
             .forgotDeletions:
             break

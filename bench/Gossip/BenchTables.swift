@@ -46,8 +46,6 @@ struct BenchTables: FirstHandTables, HandoverTables {
         return Hearing(lastHeard: heard, registeredAt: heard, isConnected: true, interval: interval, timeout: timeout)
     }
 
-    var quietReplicas: [ReplicaToken] { [] }
-
     func lateReplicas(at now: Instant) -> [ReplicaToken] {
         let tolerance = Silence.unusual(interval: beat, timeout: timeout.wholeNanoseconds)
         let mayBeLate = beat + jitter.wholeNanoseconds < tolerance ? Array(cut) : Array(rows.indices)

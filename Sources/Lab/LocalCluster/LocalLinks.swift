@@ -72,3 +72,9 @@ package final class LocalLinks<Party: Hashable> {
         wires = []
     }
 }
+
+/// The arguments of `hearsay serve` that send its probes of a broker through a proxy. A node probes the advertised port at the
+/// address that the registration came from, which is that of another proxy.
+package func probeDetour(to advertised: Address, through proxy: Address) -> [String] {
+    ["--detour", "\(Address(host: "127.0.0.1", port: advertised.port))=\(proxy)"]
+}

@@ -5,7 +5,7 @@ import Glibc
 import Platform
 import Supervisor
 
-/// All nodes and brokers of a cluster.yaml as processes of this machine, with a proxy on every link from a broker to a node and
+/// All nodes and brokers of a cluster.yaml as processes of this machine, with a proxy on every link between a broker and a node and
 /// between two nodes: links can be cut and healed, processes paused, killed and started again, without privileges.
 ///
 /// Who runs and which links are cut is told by `positions`. Clients and real brokers dial the nodes themselves: no proxy stands
@@ -87,12 +87,20 @@ public final class SwitchedCluster: PageSwitches {
                 try links.add(broker.name, to: node.name, at: node.listen, on: platform)
                 directions += [.init(from: broker.name, to: node.name), .init(from: node.name, to: broker.name)]
             }
+            for (broker, address) in brokerPorts { try links.add(node.name, to: broker, at: address, on: platform) }
             guard node.gossipMode != .off else { continue }
             // Each dials the other, so that each direction comes once.
             for caller in setting.cluster.nodes where caller.name != node.name && caller.gossipMode != .off {
                 try links.add(caller.name, to: node.name, at: node.gossip, on: platform)
                 directions.append(.init(from: caller.name, to: node.name))
             }
+        }
+    }
+
+    /// Where each broker listens, by its name on the page.
+    private var brokerPorts: [(name: String, address: Address)] {
+        setting.cluster.brokers.flatMap { group in
+            group.replicas.map { (Member(group: group.name, id: $0.id).name, $0.listen) }
         }
     }
 
@@ -136,7 +144,10 @@ public final class SwitchedCluster: PageSwitches {
                 guard let address = links.address(member.name, to: other.name) else { return [] }
                 return ["--detour", "\(other.gossip)=\(address)"]
             }
-            return ["serve", "--config", setting.file, "--node", member.name] + detours
+            let probes = brokerPorts.flatMap { broker, address in
+                links.address(member.name, to: broker).map { probeDetour(to: address, through: $0) } ?? []
+            }
+            return ["serve", "--config", setting.file, "--node", member.name] + detours + probes
         }
         let list = nodes.map { "\(links.address(member.name, to: $0.name) ?? $0.listen)" }.joined(separator: ",")
         return [

@@ -71,10 +71,10 @@ public final class Hearsay {
         return queues
     }
 
-    /// gossip.md, promise 3: its timeout, the time that a living one needs to return after a silence, and a scan.
+    /// gossip.md, promise 3: its timeout, and the time for which a node was paused.
     private func isAlive(_ claim: Claim) -> Bool {
         let silence = time - claim.heardAt
-        return silence <= claim.timeout || silence <= claim.timeout * 13 / 8 + slack + standstill(claim.heardAt)
+        return silence <= claim.timeout || silence <= claim.timeout + slack + standstill(claim.heardAt)
     }
 
     // MARK: What may be shown
@@ -174,10 +174,9 @@ public struct HearsayRules {
     /// By default a node may only leave out who is silent.
     public init(_ hearsay: Hearsay) { self.hearsay = hearsay }
 
-    /// The least silence after which brokers are put aside: 34 s of a machine; a quarter of the timeout of a process, which
-    /// the peers may have asked before, when this node heard it last.
+    /// Whether the broker may be excluded or dead: 34 s after its last heartbeat at the earliest, or after a close.
     static func isQuiet(_ entry: LiveBroker, at now: Instant) -> Bool {
-        now - entry.heardAt >= min(.seconds(34), entry.usualInterval) || entry.leavesBy != nil
+        now - entry.heardAt >= min(.seconds(34), entry.timeout) || entry.leavesBy != nil
     }
 
     /// Whether gossip may have a say about a group at all: not where the node hears all its living replicas well.

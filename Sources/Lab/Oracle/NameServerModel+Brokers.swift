@@ -15,7 +15,7 @@ extension NameServerModel {
             return try checkOrder(request, answer)
         }
         overtake(by: request)
-        var registration: Registration
+        let registration: Registration
         do throws(Registration.Refusal) {
             registration = try Registration(request, on: connection, at: wallTime, tables: tables)
         } catch {
@@ -29,11 +29,6 @@ extension NameServerModel {
                 throw Complaint("103 \(describe(request)): taken, though it cannot be read")
             }
         }
-        registration.isLate =
-            openedAt[connection].map { self.now - $0 >= Self.shortestPatience } == true
-            && withGroup(registration.name) {
-                $0.all.contains { $0.live[registration.place]?.connection != connection }
-            }
         note(registration)
         let said = answer.map { answer in
             RegistrationAnswer(

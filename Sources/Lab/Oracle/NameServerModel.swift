@@ -19,17 +19,12 @@ public struct NameServerModel {
 
     /// What gossip may change in its answers; nil = nothing.
     public var rules: HearsayRules?
-    /// When connections were accepted, where that is known.
-    public var openedAt: [UInt64: Instant] = [:]
 
     /// What the node has told brokers unasked; nil where nobody listens to that.
     public var notices: Notices?
 
     /// Within so long an overdue broker is gone (differences.md).
     public static let expirySlack = Duration.milliseconds(100)
-
-    /// Brokers of 4.9 give a connection up after so long without an answer.
-    static let shortestPatience = Duration.seconds(6)
 
     let startedAt: Instant
     let tables: RegisteredTables
@@ -268,13 +263,21 @@ public struct NameServerModel {
 
     /// protocol.md 4.6: a connection has ended, and so have the brokers that last registered over it.
     ///
-    /// - Parameter grace: how long they may be there all the same, because there was a silence; nil = none is known of.
+    /// - Parameter grace: how long they may stay because they are probed; nil = they leave at once.
     public mutating func closed(_ connection: UInt64, at now: Instant, grace: Duration? = nil) {
-        (self.now, openedAt[connection]) = (now, nil)
+        self.now = now
         for name in (namesByConnection.removeValue(forKey: connection) ?? []).sorted() {
             withGroup(name) { groups in
-                groups.branch { $0.closed(connection, at: now, grace: grace) }
+                groups.change { $0.closed(connection, at: now, grace: grace) }
             }
+        }
+    }
+
+    /// A broker's process has ended, and the node may have found that out by a probe.
+    public mutating func mayHaveEnded(_ broker: ReplicaIdentity, at now: Instant) {
+        self.now = now
+        withGroup(broker.name) {
+            $0.mayChange { $0.remove(BrokerPlace(cluster: broker.cluster, address: broker.address)) }
         }
     }
 }

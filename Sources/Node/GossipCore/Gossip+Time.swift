@@ -14,16 +14,15 @@ extension Gossip {
             nextHousekeeping = now + settings.period
             compareClocks(wallTime: wallTime, now: now)
             lookForLate(tables, now: now)
-            nextAbsenceLook = now
             if planted(.agesStandStill) { renewHearsayOfTheAbsent() }
             pruneLearned(now: now)
             advanceWarmUp(now: now)
-            lookForIsolation(now: now)
+            lookForIsolation(tables, now: now)
             periods += 1
             if periods.isMultiple(of: Self.sweepPeriods) { sweep(now: now) }
         }
         if mustReconsider { reconsiderHolds(tables, now: now) }
-        if nextAbsenceLook <= now { lookForAbsent(tables, now: now) }
+        if consultations.sendAt <= now { sendConsultations(now: now) }
         dial(now: now)
         exchange(tables, now: now)
     }
@@ -39,16 +38,22 @@ extension Gossip {
         for peer in peers.indices where peers[peer].link != nil { peers[peer].unlink(at: now) }
     }
 
-    private mutating func lookForIsolation(now: Instant) {
+    private mutating func lookForIsolation(_ tables: borrowing some FirstHandTables & ~Copyable, now: Instant) {
         guard state == .ready || state == .isolated, !contacts.allSatisfy(\.isSelf) else { return }
         let isAlone = peers.allSatisfy { $0.link == nil }
-        let mostAreLate = own.count > 0 && late.count * 10 >= own.count * Self.isolationTenths
+        // A broker that answers probes is not silent, however seldom it registers.
+        let silent = late.count { number in
+            isAlone
+                && tables.hearing(of: ReplicaToken(number: number)).map { $0.lastSign + Self.lateAfter($0) <= now }
+                    == true
+        }
+        let mostAreLate = own.count > 0 && silent * 10 >= own.count * Self.isolationTenths
         if isAlone, mostAreLate {
             become(
                 .isolated,
-                "no peer answers and \(late.count) of \(own.count) brokers are silent. Check this machine's network; clients should "
+                "no peer answers and \(silent) of \(own.count) brokers are silent. Check this machine's network; clients should "
                     + "use another node")
-        } else if state == .isolated, !isAlone || late.count * 2 < own.count {
+        } else if state == .isolated, !isAlone || silent * 2 < own.count {
             become(.ready, "it hears the cluster again")
         }
     }
@@ -57,10 +62,11 @@ extension Gossip {
         let oldest = Swift.max(settings.expiry, .seconds(60)) * 2
         // What a hold rests on counts for the broker's own timeout, however long that is.
         evidence.prune(before: now + (.zero - oldest)) { replica in
-            learned[replica] != nil || own.replica(hash: replica).map { held.contains($0.token.number) } ?? false
+            learned[replica] != nil || own.replica(hash: replica).map { late.contains($0.token.number) } ?? false
         }
         stalls.prune(before: now + (.zero - ClockRate.longestAge))
         departures.prune(at: now)
+        consultations.prune(before: now + (.zero - settings.period * Self.sweepPeriods))
         divergences.prune(at: now)
         sweepOperations(now: now)
         for peer in peers.indices {

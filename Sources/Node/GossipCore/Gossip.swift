@@ -1,6 +1,6 @@
 // One node's gossip, without sockets and clocks.
 //
-//     links, frames ───▶ Handshake ──▶ Exchange ──▶ Evidence ──▶ hold · release           (protect)
+//     links, frames ───▶ Handshake ──▶ Exchange ──▶ Evidence ──▶ the failure detector
 //                                         │
 //     the tables' changes ─▶ FirstHandSet ┴▶ Reconciliation ──▶ divergences · learn       (replicate, warm-up)
 //     time ────────────▶ advance
@@ -32,7 +32,6 @@ public struct Gossip: ~Copyable {
     var departures = DepartureTable()
     var divergences: DivergenceTable
     var stalls = StallLedger()
-    var standstill: Standstill?
 
     var contacts: [Contact] = []
     var links: [LinkID: Link] = [:]
@@ -40,23 +39,8 @@ public struct Gossip: ~Copyable {
 
     /// Replicas that have been silent for unusually long, by token.
     var late: Set<UInt32> = []
-    /// Those whose removal is put off; until when the tables know (`Hearing.heldUntil`).
-    var held: Set<UInt32> = []
-    var closing: [UInt64: ClosedConnection] = [:]
     var learned: [UInt64: ServedHearsay] = [:]
-
-    /// Replicas that are quiet here, and what the peers say of them.
-    var absences: [UInt64: Absence] = [:]
-    /// The last one looked at in turn, when there are too many for one look.
-    var lastSuspect: UInt64 = 0
-    /// Many that fell silent together.
-    var massSilence: MassSilence?
-    /// Nanoseconds from the last sign of life to the removal: of each replica put aside, and of each that its own timeout ended.
-    var removalDelays = Histogram(significantBits: 6)
-    /// When `absences` are to be looked at again.
-    var nextAbsenceLook = Instant.distantFuture
-    /// This node has listened to all its connections since then: nobody was silent before.
-    var listeningSince: Instant
+    var consultations = Consultations()
 
     /// Writes that are replicated, and the clock that stamps them.
     var operations = OperationLog()
@@ -71,7 +55,6 @@ public struct Gossip: ~Copyable {
     var stallAlarmedAt: Instant?
     /// When a node that is up last would not take part with this one, or this one with it.
     var refusedAt: Instant?
-    var lastNewReplica: Instant
     var warmUp = WarmUp()
     var localHealth = LocalHealth()
     var nextHousekeeping: Instant
@@ -91,11 +74,9 @@ public struct Gossip: ~Copyable {
         self.settings = settings
         self.incarnation = incarnation
         startedAt = now
-        listeningSince = now
         random = SeededGenerator(seed: seed)
         own = FirstHandSet(hash: settings.hash)
         divergences = DivergenceTable(persistence: settings.persistence)
-        lastNewReplica = now
         nextHousekeeping = now
         for name in settings.peers {
             peers.append(Peer(name: name, isListed: true, now: now))
@@ -109,7 +90,7 @@ public struct Gossip: ~Copyable {
     /// When `advance` must be called at the latest.
     public var nextWake: Instant {
         if mustReconsider { return .zero }
-        var next = min(nextHousekeeping, nextAbsenceLook)
+        var next = min(nextHousekeeping, consultations.sendAt)
         for contact in contacts.indices {
             guard case .idle(let until) = contacts[contact].phase, until < next else { continue }
             if !contacts[contact].isSelf, !isLinked(contact) { next = until }

@@ -20,18 +20,10 @@ public enum GossipDirective: Sendable {
     case send(LinkID, [UInt8])
     /// Close after what was sent before has left.
     case close(LinkID)
-    /// Put off the removal of a first-hand replica until this instant; replaces an earlier hold, also a longer one.
-    case hold(ReplicaToken, until: Instant, witness: String)
-    /// No reason to put off its removal any more.
-    case release(ReplicaToken)
-    /// Nor to wait for its next heartbeat, as a node does that stood still: every peer listened meanwhile and has dropped it.
-    case giveUp(ReplicaToken)
-    /// Ask the broker's process for a word, over its own connection; `SignsOfLife.askedAt` tells of it until the word comes.
-    case ask(ReplicaToken)
-    /// Leave a first-hand replica out of answers until it is heard again; `evidence` says in words what speaks against it.
-    case putAside(ReplicaToken, AsideReason, evidence: String)
-    /// Answers name it again.
-    case bringBack(ReplicaToken, cause: String)
+    /// Give the failure detector this evidence about a first-hand replica.
+    case evidence(ReplicaToken, PeerEvidence)
+    /// The same about a learned one.
+    case learnedEvidence(ReplicaIdentity, PeerEvidence)
     /// Serve these, but for those whose time is over; `images` is one run of `FirstHandTables.encodeImages` for all of them, in order.
     case learn([LearnedReplica], images: [UInt8])
     /// A learned registration may be served until then.
@@ -71,9 +63,9 @@ public struct GossipEvent: Hashable, Sendable {
         case stalled
         /// This node's own state changed.
         case state
-        /// A broker is silent for every node that answers, or is heard again; told so in mode observe only.
+        /// A broker is unreachable, or no longer; reported so in mode observe only.
         case absent
-        /// So many brokers fell silent at once that none of them is put aside; or that is over.
+        /// So many hosts are silent that no broker is excluded; or that is over.
         case massSilence
     }
 
@@ -97,4 +89,13 @@ public struct GossipEvent: Hashable, Sendable {
     public var divergence: DivergenceKind?
     /// One line, with the cause, and with what to do when something is to be done.
     public var text: String
+
+    /// Puts the parts together.
+    public init(
+        kind: Kind, level: Level, peer: String? = nil, replica: ReplicaIdentity? = nil,
+        divergence: DivergenceKind? = nil, text: String
+    ) {
+        (self.kind, self.level, self.peer) = (kind, level, peer)
+        (self.replica, self.divergence, self.text) = (replica, divergence, text)
+    }
 }

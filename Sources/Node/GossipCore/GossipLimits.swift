@@ -4,8 +4,8 @@ import Basics
 public enum GossipLimits {
     /// Replicas asked about in one exchange, those closest to their end first: 8 KB.
     public static let asks = 1_024
-    /// Quiet replicas judged in one turn: 2 us each.
-    public static let suspects = 1_024
+    /// Unanswered questions about answers to probes that are remembered for one peer: one for each 1,024 of 32,000 brokers.
+    public static let signsRounds = 32
     /// Items asked for in one request; their answer fits a frame of 64 KiB.
     public static let itemsAsked = 128
     /// Reconciliations under way at one time, all peers together: each holds a copy of the sketch, 98 KB.
@@ -44,12 +44,4 @@ public enum GossipLimits {
     public static let operationBrokers = 16_384
     /// Stalls remembered for each peer that saw them.
     public static let stalls = 16
-    /// A machine that lives was heard later than this, by whoever hears it at all: the kernel probes it every 2 s, the node looks every
-    /// 3 s and tells within another one. No machine is taken for dead sooner, however fast the cluster's heartbeats.
-    public static let usualSilence: Duration = .seconds(8)
-    /// How long a broker's process may take for a word when its machine answers: they take 2 to 150 ms, a Java machine that
-    /// collects garbage some seconds.
-    public static let answerPatience: Duration = .seconds(5)
-    /// Its machine must have been heard so long after the question: then the question has arrived, and an answer would have, too.
-    public static let answerReach: Duration = .seconds(2)
 }

@@ -26,13 +26,15 @@ public struct GossipSettings: Sendable {
     public var scan: Duration = .seconds(10)
     /// The node's default timeout, compared with the peers'.
     public var expiry: Duration = .seconds(120)
-    /// How long the removal of a replica whose connection closed is put off while peers are asked. Default 1 s.
+    /// How long a broker has to answer after a close or a refusal, in modes protect and replicate. Default 1 s.
     public var closeGrace: Duration = .seconds(1)
     /// How many peers must vouch for a replica before its removal is put off. Default 1.
     public var witnesses = 1
-    /// Percent of the brokers that may fall silent within one heartbeat and be put aside for it; when more do, and at least 3, the
-    /// fault is looked for at the nodes, and all keep their own timeouts. Default 50; with 100 all are put aside.
+    /// Percent of the hosts that may be silent before the failure detector stops excluding brokers. Default 50.
     public var massShare = 50
+    /// How long no node may have an answer from a broker before it is unreachable. At least 5 s. By default 34 s, and less in
+    /// proportion where `heartbeat` is below 30 s.
+    public var unreachableAfter: Duration?
     /// Whether mode replicate ends a first-hand entry when the replica said goodbye to a peer. Default false.
     public var appliesUnregister = false
     /// Whether mode replicate carries writes of key-values from node to node. Default false.

@@ -12,9 +12,6 @@ extension GossipSettings {
     var longestBackoff: Duration { max(period, min(GossipLimits.longestBackoff, heartbeat / 6)) }
     /// By when a contact that is away has been dialled again for certain, and again (21 s).
     var redialLimit: Duration { (longestBackoff + period * 2) * 3 }
-    /// How long a link that broke may take to be there again before its peer is taken for gone (5 s): the higher name waits for
-    /// two periods, and the first dial after it comes within one more.
-    var redialPatience: Duration { period * 5 }
     /// How long the link of an earlier life is watched for signs of a second one (5 s): some exchanges.
     var oldLifeWatch: Duration { period * 5 }
     /// How long two nodes of one name are both no witnesses after both were last seen (120 s): older evidence is unusable anyway.
@@ -25,6 +22,8 @@ extension GossipSettings {
     var firstMeetings: Duration { period * 3 / 2 }
     /// By when every broker has come by itself to a node that has started (35 s).
     var brokersReturn: Duration { heartbeat * 7 / 6 }
+    /// The same for brokers with the longest period that RocketMQ allows, which is half the timeout (65 s).
+    var slowestBrokersReturn: Duration { max(brokersReturn, min(heartbeat * 13 / 6, expiry * 13 / 24)) }
     /// By when a broker has come that needed two attempts, as 4.9 does after it lost its connection (70 s).
     var brokersReturnLate: Duration { heartbeat * 7 / 3 }
     /// How long a difference must last, beside two exchanges, before it is told (5 s): below that it may be a registration on its
@@ -36,9 +35,4 @@ extension GossipSettings {
     var refusalMemory: Duration { heartbeat * 2 / 3 }
     /// How long the proof may take that the clock which measured a goodbye's age ran all the while (10 s).
     var goodbyeProofLimit: Duration { period * 10 }
-    /// How long nothing may come from a broker's machine before it counts as dead (34 s): longer than a switch takes to start, and with
-    /// the question to the peers it is over within 36 s.
-    var machineSilence: Duration { max(GossipLimits.usualSilence, heartbeat * 34 / 30) }
-    /// Brokers that fall silent within this have one cause (30 s): their heartbeats tell no closer.
-    var oneOutage: Duration { heartbeat }
 }

@@ -1,13 +1,25 @@
 import Basics
+import FailureDetector
 import Remoting
 
 /// What the shell must do after the core has decided. In order.
 public enum Directive: Sendable {
     /// Close the connection.
     case close(UInt64)
-    /// A broker has registered over the connection for the first time: from now on `NameServer.machineHeard` should tell of its
-    /// machine.
-    case watch(UInt64)
+    /// A broker with this advertised address registers over a new connection. Answer with `BrokerEvent.connected`.
+    case connected(ReplicaToken, connection: UInt64, address: String)
+    /// A broker has left the tables, and needs its probe address no more.
+    case forgotten(ReplicaToken)
+    /// Work for the connections to brokers' listen ports.
+    case probePort(ProbeCommand)
+    /// Send a probe over this registration connection, and report a response to `NameServer.probeAnswered`.
+    case probe(UInt64)
+    /// Ask the peers about a broker, and pass the doubt on if there is one.
+    case consultPeers(ReplicaIdentity, Doubt?)
+    /// Mode observe has found a broker unreachable, for this reason; nil when it can be reached again.
+    case observed(ReplicaIdentity, silence: String?)
+    /// So many hosts are silent that nobody is excluded, or that is over.
+    case outage(isOver: Bool, silentHosts: Int, hosts: Int)
     /// Send the oneway request to each of these broker addresses; failures are nobody's business (protocol.md 2.22).
     indirect case notify([String], RemotingCommand)
     /// Make these changes of key-values durable as soon as possible; they are in force, and nobody waits.

@@ -7,6 +7,7 @@
 // One file per kind of request; the tables they work on are in RouteTables.swift and its neighbours.
 
 import Basics
+import FailureDetector
 import Remoting
 
 /// One node's tables and its answer to every request (protocol.md section 2, behaviour of 5.3.3).
@@ -42,13 +43,8 @@ public struct NameServer: ~Copyable {
     var firstHand: FirstHandTracking?
     var readiness = Readiness()
 
-    /// For how long a replica whose connection closed is kept, so that peers can be asked about it; nil removes it at
-    /// once, as RocketMQ does. A change concerns connections that close from then on.
-    public var closeGrace: Duration?
-
-    /// Whether replicas leave as RocketMQ's do: at once when the connection of the last registration closes, whatever became of it, and
-    /// by their timeouts at the next scan.
-    public var removesAsStock = false
+    /// Decides which brokers are in the routes, and when they leave the tables.
+    public internal(set) var detector: FailureDetector
 
     /// What the shell has to say in the node's status.
     public var warnings: [NodeWarning] = []
@@ -72,11 +68,14 @@ public struct NameServer: ~Copyable {
     ///   - name: the node's label in its status.
     ///   - software: program and version in its status.
     ///   - kv: the key-value configuration read at start.
+    ///   - detector: without brokers.
     ///   - startedAt: from which `waitSecondsForService` counts.
     public init(
         name: String = "namesrv", software: String = "hearsay", properties: NamesrvProperties,
-        limits: NameServerLimits = NameServerLimits(), kv: KVConfigFile = KVConfigFile(), startedAt: Instant
+        limits: NameServerLimits = NameServerLimits(), kv: KVConfigFile = KVConfigFile(),
+        detector: consuming FailureDetector = FailureDetector(), startedAt: Instant
     ) {
+        self.detector = detector
         self.name = name
         self.software = software
         self.properties = properties

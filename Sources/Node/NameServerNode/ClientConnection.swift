@@ -36,16 +36,12 @@ final class ClientConnection: StreamHandler {
     private var heldAnswer: [UInt8] = []
     /// Disk writes and registrations under way that this connection waits for; few bytes, since idle connections have it, too.
     private var waitCount: Int32 = 0
-    /// Milliseconds without a request before the last one, or before those that came within a tenth of a second.
-    private(set) var pause: Int32 = 0
     /// The first bytes tell a PROXY header, and whether the connection is plain.
     private var isGreeting = true
     private var isDraining = false
     private(set) var isClosed = false
-    /// Whether the broker was asked for a word that has not come.
-    private var isAsked = false
-    /// Whether `MachineWatch` looks at it.
-    var isWatched = false
+    /// Whether a probe has been sent, and no response has come since.
+    private var isProbed = false
     /// Requests of these classes are served without a look at who sends them.
     private var unconditional: RequestClasses
     private var proxied: ProxiedSource?
@@ -161,9 +157,9 @@ final class ClientConnection: StreamHandler {
         hot.pointee.underWay.pointee.code = RequestUnderWay.unread
         try hot.pointee.header.decode(frame)
         hot.pointee.underWay.pointee.code = max(RequestUnderWay.unread, hot.pointee.header.code)
-        if isAsked {
-            isAsked = false
-            node.processHeard(on: id)
+        if isProbed, hot.pointee.header.isResponse {
+            isProbed = false
+            node.probeAnswered(on: id)
         }
         if unconditional.isSuperset(of: hot.pointee.classes[hot.pointee.header.code]) {
             return serve(frame, &turn, &output)
@@ -211,7 +207,6 @@ final class ClientConnection: StreamHandler {
     private func serve(_ frame: Frame, _ turn: inout Turn, _ output: inout ByteWriter) -> Bool {
         if !turn.isCurrent { readClocks(&turn) }
         if turn.now >= tellsAt {
-            pause = Int32(clamping: (turn.now - tellsAt).wholeMilliseconds)
             tellsAt = turn.now + Self.tellingInterval
             node.makeRoom(for: self)
         }
@@ -273,15 +268,14 @@ final class ClientConnection: StreamHandler {
         turn.isCurrent = true
     }
 
-    /// Asks the broker for a word: whoever lives answers, if only that it does not know the request.
-    func ask() {
-        isAsked = true
-        RemotingCommand(request: NameServerNode.unknownRequest).encoded(as: .json).withUnsafeBytes { stream.write($0) }
+    /// Sends a probe. A broker has no handler for it on this connection and answers with an error, which is answer enough.
+    func probe() {
+        isProbed = true
+        Prober.request.withUnsafeBytes { stream.write($0) }
     }
 
-    var machineSilence: Duration? { stream.machineSilence }
-
-    func watchMachine() { stream.watchMachine() }
+    var remoteAddress: Address { stream.remoteAddress }
+    var isSecure: Bool { secured != nil }
 
     /// The large registration that this connection waited for is over.
     func answered(_ answer: UnsafeRawBufferPointer) {
@@ -338,21 +332,8 @@ final class ClientConnection: StreamHandler {
         isClosed = true
         if waitCount > 0 { hot.pointee.latency.leaves(id, now: node.platform.now) }
         node.connectionCounts.closed(for: reason)
-        node.connectionClosed(self, ConnectionEnd(reason))
+        node.connectionClosed(self)
     }
-}
-
-extension ConnectionEnd {
-    init(_ reason: CloseReason) {
-        switch reason {
-        case .idle: self = .idle
-        case .system(let error): self = Self.unansweredErrors.contains(error.name) ? .unanswered : .reset
-        default: self = .closed
-        }
-    }
-
-    /// How a kernel says that the other machine has acknowledged nothing for too long; the last two when a router said why.
-    private static var unansweredErrors: [String] { ["ETIMEDOUT", "EHOSTUNREACH", "ENETUNREACH"] }
 }
 
 /// What a PROXY header says; on the heap, for few connections have one.

@@ -1,12 +1,14 @@
 // What the two cores decide, carried out.
 //
-//     requests, time ──▶ NameServer ──directives──▶ close · watch · notify · keep · persist · log
+//     requests, time ──▶ NameServer ──directives──▶ close · probe · notify · keep · persist · log
 //                          ▲    └─────first-hand changes─────▶ Gossip ◀── frames, time
-//                          └────hold · release · learn · forget──┘ └──outbox──▶ dial · send · close · log
+//                          └──────evidence · learn · forget──────┘ └──outbox──▶ dial · send · close · log
 //
 // One loop takes from both until neither has anything left.
 
 import Basics
+import FailureDetector
+import GossipCore
 import NameServerCore
 import Platform
 
@@ -32,7 +34,15 @@ extension NameServerNode {
     private func carryOut(_ directive: Directive, for connection: ClientConnection?) -> Bool {
         switch directive {
         case .close(let id): connections[id]?.abandon()
-        case .watch(let id): machines.watch(id)
+        case .connected(let broker, let id, let address):
+            if let connection = connections[id] { prober.connected(broker, advertised: address, over: connection) }
+        case .forgotten(let broker): prober.setAddress(nil, of: broker)
+        case .probePort(let command): prober.carryOut(command)
+        case .probe(let id): connections[id]?.probe()
+        case .consultPeers(let broker, let doubt): gossip?.consult(about: broker, doubt: doubt)
+        case .observed(let broker, let silence): report(GossipEvent(observed: broker, silence: silence))
+        case .outage(let isOver, let silent, let hosts):
+            report(GossipEvent(outageOf: silent, of: hosts, isOver: isOver))
         case .notify(let addresses, let command):
             onNotice?(addresses, command)
             notifier.notify(addresses, command)
@@ -47,6 +57,27 @@ extension NameServerNode {
             http?.happened(event)
         }
         return false
+    }
+
+    /// Hands an event to the failure detector. `carryOut` must follow.
+    func detect(_ event: DetectorEvent) {
+        hot.pointee.core.detect(
+            event, now: platform.now, wallTime: platform.wallTime, directives: &hot.pointee.directives)
+    }
+
+    /// A probe on a registration connection has been answered.
+    func probeAnswered(on connection: UInt64) {
+        hot.pointee.core.probeAnswered(
+            on: connection, now: platform.now, wallTime: platform.wallTime, directives: &hot.pointee.directives)
+        carryOut()
+        scheduleRemovals()
+    }
+
+    /// Logs the event, and passes it to the history and to event streams.
+    func report(_ event: GossipEvent) {
+        log.gossip(event, now: platform.now)
+        history?.add(event)
+        http?.happened(event)
     }
 
     /// The answer waits for the file. If that takes no change, RocketMQ answers success all the same; here it is refused.
@@ -66,5 +97,23 @@ extension NameServerNode {
             connection?.endWaiting()
         }
         return connection != nil
+    }
+}
+
+extension GossipEvent {
+    fileprivate init(observed broker: ReplicaIdentity, silence: String?) {
+        let text = silence.map { "is unreachable: \($0). Mode protect would exclude it from routes" }
+        self.init(
+            kind: .absent, level: text == nil ? .info : .warning, replica: broker,
+            text: "\(broker.label) \(text ?? "can be reached again")")
+    }
+
+    fileprivate init(outageOf silent: Int, of hosts: Int, isOver: Bool) {
+        let advice = "so no broker is excluded from routes. Check the network between the nodes and the brokers first"
+        self.init(
+            kind: .massSilence, level: isOver ? .info : .warning,
+            text: isOver
+                ? "the outage is over: \(silent) of \(hosts) broker hosts are still silent"
+                : "\(silent) of \(hosts) broker hosts answer no node, \(advice)")
     }
 }

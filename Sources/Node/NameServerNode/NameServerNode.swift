@@ -8,6 +8,7 @@
 
 import AccessControl
 import Basics
+import FailureDetector
 import GossipCore
 import NameServerCore
 import Platform
@@ -60,16 +61,19 @@ public final class NameServerNode {
     private var awakeSince = Instant.zero
     /// From then until the sockets have been read.
     private var hasBacklog = false
-    private lazy var backlogTimer = platform.makeTimer { [unowned self] in hasBacklog = false }
+    private lazy var backlogTimer = platform.makeTimer { [unowned self] in
+        hasBacklog = false
+        carryOut()
+    }
     private lazy var removalTimer = RemovalTimer(node: self) {
         $0.hot.pointee.core.removeDue(
             now: $0.platform.now, wallTime: $0.platform.wallTime, directives: &$0.hot.pointee.directives)
     }
-    /// Apart from that one, whose pauses would else move with what only a node that gossips keeps: mode observe changes no answer.
+    /// A timer of its own, because it also runs under Apache's rule.
     private lazy var imageTimer = RemovalTimer(node: self) {
         $0.hot.pointee.core.expireImageTopics(now: $0.platform.now, &$0.hot.pointee.directives)
     }
-    private(set) lazy var machines = MachineWatch(node: self)
+    private(set) lazy var prober = Prober(node: self)
     private lazy var scanTimer = platform.makeTimer { [unowned self] in scan() }
     private lazy var shutdownTimer = platform.makeTimer { [unowned self] in shutdownPhaseEnded() }
     private var onStopped: (() -> Void)?
@@ -110,11 +114,10 @@ public final class NameServerNode {
         var files = path.isEmpty ? nil : try KeyValueFiles(path, limit: options.kvFileLimit, on: platform, log)
         let core = NameServer(
             name: options.name, software: options.software, properties: options.properties, limits: options.limits,
-            kv: files?.found.file ?? KVConfigFile(), startedAt: platform.now)
+            kv: files?.found.file ?? KVConfigFile(), detector: FailureDetector(options), startedAt: platform.now)
         hot = .allocate(capacity: 1)
         hot.initialize(to: HotState(core: core))
         hot.pointee.underWay.initialize(to: RequestUnderWay())
-        hot.pointee.core.removesAsStock = options.removesAsStock
         if let gossip = options.gossip { prepare(gossip, &files) }
         if let history = options.history { self.history = HistoryKeeper(node: self, history) }
         if let files { keyValues = KeyValueKeeper(node: self, files, stamps: gossip?.core.pointee.keyValueStamps) }
@@ -124,7 +127,6 @@ public final class NameServerNode {
         let settings = options.settings
         guard settings.mode != .off else { return }
         hot.pointee.core.trackFirstHand(hash: settings.hash)
-        if settings.mode >= .protect, settings.closeGrace > .zero { hot.pointee.core.closeGrace = settings.closeGrace }
         gossip = GossipShell(node: self, platform: platform, options: options, log: log)
         gossipStateChanged(to: .warming)
         if settings.replicatesKeyValues, let gossip { files?.restoreStamps(to: gossip, on: platform, log) }
@@ -212,7 +214,7 @@ public final class NameServerNode {
             backlogTimer.cancel()
             removalTimer.stop()
             imageTimer.stop()
-            machines.stop()
+            prober.stop()
             tls?.stop()
             access.stop()
             gossip?.stop()
@@ -266,7 +268,7 @@ public final class NameServerNode {
     func noticeStandstill() -> Bool {
         guard isKeepingTables else { return false }
         let now = platform.now
-        let ownDue = max(min(nextScan, machines.wakesAt), awakeSince)
+        let ownDue = max(nextScan, awakeSince)
         let due = max(min(ownDue, gossip?.wakesAt ?? .distantFuture), awakeSince)
         guard due < now else { return hasBacklog }
         // A late timer of a busy node is none: gossip itself gives its peers as long.
@@ -280,7 +282,7 @@ public final class NameServerNode {
         guard spares else { return hasBacklog }
         hasBacklog = true
         backlogTimer.start(at: now)
-        hot.pointee.core.stoodStill(for: lost, now: now)
+        detect(.resumed(pausedSince: now + (.zero - lost)))
         log.stoodStill(for: lost, now: now)
         scheduleRemovals()
         return true
@@ -291,7 +293,7 @@ public final class NameServerNode {
 
     func scheduleRemovals() {
         guard isKeepingTables else { return }
-        removalTimer.schedule(after: options.removesAsStock ? nil : hot.pointee.core.nextDeadline)
+        removalTimer.schedule(after: hot.pointee.core.nextDeadline)
         imageTimer.schedule(after: hot.pointee.core.nextImageDeadline)
     }
 
@@ -357,7 +359,7 @@ public final class NameServerNode {
         return body(core.pointee)
     }
 
-    func connectionClosed(_ connection: ClientConnection, _ end: ConnectionEnd) {
+    func connectionClosed(_ connection: ClientConnection) {
         connections[connection.id] = nil
         if let place = connection.place { room.left(place) }
         if shutdownPhase.rawValue >= ShutdownPhase.draining.rawValue {
@@ -367,7 +369,8 @@ public final class NameServerNode {
         }
         _ = noticeStandstill()
         hot.pointee.core.connectionClosed(
-            connection.id, end, now: platform.now, wallTime: platform.wallTime, directives: &hot.pointee.directives)
+            connection.id, now: platform.now, wallTime: platform.wallTime, directives: &hot.pointee.directives)
         carryOut()
+        scheduleRemovals()
     }
 }

@@ -29,7 +29,7 @@ final class NodeLog {
     func stoodStill(for lost: Duration, now: Instant) {
         write(
             .warning, "stoodStill",
-            "this node stood still; brokers that it could not hear meanwhile are kept for a heartbeat",
+            "this node was paused; it probes the brokers whose heartbeats it missed before it expires any",
             ["event": "stoodStill", "for": "\(lost.wholeMilliseconds) ms"], now, about: "")
     }
 

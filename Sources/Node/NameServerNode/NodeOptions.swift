@@ -28,9 +28,11 @@ public struct NodeOptions: Sendable {
     /// How often the tables are scanned. Default 10 s. Brokers leave when they are due, and wait for no scan, unless `removesAsStock`.
     public var scanInterval: Duration = .seconds(10)
     /// Whether brokers leave as Apache's NameServer has them leave, for comparisons with it: at once when their connection closes,
-    /// whatever became of it, and by their timeouts at the next scan only. Default false: a broker leaves when it is due, and who has
-    /// lost its connection in a silence has time to register again.
+    /// whatever became of it, and by their timeouts at the next scan only. Default false: a broker leaves when it is due, and is
+    /// probed when its connection closes.
     public var removesAsStock = false
+    /// Whether and where brokers are probed.
+    public var probes = ProbeOptions()
     /// How long a shutdown waits for answers in flight. Default 3 s.
     public var shutdownDeadline: Duration = .seconds(3)
     /// The largest kvConfig.json read at start. Default 64 MiB.
@@ -66,7 +68,10 @@ extension NodeOptions {
     }
 
     /// How many files the process must be allowed to open (`ulimit -n`) to use all that its limits grant.
-    public var openFiles: Int { stream.connectionLimit + newcomerLimit + otherFiles }
+    public var openFiles: Int { stream.connectionLimit + newcomerLimit + probeFiles + otherFiles }
+
+    /// Without gossip a probe connection only takes the place of a registration connection that has closed.
+    private var probeFiles: Int { gossip != nil && probes.isEnabled ? probes.connectionLimit : 0 }
 
     /// What a node without gossip and HTTP has open while it stores key-values, and a few more.
     private static let ownFiles = 24
@@ -79,11 +84,13 @@ extension NodeOptions {
         guard allowed < needed else { return nil }
         // Where there are few, not everything else will be open at the same time.
         let others = max(allowed / 4, min(Self.ownFiles, allowed / 2))
-        let rest = allowed - min(otherFiles, others)
+        if probeFiles > 0 { probes.connectionLimit = min(probeFiles, allowed / 4) }
+        let rest = allowed - min(otherFiles, others) - probeFiles
         newcomerLimit = max(1, min(newcomerLimit, rest / 8))
         stream.connectionLimit = max(1, min(wanted, rest - newcomerLimit))
+        let probeText = probeFiles > 0 ? ", and for \(probeFiles) probe connections" : ""
         return
             "this process may open \(allowed) files only (ulimit -n): there is room for \(stream.connectionLimit) connections "
-            + "instead of \(wanted). Allow \(needed) (systemd: LimitNOFILE)"
+            + "instead of \(wanted)\(probeText). Allow \(needed) (systemd: LimitNOFILE)"
     }
 }

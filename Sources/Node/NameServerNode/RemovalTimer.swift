@@ -1,24 +1,20 @@
 import Basics
 import Platform
 
-/// Calls back when something is due to be let go: after the sockets have been read, and not again at once.
+/// Calls back when a deadline has passed, after the sockets have been read.
 final class RemovalTimer {
-    /// The least time between two looks for what is due: with 10,000 brokers something would always be.
-    private static let pause = Duration.milliseconds(50)
-
     /// Outlives it.
     private unowned let node: NameServerNode
     private let remove: (NameServerNode) -> Void
     private var due = Instant.distantFuture
     private var socketsCameFirst = false
-    private var removedAt = Instant.zero
     private lazy var timer = node.platform.makeTimer { [unowned self] in wake() }
 
     init(node: NameServerNode, remove: @escaping (NameServerNode) -> Void) { (self.node, self.remove) = (node, remove) }
 
     /// - Parameter deadline: the last instant at which everything still stands; nil for none.
     func schedule(after deadline: Instant?) {
-        let next = max(deadline.map { $0 + .nanoseconds(1) } ?? .distantFuture, removedAt + Self.pause)
+        let next = deadline.map { $0 + .nanoseconds(1) } ?? .distantFuture
         guard next != due else { return }
         due = next
         if next == .distantFuture { timer.cancel() } else { timer.start(at: max(next, node.platform.now)) }
@@ -32,7 +28,6 @@ final class RemovalTimer {
         // Of a process that was stopped or very busy the signs of life wait in the sockets.
         socketsCameFirst.toggle()
         if socketsCameFirst { return timer.start(at: node.platform.now) }
-        removedAt = node.platform.now
         remove(node)
         node.carryOut()
         node.scheduleRemovals()

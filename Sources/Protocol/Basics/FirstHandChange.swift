@@ -1,10 +1,8 @@
 /// A change of what a node knows first-hand, as its tables tell its gossip; they show it already.
 public enum FirstHandChange: Sendable, Hashable {
-    /// An accepted registration made the replica known, changed its summary or ended a close grace. Its identity may be
+    /// An accepted registration made the replica known or changed its summary. Its identity may be
     /// another than before, when it registers under another id. Also when topics left its image, which is no sign of life.
     case registered(ReplicaToken)
-    /// Its connection closed and the removal was put off, so that the peers can be asked; the entry still stands.
-    case closed(ReplicaToken)
     /// The entry is gone; the token may be another replica's from now on.
     case removed(ReplicaToken, ReplicaIdentity, FirstHandRemoval)
     /// UNREGISTER_BROKER named a replica that has no entry here, neither first-hand nor learned.
@@ -22,7 +20,7 @@ public enum FirstHandRemoval: UInt8, Hashable, Sendable, CaseIterable {
     case unregistered
     /// It was silent for longer than its timeout.
     case expired
-    /// The connection of its last registration closed.
+    /// A connection to it closed or its port refused, and it answered no node.
     case connectionClosed
     /// Others know better: another address holds its id with a newer state, or it said goodbye to another node, which tells so itself.
     case conflict

@@ -11,24 +11,28 @@ public struct Hearing: Hashable, Sendable {
     public var interval: Duration
     /// Silence it is granted; 0 or less: none.
     public var timeout: Duration
-    /// What is noticed beside its heartbeats; nil without a connection to tell by.
-    public var signs: SignsOfLife?
+    /// The last heartbeat, or the sending of the last probe that it answered.
+    public var lastSign: Instant
+    /// The last answer at its listen port; nil if this node does not probe it regularly.
+    public var portAnswer: Instant?
+    /// Whether no node can reach it.
+    public var isUnreachable = false
     /// Why the node leaves it out of its answers; nil while it does not.
     public var aside: AsideReason?
-    /// Until when a peer's word keeps it, however silent it is; nil for not at all.
+    /// Until when a peer's newer heartbeat keeps it; nil if there is none.
     public var heldUntil: Instant?
 
     /// Puts the parts together.
     public init(
         lastHeard: Instant, registeredAt: Instant, isConnected: Bool, interval: Duration, timeout: Duration,
-        signs: SignsOfLife? = nil, aside: AsideReason? = nil, heldUntil: Instant? = nil
+        aside: AsideReason? = nil, heldUntil: Instant? = nil
     ) {
         self.lastHeard = lastHeard
         self.registeredAt = registeredAt
         self.isConnected = isConnected
         self.interval = interval
         self.timeout = timeout
-        self.signs = signs
+        lastSign = lastHeard
         self.aside = aside
         self.heldUntil = heldUntil
     }

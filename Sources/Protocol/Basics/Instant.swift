@@ -76,3 +76,14 @@ extension Duration {
     /// The duration in whole milliseconds, cut towards zero.
     @inlinable public var wholeMilliseconds: Int64 { wholeNanoseconds / 1_000_000 }
 }
+
+extension Instant {
+    /// Earlier than every instant that can be reached.
+    @inlinable public static var never: Instant { Instant(nanoseconds: .min) }
+
+    /// That many nanoseconds later; saturates upwards.
+    @inlinable public func advanced(byNanoseconds duration: Int64) -> Instant {
+        let (sum, overflow) = nanoseconds.addingReportingOverflow(duration)
+        return Instant(nanoseconds: overflow ? (duration < 0 ? .min : .max) : sum)
+    }
+}

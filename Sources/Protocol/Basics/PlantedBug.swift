@@ -31,24 +31,22 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     case agesStandStill
 
     // Silence
-    /// One node's word is enough to put a broker aside.
-    case minorityDecides
     /// A broker is put aside though a node hears it.
     case lifeIsNoVeto
-    /// What a node did not hear while it stood still counts as silence.
-    case silenceWhileStanding
     /// Who is put aside stays so, whoever hears it.
     case asideForEver
-    /// A process counts as hung when its heartbeat is late, without being asked.
-    case hungUnasked
     /// Mode observe puts brokers aside.
     case observePutsAside
     /// However many fall silent at once, all are put aside.
     case noMassGuard
-    /// Who was spared once for falling silent with many is never put aside again.
-    case sparedForEver
-    /// A process whose heartbeat is late is never asked.
-    case neverAsked
+    /// A suspect broker is excluded.
+    case excludesEarly
+    /// Exclusion leaves a topic without a route.
+    case lastRouteExcluded
+    /// A close or a refusal never ends a broker.
+    case doubtNeverKills
+    /// Closes and refusals are not reported to peers.
+    case doubtsUnreported
 
     // Departures
     /// Evictions are not remembered.
@@ -91,15 +89,11 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     // Protection
     /// A hold moves the time stamp of the last heartbeat.
     case holdRefreshes
-    /// An open connection elsewhere holds for ever.
-    case openIsForEver
-    /// Signs of life from before the close count as signs after it.
-    case beforeCloseCounts
     /// One witness is enough, whatever is configured.
     case oneWitness
-    /// The second scan does not see the hold.
+    /// A peer's heartbeat does not put off the expiry.
     case scanForgetsHold
-    /// A broker whose connection closes goes, though peers are connected to it.
+    /// A broker whose connection closes is removed without being asked.
     case closeIsDeath
     /// Mode observe puts removals off.
     case observeHolds

@@ -15,6 +15,8 @@ public struct ClusterConfiguration: Hashable, Sendable {
     public var limits: Limits
     /// Whether and how the nodes compare what they heard.
     public var gossip: GossipConfiguration
+    /// Whether and where the nodes probe brokers.
+    public var probes = ProbeConfiguration()
     /// TLS on the port of brokers and clients.
     public var tls = TLSConfiguration()
     /// Who may send what.

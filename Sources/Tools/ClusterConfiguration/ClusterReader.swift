@@ -1,7 +1,7 @@
 import Basics
 
 enum RootKey: String, SectionKey {
-    case cluster, nodes, timings, limits, gossip, http, tls, access, nameserver, log, brokers
+    case cluster, nodes, timings, limits, gossip, probes, http, tls, access, nameserver, log, brokers
     static let section = "the file"
 }
 
@@ -22,7 +22,8 @@ extension ClusterConfiguration {
     /// Every key the file may hold, as `section.key`, in the order of documentation.
     static let knownKeys: [String] =
         keys(ClusterKey.self) + keys(NodeConfiguration.Key.self) + keys(Timings.Key.self) + keys(Limits.Key.self)
-        + keys(GossipConfiguration.Key.self) + keys(HTTPConfiguration.Key.self) + keys(TLSConfiguration.Key.self)
+        + keys(GossipConfiguration.Key.self) + keys(ProbeConfiguration.Key.self) + keys(HTTPConfiguration.Key.self)
+        + keys(TLSConfiguration.Key.self)
         + keys(AccessConfiguration.Key.self).filter { !$0.hasSuffix(".accountsFile") && !$0.hasSuffix(".auditLog") }
         .flatMap { rule in AccessConfiguration.RuleKey.allCases.map { "\(rule).\($0.rawValue)" } }
         + ["access.accountsFile", "access.auditLog"]
@@ -67,7 +68,8 @@ struct ClusterReader {
         let access = AccessConfiguration(accessSection, files: files)
         var configuration = ClusterConfiguration(
             name: name, nodes: nodes, timings: Timings(root.mapping(.timings)), limits: Limits(root.mapping(.limits)),
-            gossip: gossip, tls: TLSConfiguration(root.mapping(.tls), files: files), access: access,
+            gossip: gossip, probes: ProbeConfiguration(root.mapping(.probes)),
+            tls: TLSConfiguration(root.mapping(.tls), files: files), access: access,
             http: HTTPConfiguration(root.mapping(.http)),
             nameServerProperties: NameServerProperty.properties(root.mapping(.nameserver)),
             log: LogConfiguration(root.mapping(.log)),

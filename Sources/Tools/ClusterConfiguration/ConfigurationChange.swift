@@ -54,7 +54,7 @@ public struct ConfigurationChange: Hashable, Sendable {
 
     /// Every key of the file once (`ClusterConfiguration.knownKeys`).
     static let rows: [Row] =
-        clusterRows + timingRows + limitRows + gossipRows + httpRows + tlsRows + accessRows + nameServerRows
+        clusterRows + timingRows + limitRows + gossipRows + probeRows + httpRows + tlsRows + accessRows + nameServerRows
         + brokerRows
 
     // Nodes tell each other apart, and dial each other, by what stands here of all of them.
@@ -107,8 +107,16 @@ public struct ConfigurationChange: Hashable, Sendable {
         Row("gossip.applyUnregister", .afterRestart) { cluster, _ in "\(cluster.gossip.applyUnregister)" },
         Row("gossip.witnesses", .afterRestart) { cluster, _ in "\(cluster.gossip.witnesses)" },
         Row("gossip.closeGrace", .afterRestart) { cluster, _ in cluster.gossip.closeGrace.text },
+        Row("gossip.unreachableAfter", .afterRestart) { cluster, _ in text(cluster.gossip.unreachableAfter?.text) },
         Row("gossip.outageShare", .afterRestart) { cluster, _ in "\(cluster.gossip.outageShare)" },
         Row("gossip.gateUnknownTopics", .afterRestart) { cluster, _ in "\(cluster.gossip.gateUnknownTopics)" },
+    ]
+
+    private static let probeRows: [Row] = [
+        Row("probes.enabled", .afterRestart) { cluster, _ in "\(cluster.probes.enabled)" },
+        Row("probes.advertisedNetworks", .afterRestart) { cluster, _ in
+            list(cluster.probes.advertisedNetworks) { "\($0)" }
+        },
     ]
 
     private static let httpRows: [Row] = [

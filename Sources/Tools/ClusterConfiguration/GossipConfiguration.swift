@@ -66,9 +66,12 @@ public struct GossipConfiguration: Hashable, Sendable {
     ///
     /// Above 1 it is not more than the other nodes that gossip, unless `discovery` may find more.
     public var witnesses = 1
-    /// How long a closed connection's broker stays while peers are asked. 0 (as RocketMQ) to 30 s, default 1 s.
+    /// How long a broker has to answer after a close or a refusal. 0 (as RocketMQ) to 30 s, default 1 s.
     public var closeGrace: Duration = .seconds(1)
-    /// Percent of all brokers that may fall silent together and be put aside for it. 0 to 100 (however many), default 50.
+    /// How long no node may have an answer from a broker before it is excluded from routes. 5 s to 1 h. By default 34 s, and less
+    /// where `timings.heartbeat` is below 30 s.
+    public var unreachableAfter: Duration?
+    /// Percent of the brokers' hosts that may be silent before exclusion stops. 0 to 100 (never stops), default 50.
     public var outageShare = 50
     /// Whether a node that still warms up answers for unknown topics with an error that makes clients keep the routes
     /// they have. Default false.
@@ -81,7 +84,7 @@ public struct GossipConfiguration: Hashable, Sendable {
         case mode, period, label
         case preSharedKeys, certificate, privateKey, authority, insecure, allow
         case discovery
-        case replicate, applyUnregister, witnesses, closeGrace, outageShare, gateUnknownTopics
+        case replicate, applyUnregister, witnesses, closeGrace, unreachableAfter, outageShare, gateUnknownTopics
         static let section = "gossip"
     }
 }

@@ -28,6 +28,10 @@ extension GossipConfiguration {
         applyUnregister = reader.boolean(.applyUnregister, default: applyUnregister)
         witnesses = reader.integer(.witnesses, in: 1...16, default: witnesses)
         closeGrace = reader.duration(.closeGrace, in: .zero ... .seconds(30), default: closeGrace)
+        if reader.isGiven(.unreachableAfter) {
+            unreachableAfter = reader.duration(
+                .unreachableAfter, in: .seconds(5) ... .seconds(3_600), default: .seconds(34))
+        }
         outageShare = reader.integer(.outageShare, in: 0...100, default: outageShare)
         gateUnknownTopics = reader.boolean(.gateUnknownTopics, default: gateUnknownTopics)
         if insecure, let key = GossipConfiguration.securityKeys.first(where: reader.isGiven) {

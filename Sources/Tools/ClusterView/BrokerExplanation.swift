@@ -137,7 +137,7 @@ public struct BrokerExplanation: Sendable, Encodable {
             opinion.why =
                 hearing(of: key, replica?.address, at: node, age, timeout) + held + (peers.isEmpty ? "" : "; \(peers)")
             if let absence = told?.absence, absence.isSpared {
-                opinion.why += "; \(absence.account), but many fell silent with it: look at the network first"
+                opinion.why += "; \(absence.account), but most hosts are silent: check the network first"
             }
         case .protected(let age, let timeout, let held):
             opinion.source = "protected"
@@ -182,6 +182,7 @@ public struct BrokerExplanation: Sendable, Encodable {
             clauses[0] += " (whole registration \(DurationText.short(broker.registrationAgeMillis)) ago)"
         }
         if broker?.connected == false { clauses.append("its connection is closed") }
+        if let obstacle = ProbeWords.obstacle(broker?.probe) { clauses.append("not probed: \(obstacle)") }
         let rest =
             age < timeout ? "drops it in \(DurationText.short(timeout - age))" : "drops it at the next scan"
         let isLate = age > Lateness.limit(timeout: timeout)
@@ -193,7 +194,7 @@ public struct BrokerExplanation: Sendable, Encodable {
         let since = absence?.asideMillis.map { " \(DurationText.short($0)) ago" } ?? ""
         let account = absence.map { ": \($0.account)" } ?? ""
         let rest = age < timeout ? "in \(DurationText.short(timeout - age))" : "at once"
-        return "put aside\(since)\(account); back as soon as it is heard again, else dropped \(rest)"
+        return "excluded from routes\(since)\(account); back with its first answer, else dropped \(rest)"
     }
 
     private static func listing(of key: ReplicaKey, at node: NodeReading) -> String {

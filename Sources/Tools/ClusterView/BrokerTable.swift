@@ -19,14 +19,14 @@ struct BrokerTable {
         var legend: [String] = []
         if sights.contains(where: \.isProtected) { legend.append("p: late here, kept because a peer hears it") }
         if sights.contains(where: \.isAside) {
-            legend.append("x: put aside, since it does not answer; hearsay explain says more")
+            legend.append("x: excluded from routes, since it does not answer; hearsay explain says more")
         }
         if sights.contains(where: \.isLearned) { legend.append("l: not heard here, learned from a peer") }
         if sights.contains(.listed) { legend.append("listed: this NameServer tells no ages") }
         var lines = table(rows, model).lines
         if all.count > rows.count { lines.append("  and \(counted(all.count - rows.count, "more broker"))") }
         if !legend.isEmpty { lines.append("  " + legend.joined(separator: "; ")) }
-        return lines
+        return lines + ProbeWords.lines(model).map { "  " + $0 }
     }
 
     /// As many rows as fit into so many lines, but at least `rows`.

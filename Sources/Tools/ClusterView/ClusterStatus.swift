@@ -65,6 +65,8 @@ public struct ClusterStatus: Sendable, Encodable {
         public var isLate: Bool?
         /// Whom it was learned from.
         public var origin: String?
+        /// `probed`, or why the node cannot probe it.
+        public var probe: String?
     }
 
     /// One broker across all nodes.
@@ -118,8 +120,13 @@ public struct ClusterStatus: Sendable, Encodable {
         self.cluster = cluster
         self.model = model
         nodes = Self.nodes(of: model)
+        let probes = model.nodes.map(\.reading.probes)
         brokers = model.brokers.map { row in
-            let sights = zip(model.nodes.map(\.name), row.sights.map(Self.sight))
+            let sights = model.nodes.indices.map { node in
+                var sight = Self.sight(row.sights[node])
+                sight.probe = probes[node][ReplicaKey(name: row.name, id: row.id)]
+                return (model.nodes[node].name, sight)
+            }
             return Broker(
                 cluster: row.cluster, name: row.name, id: row.id, address: row.address,
                 nodes: Dictionary(sights, uniquingKeysWith: { first, _ in first }))

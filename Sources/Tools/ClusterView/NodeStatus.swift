@@ -48,6 +48,8 @@ public struct NodeStatus: Codable, Hashable, Sendable {
         public var connected: Bool?
         /// Why the node sends no clients to it though its timeout is not over: `machineSilent` or `processHung`; nil while it does.
         public var aside: String?
+        /// `probed`, or why the node cannot probe it; nil where the node does not probe regularly or does not say.
+        public var probe: String?
     }
 
     /// A broker name and id that several brokers claim.

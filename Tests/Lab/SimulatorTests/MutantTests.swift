@@ -50,8 +50,10 @@ struct MutantTests {
             case .trustDuplicates: cluster.nodes = 4
             // Where all compare with all, 33 finds it first.
             case .divergenceForEver: (cluster.nodes, cluster.degree, cluster.nameServersPerBroker) = (4, 2, 4)
-            // Of two nodes one alone never takes a silent broker for dead, and its own timeout must end it.
-            case .provisionalForEver, .openIsForEver, .learnedForEver: cluster.nodes = 2
+            // A broker that cannot be probed is never excluded, so its own timeout must end it.
+            case .provisionalForEver, .learnedForEver: cluster.brokersListen = false
+            // Without probes, modes off and observe answer byte for byte alike.
+            case .observeHolds: cluster.traits = [.noProbes]
             case .zoneUntold: cluster.traits = [.zones]
             case .smallestUntold: cluster.traits = [.notifyMinBrokerIdChanged]
             case .gateStaysOpen: (cluster.traits, cluster.nomads) = ([.gateUnknownTopics], 1)
@@ -92,16 +94,15 @@ struct MutantTests {
         Catch(.ignoreOwnStalls, 15, .protect, 15, 300, 281),
         Catch(.ignoreBacklog, 3, .replicate, written: WrittenRuns.nodeWakesToDeadBroker, stopAt: 460),
         Catch(.agesStandStill, 14, .protect, 1, 300, 257),
-        // Silence
-        Catch(.minorityDecides, 29, .protect, written: WrittenRuns.cutOffWithoutPeers, stopAt: 160),
+        // Failure detection
+        Catch(.excludesEarly, 29, .protect, written: WrittenRuns.brokerDies, stopAt: 110),
+        Catch(.lastRouteExcluded, 35, .protect, written: WrittenRuns.brokerDies, stopAt: 125),
+        Catch(.doubtNeverKills, 39, .protect, written: WrittenRuns.brokerIsKilled, stopAt: 90),
+        Catch(.doubtsUnreported, 30, .protect, written: WrittenRuns.brokerIsKilledDuringCut, stopAt: 120),
         Catch(.lifeIsNoVeto, 29, .protect, written: WrittenRuns.heardByOneNode, stopAt: 160),
-        Catch(.silenceWhileStanding, 29, .protect, written: WrittenRuns.witnessStoodStill, stopAt: 160),
         Catch(.asideForEver, 29, .protect, written: WrittenRuns.heardAgainElsewhere, stopAt: 220),
-        Catch(.hungUnasked, 29, .protect, written: WrittenRuns.processStandsStill, stopAt: 160),
-        Catch(.observePutsAside, 5, .observe, written: WrittenRuns.brokerDies, stopAt: 160),
+        Catch(.observePutsAside, 39, .observe, written: WrittenRuns.brokerDies, stopAt: 160),
         Catch(.noMassGuard, 31, .protect, written: WrittenRuns.manyDieTogether, stopAt: 160),
-        Catch(.sparedForEver, 30, .protect, written: WrittenRuns.oneOfManyDiesAgain, stopAt: 360),
-        Catch(.neverAsked, 30, .protect, written: WrittenRuns.troubleAfterCalm, stopAt: 200),
         // Departures
         Catch(.forgetFloor, 10, .replicate, 4, 600, 38),
         Catch(.forgetTombstones, 8, .protect, 5, 300, 10),
@@ -124,8 +125,6 @@ struct MutantTests {
         // Protection
         Catch(.observeHolds, 5, .observe, 87, 300, 192),
         Catch(.holdRefreshes, 6, .protect, 4, 300, 50),
-        Catch(.openIsForEver, 4, .protect, written: WrittenRuns.openElsewhere, stopAt: 300),
-        Catch(.beforeCloseCounts, 4, .protect, 35, 300, 195),
         Catch(.oneWitness, 4, .protect, written: WrittenRuns.heardByOneNodeForLong, stopAt: 170),
         Catch(.scanForgetsHold, 19, .protect, 108, 300, 283),
         Catch(.closeIsDeath, 34, .protect, written: WrittenRuns.troubleAfterCalm, stopAt: 200),

@@ -60,6 +60,8 @@ import Testing
         for seed in 1...60 as ClosedRange<UInt64> {
             var options = Self.options(seed: seed)
             options.cluster.adjustNode = plant.adjust
+            // Only without probes must a node answer exactly as its shadow does.
+            options.cluster.traits = [.noProbes]
             let result = Simulation(options).run()
             guard let violation = result.violation else { continue }
             #expect(violation.number == plant.invariant, "seed \(seed): \(violation)")

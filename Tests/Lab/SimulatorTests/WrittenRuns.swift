@@ -68,17 +68,6 @@ enum WrittenRuns {
         }
     }
 
-    /// Broker 1 stands still, and of its connections only that to node 1 ends.
-    static func openElsewhere(_ run: Simulation) {
-        run.when(node: 0, hears: 0, after: 65) { heard in
-            run.at(
-                heard + 1,
-                .pause(
-                    .broker(0), .machine(clockRuns: true), for: 500 * second, timersFirst: false, wallCatchesUp: true))
-            run.at(heard + 1.1, .reset(.broker(0), .node(0)))
-        }
-    }
-
     /// Node 1 knows broker 1 by hearsay only; then the broker dies.
     static func learnedBrokerDies(_ run: Simulation) {
         run.at(60, .partition(.broker(0), .node(0), for: 600 * second))
@@ -186,11 +175,13 @@ enum WrittenRuns {
     /// Broker 1 dies.
     static func brokerDies(_ run: Simulation) { run.at(70, .powerLoss(.broker(0), restartAfter: nil)) }
 
-    /// Node 1 hears neither broker 1 nor its peers.
-    static func cutOffWithoutPeers(_ run: Simulation) {
-        for other in [Machine.broker(0), .node(1), .node(2)] {
-            run.at(70, .partition(other, .node(0), for: 60 * second))
-        }
+    /// The process of broker 1 is killed.
+    static func brokerIsKilled(_ run: Simulation) { run.at(80, .kill(.broker(0), restartAfter: nil)) }
+
+    /// The same, while node 1 cannot reach its host.
+    static func brokerIsKilledDuringCut(_ run: Simulation) {
+        run.at(75, .partition(.broker(0), .node(0), for: 100 * second))
+        brokerIsKilled(run)
     }
 
     /// Of three nodes two do not hear broker 1.
@@ -203,36 +194,15 @@ enum WrittenRuns {
         for node in 0..<2 { run.at(70, .partition(.broker(0), .node(node), for: 300 * second)) }
     }
 
-    /// Node 1 does not hear broker 1, node 2 stood still meanwhile and node 3 is away: nobody has listened but node 1.
-    static func witnessStoodStill(_ run: Simulation) {
-        run.at(70, .partition(.broker(0), .node(0), for: 80 * second))
-        run.at(70, .partition(.node(0), .node(2), for: 80 * second))
-        run.at(
-            70,
-            .pause(.node(1), .machine(clockRuns: true), for: 45 * second, timersFirst: false, wallCatchesUp: true))
-        run.at(110, .partition(.broker(0), .node(1), for: 20 * second))
-    }
-
     /// All nodes lose broker 1; after a while only node 1 still does.
     static func heardAgainElsewhere(_ run: Simulation) {
         run.at(70, .partition(.broker(0), .node(0), for: 120 * second))
         for node in 1..<3 { run.at(70, .partition(.broker(0), .node(node), for: 45 * second)) }
     }
 
-    /// The process of broker 1 stands still, its machine does not.
-    static func processStandsStill(_ run: Simulation) {
-        run.at(70, .pause(.broker(0), .process, for: 80 * second, timersFirst: false, wallCatchesUp: true))
-    }
-
     /// Most brokers lose power at once.
     static func manyDieTogether(_ run: Simulation) {
         for broker in 0..<5 { run.at(70, .powerLoss(.broker(broker), restartAfter: nil)) }
-    }
-
-    /// They come back, and one of them dies for good.
-    static func oneOfManyDiesAgain(_ run: Simulation) {
-        for broker in 0..<5 { run.at(70, .powerLoss(.broker(broker), restartAfter: 60 * second)) }
-        run.at(280, .powerLoss(.broker(0), restartAfter: nil))
     }
 
     /// Node 1 restarts among brokers with so many topics that a snapshot takes many frames.

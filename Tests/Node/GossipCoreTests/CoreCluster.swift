@@ -17,10 +17,6 @@ final class CoreCluster {
     var old: Set<String> = []
     /// Names of nodes that speak versions 1 and 2.
     var withoutSigns: Set<String> = []
-    /// A broker's process is asked for a word, it is put aside, or brought back.
-    var onAsk: (CoreNode, Int) -> Void = { _, _ in }
-    var onAside: (CoreNode, Int, _ evidence: String) -> Void = { _, _, _ in }
-    var onBack: (CoreNode, Int, _ cause: String) -> Void = { _, _, _ in }
     /// Of 1,000 frames so many are lost, repeated, or held back for up to 3 s.
     var lossPerMille = 0
     var repeatPerMille = 0
@@ -87,20 +83,14 @@ final class CoreCluster {
         node.tables.rows[UInt32(broker)] = HandTables.Row(
             summary: summary,
             hearing: Hearing(
-                lastHeard: at, registeredAt: at, isConnected: true, interval: timeout / 4, timeout: timeout,
-                heldUntil: node.tables.rows[UInt32(broker)]?.hearing.heldUntil))
-        if isRepeated, node.tables.rows[UInt32(broker)]?.hearing.isConnected == true { return }
+                lastHeard: at, registeredAt: at, isConnected: true, interval: timeout / 4, timeout: timeout))
+        if isRepeated { return }
         tell(.registered(ReplicaToken(number: UInt32(broker))), node)
     }
 
     func leave(_ broker: Int, at node: CoreNode, _ cause: FirstHandRemoval) {
         guard node.tables.rows.removeValue(forKey: UInt32(broker)) != nil else { return }
         tell(.removed(ReplicaToken(number: UInt32(broker)), Self.identity(broker), cause), node)
-    }
-
-    func disconnect(_ broker: Int, at node: CoreNode) {
-        node.tables.rows[UInt32(broker)]?.hearing.isConnected = false
-        tell(.closed(ReplicaToken(number: UInt32(broker))), node)
     }
 
     // MARK: Operators
@@ -207,16 +197,11 @@ final class CoreCluster {
         case .dial(let contact): dial(contact, node)
         case .send(let link, let frame): send(frame, on: link, node)
         case .close(let link): close(link, node)
-        case .hold(let replica, let until, _): hold(replica, until: until, node)
-        case .release(let replica): hold(replica, until: nil, node)
-        case .giveUp(let replica): node.givenUp.insert(replica.number)
-        case .ask(let replica): onAsk(node, Int(replica.number))
-        case .putAside(let replica, let reason, let evidence):
-            node.tables.rows[replica.number]?.hearing.aside = reason
-            onAside(node, Int(replica.number), evidence)
-        case .bringBack(let replica, let cause):
-            node.tables.rows[replica.number]?.hearing.aside = nil
-            onBack(node, Int(replica.number), cause)
+        case .evidence(let replica, .heartbeat(let instant)):
+            let timeout = node.tables.rows[replica.number]?.hearing.timeout ?? .zero
+            node.tables.rows[replica.number]?.hearing.heldUntil = instant.map { $0 + timeout }
+        case .evidence(let replica, let evidence): node.evidence.append((Self.identity(replica.index), evidence))
+        case .learnedEvidence(let replica, let evidence): node.evidence.append((replica, evidence))
         case .learn(let batch, let images):
             node.images = images
             for replica in batch where replica.usableUntil > clock(node) {
@@ -240,11 +225,6 @@ final class CoreCluster {
         case .state(let state): node.states.append(state)
         case .event(let event): node.events.append(event)
         }
-    }
-
-    private func hold(_ replica: ReplicaToken, until end: Instant?, _ node: CoreNode) {
-        node.held[replica.number] = end
-        node.tables.rows[replica.number]?.hearing.heldUntil = end
     }
 
     private func passes(_ from: CoreNode, _ to: CoreNode) -> Bool {

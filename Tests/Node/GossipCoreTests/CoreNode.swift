@@ -12,8 +12,10 @@ final class CoreNode {
     var offset: Duration
     /// What the clock shows while it stands still.
     var frozenAt: Instant?
-    var held: [UInt32: Instant] = [:]
-    var givenUp: Set<UInt32> = []
+    /// Until when the heartbeats of peers keep each broker.
+    var held: [UInt32: Instant] { tables.rows.compactMapValues(\.hearing.heldUntil) }
+    /// All other evidence for the failure detector.
+    var evidence: [(replica: ReplicaIdentity, evidence: PeerEvidence)] = []
     var learned: [ReplicaIdentity: LearnedReplica] {
         get { tables.learned }
         set { tables.learned = newValue }

@@ -36,8 +36,7 @@ struct GossipFuzzTests {
             return
         }
         #expect(tally.holds > 2 * times && tally.chunks > 0, "\(tally)")
-        // Where anybody may take part, they are mostly too many to agree.
-        if !peers.core.settings.acceptsUnlistedPeers { #expect(tally.aside > 0, "\(tally)") }
+        #expect(tally.signs > 0, "\(tally)")
         if peers.core.settings.mode == .replicate { #expect(tally.learned > times / 2, "\(tally)") }
     }
 }

@@ -75,45 +75,6 @@ struct GossipProtectTests {
         }
     }
 
-    /// Nobody has heard 1 meanwhile, only a has heard 2, both have heard 3; and nobody but c ever knew 4.
-    @Test("a node that stood still gives up whom every peer has dropped meanwhile", arguments: [false, true])
-    func standstill(linkBreaks: Bool) {
-        let cluster = CoreCluster(["a", "b", "c"], mode: .protect)
-        let (a, b, c) = (cluster["a"], cluster["b"], cluster["c"])
-        for node in cluster.nodes { for broker in 1...3 { cluster.register(broker, at: node) } }
-        cluster.register(4, at: c)
-        cluster.run(.seconds(150))
-        for (node, dropped) in [(a, [1]), (b, [1, 2])] {
-            for broker in dropped { cluster.leave(broker, at: node, .expired) }
-            for broker in 1...3 where !dropped.contains(broker) { cluster.register(broker, at: node) }
-        }
-        cluster.input(c) { $0.stoodStill(for: .seconds(140), now: cluster.clock(c)) }
-        if linkBreaks {
-            for (link, end) in a.links where end.other === c { cluster.close(link, a) }
-            cluster.cut = ["a>c", "c>a"]
-            cluster.run(.seconds(3))
-            #expect(c.givenUp.isEmpty)
-            cluster.cut = []
-        }
-        cluster.run(.seconds(20))
-        #expect(c.givenUp == [1] && a.givenUp.isEmpty && b.givenUp.isEmpty)
-    }
-
-    @Test(
-        "but not on the word of one that may not have heard it, or not have listened either", arguments: [false, true])
-    func standstillWithoutWitnesses(restarts: Bool) {
-        let cluster = CoreCluster(["a", "b"], mode: .protect)
-        let (a, b) = (cluster["a"], cluster["b"])
-        if !restarts { a.settings.mode = .observe }
-        cluster.restart(a, incarnation: 9, ready: true)
-        for node in cluster.nodes { cluster.register(1, at: node) }
-        cluster.run(.seconds(150))
-        if restarts { cluster.restart(a, incarnation: 10, ready: true) } else { cluster.leave(1, at: a, .expired) }
-        cluster.input(b) { $0.stoodStill(for: .seconds(140), now: cluster.clock(b)) }
-        cluster.run(.seconds(20))
-        #expect(b.givenUp.isEmpty && b.core.peers[0].isWitness)
-    }
-
     @Test("heard again, it is held no longer")
     func healed() {
         let cluster = CoreCluster(["a", "b"], mode: .protect)
@@ -150,135 +111,6 @@ struct GossipProtectTests {
         #expect(cluster["a"].held[token] == nil)
     }
 
-    @Test("a closed connection: removed within a round trip when it is closed everywhere")
-    func crash() {
-        let cluster = CoreCluster(["a", "b", "c"], mode: .protect)
-        for node in cluster.nodes { cluster.register(1, at: node) }
-        cluster.run(.seconds(5))
-        var released: [String: Instant] = [:]
-        for node in cluster.nodes {
-            node.held[token] = .distantFuture
-            cluster.disconnect(1, at: node)
-        }
-        let start = cluster.now
-        _ = cluster.run(
-            until: {
-                for node in cluster.nodes where node.held[token] == nil && released[node.name] == nil {
-                    released[node.name] = cluster.now
-                }
-                return released.count == 3
-            }, limit: .seconds(3))
-        #expect(released.count == 3)
-        #expect(cluster.now - start <= .milliseconds(100))
-    }
-
-    @Test("a reset connection: held while another node's is open, and for good once the broker is heard there")
-    func reset() throws {
-        let cluster = CoreCluster(["a", "b"], mode: .protect)
-        let (a, b) = (cluster["a"], cluster["b"])
-        for node in cluster.nodes { cluster.register(1, at: node) }
-        cluster.run(.seconds(5))
-        let closedAt = cluster.clock(a)
-        cluster.disconnect(1, at: a)
-        cluster.run(.seconds(1))
-        #expect(a.held[token] == closedAt + .seconds(35))
-        cluster.run(.seconds(24))
-        cluster.register(1, at: b)
-        cluster.run(.seconds(2))
-        let until = try #require(a.held[token])
-        #expect(until > closedAt + .seconds(120))
-    }
-
-    @Test("a reset connection, dialled again: held no longer, though a peer vouches for it")
-    func resetAndBack() {
-        let cluster = CoreCluster(["a", "b"], mode: .protect)
-        let (a, b) = (cluster["a"], cluster["b"])
-        for node in cluster.nodes { cluster.register(1, at: node) }
-        cluster.run(.seconds(5))
-        cluster.disconnect(1, at: a)
-        cluster.run(.seconds(1))
-        cluster.register(1, at: b)
-        cluster.run(.seconds(2))
-        #expect(a.held[token] != nil)
-        cluster.register(1, at: a, content: 2)
-        #expect(a.held[token] == nil)
-        cluster.run(.seconds(20))
-        #expect(a.held[token] == nil)
-        #expect(a.core.status(tables: a.tables, now: cluster.clock(a)).replicas.isEmpty)
-    }
-
-    /// A middlebox that lost its state resets the links to the peers with the brokers' connections.
-    @Test(
-        "all connections reset at once: nobody is let go while the peers are being dialled", arguments: [true, false])
-    func everythingReset(closesFirst: Bool) throws {
-        let cluster = CoreCluster(["a", "b", "c"], mode: .protect)
-        let a = cluster["a"]
-        for node in cluster.nodes { cluster.register(1, at: node) }
-        cluster.run(.seconds(5))
-        let closedAt = cluster.clock(a)
-        if closesFirst { cluster.disconnect(1, at: a) }
-        for link in a.links.keys.sorted() {
-            cluster.close(link, a)
-            cluster.input(a) { $0.linkClosed(link, problem: "reset", now: cluster.clock(a)) }
-        }
-        if !closesFirst { cluster.disconnect(1, at: a) }
-        cluster.run(.milliseconds(2))
-        let until = try #require(a.held[token])
-        #expect(until <= closedAt + .seconds(5))
-        #expect(a.held[token].map { $0 > closedAt + a.settings.closeGrace } ?? false)
-        cluster.run(.seconds(6))
-        #expect(a.held[token] == closedAt + .seconds(35), "the peers' connections are open")
-    }
-
-    @Test(
-        "nor for longer than that when no peer comes back; and not at all when it said goodbye",
-        arguments: [true, false])
-    func nobodyComesBack(isFarewell: Bool) {
-        let cluster = CoreCluster(["a", "b"], mode: .protect)
-        let (a, b) = (cluster["a"], cluster["b"])
-        for node in cluster.nodes { cluster.register(1, at: node) }
-        cluster.run(.seconds(5))
-        if isFarewell {
-            cluster.input(b) { $0.stop(now: cluster.clock(b)) }
-            cluster.run(.milliseconds(10))
-        }
-        cluster.cut = ["a>b", "b>a"]
-        for link in a.links.keys.sorted() {
-            cluster.close(link, a)
-            cluster.input(a) { $0.linkClosed(link, problem: "reset", now: cluster.clock(a)) }
-        }
-        a.held[token] = .distantFuture
-        let closedAt = cluster.clock(a)
-        cluster.disconnect(1, at: a)
-        #expect(a.held[token] == (isFarewell ? nil : closedAt + .seconds(5)))
-        cluster.run(.seconds(10))
-        cluster.disconnect(1, at: a)
-        #expect(a.held[token] == nil || isFarewell == false)
-        a.held[token] = .distantFuture
-        cluster.disconnect(1, at: a)
-        #expect(a.held[token] == nil, "long after it left")
-    }
-
-    @Test("a crash: gone at once, also where a peer heard the last heartbeat after the end of the connection here")
-    func lastHeartbeatAfterTheEnd() {
-        let cluster = CoreCluster(["a", "b"], mode: .protect)
-        let (a, b) = (cluster["a"], cluster["b"])
-        for node in cluster.nodes { cluster.register(1, at: node) }
-        cluster.run(.seconds(5))
-        cluster.disconnect(1, at: a)
-        cluster.run(.milliseconds(20))
-        cluster.register(1, at: b)
-        cluster.run(.seconds(3))
-        #expect(a.held[token].map { $0 > cluster.clock(a) + .seconds(100) } == true)
-        cluster.disconnect(1, at: b)
-        cluster.run(.seconds(1))
-        #expect(b.held[token] == nil)
-        // As the tables do with one whose connection closed and that nothing holds.
-        cluster.leave(1, at: b, .connectionClosed)
-        cluster.run(.seconds(2))
-        #expect(a.held[token] == nil)
-    }
-
     /// The broker comes back at any moment of an exchange about it.
     @Test("an answer that comes after the replica was heard again holds nothing")
     func answeredTooLate() {
@@ -293,30 +125,16 @@ struct GossipProtectTests {
             }
             #expect(a.held[token] != nil)
             cluster.run(.milliseconds(50 * step))
-            a.tables.rows[token]?.hearing.isConnected = false
             cluster.register(1, at: a)
             cluster.run(.seconds(5))
             #expect(a.held[token] == nil, "\(step)")
         }
     }
 
-    @Test("a closed connection with nobody to ask is stock's business")
-    func alone() {
-        let cluster = CoreCluster(["a", "b"], mode: .protect)
-        cluster.cut = ["a>b", "b>a"]
-        let a = cluster["a"]
-        cluster.register(1, at: a)
-        cluster.run(.seconds(5))
-        a.held[token] = .distantFuture
-        cluster.disconnect(1, at: a)
-        #expect(a.held[token] == nil)
-    }
-
     @Test("a node that is warming up is nobody's witness")
     func warming() {
         let cluster = CoreCluster(["a", "b"], mode: .protect)
         cluster["b"].core.state = .warming
-        cluster["b"].core.lastNewReplica = .distantFuture
         cluster.dropped = ["a \(GossipMessage.Kind.handover.rawValue)"]
         for node in cluster.nodes { cluster.register(1, at: node) }
         cluster.register(2, at: cluster["a"])
@@ -396,21 +214,5 @@ struct GossipProtectTests {
             #expect(node.core.divergences.sorted.map(\.kind) == [.configuration])
             #expect(node.core.counters.exchanges > 5)
         }
-    }
-
-    @Test(
-        "an open connection elsewhere buys the time for a heartbeat, and for a peer to tell of it",
-        arguments: [(30, 120, 35), (1, 4, 3), (12, 120, 35)])
-    func timeForAHeartbeat(interval: Int, timeout: Int, bought: Int) {
-        let cluster = CoreCluster(["a", "b"], mode: .protect)
-        let a = cluster["a"]
-        cluster.run(.seconds(3))
-        for node in cluster.nodes { cluster.register(1, at: node, timeout: .seconds(timeout)) }
-        a.tables.rows[1]?.hearing.interval = .seconds(interval)
-        cluster.run(.milliseconds(100))
-        let closed = cluster.clock(a)
-        cluster.disconnect(1, at: a)
-        cluster.run(.milliseconds(100))
-        #expect(a.held[1] == closed + .seconds(bought))
     }
 }

@@ -111,18 +111,6 @@ struct GossipReviewTests {
         #expect(a.held[token] == nil)
     }
 
-    @Test("a hold for silence outlives the end of the silent connection, but not what peers last heard")
-    func closedWhileHeld() throws {
-        let cluster = CoreCluster(["a", "b"], mode: .protect)
-        let a = cluster["a"]
-        for node in cluster.nodes { cluster.register(1, at: node) }
-        beat(cluster, at: ["b"], times: 3)
-        let until = try #require(a.held[token])
-        cluster.cut = ["b>a", "a>b"]
-        cluster.disconnect(1, at: a)
-        #expect(a.held[token] == until && until <= cluster.clock(a) + .seconds(120))
-    }
-
     @Test("what was heard in time is held no longer, whatever answers are still under way")
     func heldThoughHeard() {
         let cluster = CoreCluster(["a", "b"], mode: .protect)
@@ -134,17 +122,7 @@ struct GossipReviewTests {
         #expect(a.held[token] != nil)
         cluster.register(1, at: a)
         cluster.run(.seconds(4))
-        #expect(a.held[token] == nil && a.core.held.isEmpty)
-    }
-
-    @Test("with two witnesses asked for, one open connection elsewhere does not do either")
-    func openAtOneOnly() {
-        let cluster = CoreCluster(["a", "b", "c"], mode: .protect) { $0.witnesses = 2 }
-        for node in cluster.nodes { cluster.register(1, at: node) }
-        cluster.run(.seconds(5))
-        for name in ["a", "c"] { cluster.disconnect(1, at: cluster[name]) }
-        cluster.run(.seconds(2))
-        #expect(cluster["a"].held[token] == nil)
+        #expect(a.held[token] == nil)
     }
 
     @Test("a snapshot does not bring back what fell silent here meanwhile")

@@ -21,14 +21,6 @@ struct HandTables: FirstHandTables, HandoverTables {
             ReplicaToken(number: $0)
         }
     }
-    var quietReplicas: [ReplicaToken] {
-        rows.filter { _, row in
-            row.hearing.aside != nil
-                || row.hearing.signs.map { lookedAt - $0.machineHeard >= .seconds(3) } ?? false
-        }.keys.map { ReplicaToken(number: $0) }
-    }
-    /// When the connections were last looked at.
-    var lookedAt = Instant.zero
     func summary(of replica: ReplicaToken) -> RegistrationSummary? { rows[replica.number]?.summary }
     /// What each replica's image takes: its registration hash, and zeros.
     var imageBytes = 8

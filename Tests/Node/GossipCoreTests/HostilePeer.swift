@@ -63,8 +63,8 @@ struct HostileTally {
     var chunks = 0
     /// Removals put off.
     var holds = 0
-    /// Replicas put aside.
-    var aside = 0
+    /// Answers to probes that peers reported.
+    var signs = 0
     /// Frames refused, answers that nothing asked for, connections turned down.
     var refused = 0
     /// Lives of the node.

@@ -53,7 +53,7 @@ extension HostilePeers {
     }
 
     private func message(to peer: Session, as liar: HostilePeer) -> GossipMessage? {
-        if let round = peer.signsRound, below(3) > 0 {
+        if let round = peer.signsRounds.last, below(3) > 0 {
             return .signs(
                 .init(echo: round.nonce, clock: clock(of: liar.name), reports: round.asked.map { signs(of: $0) }))
         }

@@ -32,8 +32,6 @@ final class HostilePeers {
         settings.peers = ["h1", "h2"]
         settings.acceptsUnlistedPeers = seed.isMultiple(of: 2)
         settings.witnesses = seed.isMultiple(of: 3) ? 2 : 1
-        // Time jumps here, and everybody is silent at once.
-        settings.massShare = 100
         self.settings = settings
         core = Gossip(settings, incarnation: 1, seed: seed, now: now)
     }
@@ -78,33 +76,19 @@ final class HostilePeers {
         case .dial(let contact):
             if below(2) == 0 { return open(contact: contact) }
             core.dialFailed(contact: contact, problem: "no", now: now)
-        case .hold(let token, let until, _):
-            let granted = tables.rows[token.number].map { now + max(.zero, $0.hearing.timeout) }
-            if until > granted ?? .zero { Issue.record("held until \(until), granted \(String(describing: granted))") }
-            tables.rows[token.number]?.hearing.heldUntil = until
-        case .release(let token): tables.rows[token.number]?.hearing.heldUntil = nil
+        case .evidence(let token, .heartbeat(let instant)):
+            #expect(instant ?? .never <= now && core.settings.mode >= .protect)
+            let timeout = tables.rows[token.number]?.hearing.timeout ?? .zero
+            tables.rows[token.number]?.hearing.heldUntil = instant.map { $0 + timeout }
+        case .evidence(_, .sign(let instant, let port)), .learnedEvidence(_, .sign(let instant, let port)):
+            #expect(max(instant, port ?? .never) <= now)
+            tally.signs += 1
         case .learn(let batch, _): for learned in batch where learned.usableUntil > now { learn(learned) }
         case .extend(_, let until, _): #expect(until <= now + Gossip.longestTimeout)
         case .unregister, .applyKeyValues, .applyPermissions, .forgotDeletions:
             Issue.record("nothing of what operators do is replicated here: \(directive)")
-        case .ask(let token): tables.rows[token.number]?.hearing.signs?.askedAt = now
-        case .putAside(let token, let reason, _): putAside(token, reason)
-        case .bringBack(let token, _): tables.rows[token.number]?.hearing.aside = nil
-        case .giveUp, .forget, .state, .event: break
+        case .evidence, .learnedEvidence, .forget, .state, .event: break
         }
-    }
-
-    /// Whatever the peers say, nobody is put aside whom this node hears.
-    private func putAside(_ token: ReplicaToken, _ reason: AsideReason) {
-        tally.aside += 1
-        #expect(core.settings.mode >= .protect)
-        guard let hearing = tables.rows[token.number]?.hearing else { return }
-        let machine = max(hearing.lastHeard, hearing.signs?.machineHeard ?? .zero)
-        switch reason {
-        case .machineSilent: #expect(now - machine >= core.settings.machineSilence)
-        case .processHung: #expect(now - hearing.lastHeard >= Gossip.lateAfter(hearing))
-        }
-        tables.rows[token.number]?.hearing.aside = reason
     }
 
     private func learn(_ learned: LearnedReplica) {
@@ -117,7 +101,6 @@ final class HostilePeers {
 
     private func passTime(_ span: Duration) {
         now = now + span
-        tables.lookedAt = now
         let wall = WallTime(
             milliseconds: now.nanoseconds / 1_000_000 + Int64(isErratic && below(50) == 0 ? below(100_000) : 0))
         input { $0.advance(tables: tables, now: now, wallTime: wall) }
@@ -149,13 +132,8 @@ final class HostilePeers {
 
     private func beat() {
         guard let number = tables.rows.keys.sorted().randomElement(using: &random) else { return }
-        if below(2) == 0 {
-            tables.rows[number]?.hearing.signs?.machineHeard = now
-        } else {
-            tables.rows[number]?.hearing.lastHeard = now
-            tables.rows[number]?.hearing.signs?.askedAt = nil
-        }
-        tables.rows[number]?.hearing.aside = nil
+        if below(2) == 0 { tables.rows[number]?.hearing.lastHeard = now }
+        tables.rows[number]?.hearing.lastSign = now
     }
 
     private func tell(_ change: FirstHandChange) {
@@ -171,9 +149,8 @@ final class HostilePeers {
             let cause = FirstHandRemoval.allCases.randomElement(using: &random)!
             tell(.removed(token, old.summary.identity, cause))
         case 1 where tables.rows[number] != nil:
-            tables.rows[number]?.hearing.isConnected = false
-            tables.rows[number]?.hearing.signs = nil
-            tell(.closed(token))
+            let (replica, doubt) = (tables.rows[number]!.summary.identity, Doubt(rawValue: UInt8(below(4))))
+            input { $0.consult(about: replica, doubt: doubt, now: now) }
         default:
             var summary = messages.record().summary
             if below(4) > 0 { summary.timeoutMillis = [10_000, 120_000].randomElement(using: &random)! }
@@ -181,8 +158,7 @@ final class HostilePeers {
             tables.rows[number] = HandTables.Row(
                 summary: summary,
                 hearing: Hearing(
-                    lastHeard: now, registeredAt: now, isConnected: true, interval: timeout / 4, timeout: timeout,
-                    signs: below(4) == 0 ? nil : SignsOfLife(machineHeard: now)))
+                    lastHeard: now, registeredAt: now, isConnected: true, interval: timeout / 4, timeout: timeout))
             tell(.registered(token))
         }
     }
@@ -291,10 +267,10 @@ final class HostilePeers {
         #expect(core.departures.floors.count <= GossipLimits.departures)
         #expect(core.evidence.replicaCount <= GossipLimits.evidence + core.own.count + core.learned.count)
         #expect(core.learned.count <= 502)
-        #expect(core.held.count <= core.own.count && core.closing.count <= core.own.count)
-        #expect(core.late.count <= core.own.count && core.absences.count <= core.own.count)
+        #expect(core.late.count <= core.own.count)
         for peer in core.peers {
             #expect(peer.session.remote.count <= GossipLimits.namedDifferences + GossipLimits.itemsAsked)
+            #expect(peer.session.signsRounds.count <= GossipLimits.signsRounds)
             #expect(peer.session.unnamed.count <= GossipLimits.namedDifferences)
             #expect((peer.session.imagePull?.bytes.count ?? 0) <= GossipLimits.imageBytes)
         }

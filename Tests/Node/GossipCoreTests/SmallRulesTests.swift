@@ -32,15 +32,6 @@ import Testing
         #expect(counters.refusedLinks == 1 && counters.quarantinedOperations == 0)
     }
 
-    @Test func peersThatWereFoundCountForTwoTimeoutsAfterTheyLeft() {
-        let settings = GossipSettings(node: "a", label: "l", mode: .protect, hash: hash, salt: 1)
-        var core = Gossip(settings, incarnation: 1, seed: 1, now: .zero)
-        core.peers.append(Peer(name: "b", isListed: false, now: .zero))
-        let end = Instant.zero + settings.expiry * 2
-        let counts = [core.nodeCount(at: end), core.nodeCount(at: end + .seconds(1))]
-        #expect(counts == [2, 1])
-    }
-
     @Test func departuresAreBounded() {
         var table = DepartureTable()
         var taken = 0
@@ -56,10 +47,6 @@ import Testing
         let key = DivergenceTable.Key(peer: 0, kind: .content, subject: 1)
         let told = (1...3).map { _ in table.saw(key, nil, peer: "b", at: .zero, text: "", advice: "") != nil }
         #expect(told == [false, true, false])
-    }
-
-    @Test func noSilenceIsToldAsLongerThanItIs() {
-        #expect(SilenceBound.reported(since: .zero, now: .zero + .microseconds(999)) == .zero)
     }
 
     @Test func stampsEndInTheYear4199() {
@@ -81,12 +68,12 @@ import Testing
         #expect(a.core.counters.unsolicitedAnswers == 1)
     }
 
-    @Test func aNodeOnItsOwnIsNotReadyWhileBrokersStillCome() {
+    @Test func aNodeOnItsOwnWaitsForBrokersWithTheLongestPeriod() {
         let cluster = CoreCluster(["a", "b"], mode: .protect, ready: false)
         cluster["b"].isDown = true
         cluster.run(.seconds(30))
         cluster.register(1, at: cluster["a"])
-        cluster.run(.seconds(9))
+        cluster.run(.seconds(34))
         #expect(cluster["a"].states == [])
         cluster.run(.seconds(2))
         #expect(cluster["a"].states == [.ready])

@@ -41,6 +41,8 @@ struct RandomMessages {
         case .handover: .handover(handover())
         case .signsRequest: .signsRequest(.init(nonce: word(), replicas: words(8)))
         case .signs: .signs(.init(echo: word(), clock: clock(), reports: (0..<number(5)).map { _ in signs() }))
+        case .doubts:
+            .doubts(.init(reports: (0..<number(5)).map { _ in DoubtReport(replica: word(), doubt: Doubt.allCases[number(2)]) }))
         }
     }
 

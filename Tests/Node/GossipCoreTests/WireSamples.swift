@@ -146,6 +146,8 @@ enum WireSamples {
                         replica: 0x7A,
                         signs: ReportedSigns(machineAge: .seconds(1 << 40), processAge: .seconds(1 << 40))),
                 ])),
+        .doubts(
+            GossipMessage.Doubts(reports: [DoubtReport(replica: 0x77, doubt: .closed), DoubtReport(replica: 1, doubt: .refused)])),
     ]
 
     /// In the order of `WireVectors.frames`.

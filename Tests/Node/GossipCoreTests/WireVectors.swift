@@ -228,6 +228,13 @@ enum WireVectors {
             00000079079003f8cf0290038827000000000000007a018190fbd3098190fbd309
             """
         ),
+        (
+            "doubts",
+            """
+            0000001b04180000
+            02000000000000007701000000000000000102
+            """
+        ),
     ]
 
     /// The bytes of a frame, whatever white space stands between the digits.

@@ -21,18 +21,6 @@ import Testing
         #expect(node.eventKinds == [])
     }
 
-    @Test func aHoldThatNoLongerMattersIsForgotten() throws {
-        let node = CoreNode(tracking: KeyedHash(low: 1, high: 2))
-        node.register()
-        let (token, until) = (try #require(node.token()), node.now + .seconds(130))
-        node.core.hold(token, until: until)
-        node.pass(.seconds(30))
-        node.register()
-        node.scan()
-        let holds = node.core.tables.holds.count
-        #expect(holds == 0)
-    }
-
     @Test func theKeptListOfClustersFollowsTheTables() {
         let node = CoreNode()
         let empty = node.clusterInfo()
@@ -51,21 +39,6 @@ import Testing
         node.close(1)
         let lines = node.takeDirectives().compactMap { if case .event(let event) = $0 { event.text } else { nil } }
         #expect(lines == ["broker-a:0 at 10.0.0.1:10911 removed: its connection closed"])
-    }
-
-    @Test func aHoldIsToldOfThoughAScanCameAtTheVeryDeadline() throws {
-        let node = CoreNode(tracking: KeyedHash(low: 1, high: 2))
-        node.register()
-        node.pass(.seconds(30))
-        node.register()
-        let (token, until) = (try #require(node.token()), node.now + .seconds(200))
-        node.core.hold(token, until: until)
-        _ = node.takeDirectives()
-        for seconds in [120, 1] {
-            node.pass(.seconds(seconds))
-            node.scan()
-        }
-        #expect(node.eventKinds == [.held])
     }
 
     @Test func aPermissionBelongsToEveryPartOfADataVersion() {

@@ -22,8 +22,6 @@ import Testing
     private static let second = Registration().with { $0.address = "10.0.0.2:10911" }
 
     private func play(_ acts: [Act], _ node: CoreNode, second: Registration = second) {
-        // They register too rarely for a close to say anything else.
-        node.core.removesAsStock = true
         for act in acts {
             node.pass(.seconds(30))
             switch act {

@@ -1,4 +1,5 @@
 import Basics
+import FailureDetector
 import NameServerCore
 import Remoting
 
@@ -20,10 +21,11 @@ final class CoreNode {
 
     init(
         properties: NamesrvProperties = NamesrvProperties(), limits: NameServerLimits = NameServerLimits(),
-        kv: KVConfigFile = KVConfigFile(), tracking hash: KeyedHash? = nil
+        kv: KVConfigFile = KVConfigFile(), tracking hash: KeyedHash? = nil,
+        detector: consuming FailureDetector = FailureDetector()
     ) {
         core = NameServer(
-            name: "ns-1", software: "hearsay test", properties: properties, limits: limits, kv: kv, startedAt: now)
+            name: "ns-1", software: "hearsay test", properties: properties, limits: limits, kv: kv, detector: detector, startedAt: now)
         if let hash { core.trackFirstHand(hash: hash) }
     }
 
@@ -98,8 +100,15 @@ final class CoreNode {
 
     func scan() { core.scan(now: now, wallTime: wallTime, directives: &directives) }
 
-    func close(_ connection: UInt64, isIdle: Bool = false) {
-        core.connectionClosed(connection, isIdle: isIdle, now: now, wallTime: wallTime, directives: &directives)
+    func close(_ connection: UInt64) {
+        core.connectionClosed(connection, now: now, wallTime: wallTime, directives: &directives)
+    }
+
+    func detect(_ event: DetectorEvent) { core.detect(event, now: now, wallTime: wallTime, directives: &directives) }
+
+    /// When `removeDue` must run at the latest.
+    var nextRemoval: Instant? {
+        [core.nextDeadline, core.nextImageDeadline].compactMap(\.self).min().map { $0 + .nanoseconds(1) }
     }
 
     func takeDirectives() -> [Directive] {

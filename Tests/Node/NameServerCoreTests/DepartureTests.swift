@@ -1,4 +1,5 @@
 import Basics
+import FailureDetector
 import NameServerCore
 import Remoting
 import Testing
@@ -139,8 +140,7 @@ import Testing
     @Test(
         "Each replica goes when it is due, whatever its timeout; as stock, at the next scan", arguments: [false, true])
     func keepsDeadlines(asStock: Bool) {
-        let node = CoreNode()
-        node.core.removesAsStock = asStock
+        let node = CoreNode(detector: FailureDetector(policy: asStock ? .apache : .off))
         let start = node.now
         var left: [String: Duration] = ["a": .seconds(120), "b": .milliseconds(1_200), "c": .seconds(30), "d": .zero]
         for (name, timeout) in left.sorted(by: { $0.key < $1.key }) {
@@ -151,14 +151,13 @@ import Testing
                 }, from: UInt64(name.utf8.first!))
         }
         if asStock {
-            #expect(node.core.nextRemoval == nil)
+            #expect(node.nextRemoval == nil)
             node.pass(.seconds(121))
-            node.core.removeDue(now: node.now, wallTime: node.wallTime, directives: &node.directives)
             for name in left.keys { #expect(node.group(name) != [:]) }
             node.scan()
             return #expect(node.clusterInfo() == nothing)
         }
-        while let next = node.core.nextRemoval {
+        while let next = node.nextRemoval {
             node.pass(next - node.now)
             node.core.removeDue(now: node.now, wallTime: node.wallTime, directives: &node.directives)
             for (name, timeout) in left where timeout < node.now - start {
@@ -178,7 +177,7 @@ import Testing
         for _ in 0..<40 {
             node.pass(.seconds(30))
             node.register()
-            guard let next = node.core.nextRemoval, next <= node.now else { continue }
+            guard let next = node.nextRemoval, next <= node.now else { continue }
             node.core.removeDue(now: node.now, wallTime: node.wallTime, directives: &node.directives)
             looks += 1
         }

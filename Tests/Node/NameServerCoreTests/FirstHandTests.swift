@@ -237,7 +237,7 @@ import Testing
         #expect(node.changes == Self.registered)
         let summary = try #require(node.summary(Self.token))
         #expect((summary.topicCount, summary.residueCount) == (2, 1))
-        #expect(node.core.nextRemoval == node.core.nextDeadline.map { $0 + .nanoseconds(1) })
+        #expect(node.nextRemoval == node.core.nextDeadline.map { $0 + .nanoseconds(1) })
     }
 
     @Test("A registration 65 s later still finds the topic, one a nanosecond later does not", arguments: [0, 1])
@@ -354,7 +354,6 @@ import Testing
 extension CoreNode {
     // The macros cannot look through a core that is not copyable.
     func summary(_ token: ReplicaToken) -> RegistrationSummary? { core.summary(of: token) }
-    var nextRemoval: Instant? { core.nextRemoval }
 
     /// 322 with the version of the registration.
     func queryDataVersion(_ registration: Registration) {

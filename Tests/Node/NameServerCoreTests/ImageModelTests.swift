@@ -44,7 +44,6 @@ private struct ImageRun {
         limits.brokerTimeout = .seconds(4)
         node = CoreNode(limits: limits, tracking: ImageModel.hash)
         plain = CoreNode(limits: limits)
-        for node in [node, plain] { node.core.removesAsStock = true }
         images = ImageModel(window: .seconds(7))
         generator = SeededGenerator(seed: seed)
     }
@@ -281,7 +280,6 @@ private struct ImageRun {
         for change in node.changes {
             switch change {
             case .registered(let token): told[token] = node.core.summary(of: token)?.withoutResidue
-            case .closed: disagreement += "closed without a grace\n"
             case .saidGoodbye, .wrote: break
             case .removed(let token, let identity, _):
                 if told.removeValue(forKey: token)?.identity != identity { disagreement += "removed \(identity)\n" }
@@ -304,7 +302,7 @@ private struct ImageRun {
 
     var isEmpty: Bool {
         let tables = (node.core.tables.topicNames.count, node.core.tables.groupNames.count, node.core.tables.liveCount)
-        return tables == (0, 0, 0) && node.core.nextRemoval == nil && node.core.firstHandTokens.isEmpty
+        return tables == (0, 0, 0) && node.nextRemoval == nil && node.core.firstHandTokens.isEmpty
             && node.core.administrationDigest(hash: ImageModel.hash) == 0
     }
 }

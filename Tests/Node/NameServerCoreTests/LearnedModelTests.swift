@@ -70,7 +70,6 @@ private struct LearnedRun {
 
     init(seed: UInt64) {
         generator = SeededGenerator(seed: seed)
-        for node in [node, shadow] { node.core.removesAsStock = true }
     }
 
     private mutating func any(_ count: Int) -> Int { Int.random(in: 0..<count, using: &generator) }

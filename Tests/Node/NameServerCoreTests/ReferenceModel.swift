@@ -2,7 +2,7 @@ import Basics
 import Remoting
 
 /// The tables of protocol.md 4.1 written down plainly after 2.5 and 2.9: dictionaries, no fast path, no cache, no
-/// interning. Replicas leave as RocketMQ's do (`NameServer.removesAsStock`). Where the core does better than the reference on purpose (2.24), the model says so.
+/// interning. Replicas leave as RocketMQ's do. Where the core does better than the reference on purpose (2.24), the model says so.
 struct ReferenceModel {
     /// RocketMQ's has no name, so that of two brokers at one address nobody knows which one is heard; here each lives for
     /// itself.
@@ -245,17 +245,16 @@ struct ReferenceModel {
         return group.slots.isEmpty ? nil : group
     }
 
-    /// Topics that somebody serves who is not aside.
-    var shownTopics: [String] {
-        topics.keys.filter { topics[$0]!.keys.contains { shown($0) != nil } }.sorted()
-    }
+    var shownTopics: [String] { topics.keys.filter { !topics[$0]!.isEmpty }.sorted() }
 
     /// 2.6; nil for code 17.
     func route(_ topic: String) -> TopicRouteData? {
-        guard let queues = topics[topic]?.filter({ shown($0.key) != nil }), !queues.isEmpty else { return nil }
+        guard let queues = topics[topic], !queues.isEmpty else { return nil }
+        // Exclusion never takes a topic's whole route.
+        let isLastRoute = queues.keys.allSatisfy { shown($0) == nil }
         var route = TopicRouteData()
         for name in queues.keys.sorted() {
-            guard let group = shown(name), var queue = queues[name] else { continue }
+            guard let group = isLastRoute ? groups[name] : shown(name), var queue = queues[name] else { continue }
             // As when the master has left.
             if group.actsAsMaster, group.slots[0] == nil, groups[name]!.slots[0] != nil { queue.perm &= ~2 }
             var data = brokerData(name, group)

@@ -1,4 +1,5 @@
 import Basics
+import FailureDetector
 import Remoting
 import Testing
 
@@ -41,9 +42,8 @@ private struct RandomRun {
         generator = SeededGenerator(seed: seed)
         var limits = NameServerLimits()
         if seed % 2 == 0 { limits.inlineBodyBytes = 0 }
-        node = CoreNode(limits: limits)
+        node = CoreNode(limits: limits, detector: .excludingAtOnce)
         if seed % 2 == 0 { node.stepTopics = 1 }
-        node.core.removesAsStock = true
     }
 
     private mutating func any(_ count: Int) -> Int { Int.random(in: 0..<count, using: &generator) }
@@ -62,7 +62,7 @@ private struct RandomRun {
 
     /// Does one thing to both; says what.
     mutating func act() -> String {
-        node.pass(.milliseconds(any(120)))
+        node.pass(.milliseconds(1 + any(120)))
         switch any(100) {
         case 0..<25: return register(fresh())
         case 25..<40 where !recent.isEmpty: return register(recent[any(recent.count)])
@@ -159,19 +159,16 @@ private struct RandomRun {
         guard let key = keys.randomElement(using: &generator) else { return "nobody to put aside" }
         // The id is nobody's business here: the address finds the entry.
         let replica = ReplicaIdentity(cluster: key.cluster, name: key.name, id: 0, address: key.address)
-        guard let token = node.core.live(of: replica)?.token else {
+        guard let token = node.core.live(of: replica) else {
             disagreement += "\(key) has no live entry\n"
             return "a look for \(key)"
         }
         if model.aside.remove(key) != nil {
-            node.core.bringBack(
-                token, cause: "a test", now: node.now, wallTime: node.wallTime, directives: &node.directives)
+            node.include(.firstHand(token))
             return "bringing back \(key)"
         }
         model.aside.insert(key)
-        node.core.putAside(
-            token, .machineSilent, evidence: "a test", now: node.now, wallTime: node.wallTime,
-            directives: &node.directives)
+        node.exclude(.firstHand(token))
         return "putting aside \(key)"
     }
 
@@ -253,10 +250,10 @@ private struct RandomRun {
         [
             node.core.tables.topicNames.count, node.core.tables.groupNames.count, node.core.tables.clusterNames.count,
             node.core.tables.addressNames.count, node.core.tables.liveCount, node.core.tables.bindings.count,
-            node.core.tables.others.count, node.core.tables.quiet.count, node.core.tables.topicCount,
+            node.core.tables.others.count, node.core.tables.topicCount,
             node.core.tables.groupCount,
             node.core.tables.clusterCount,
-            node.core.tables.queueSettings.count, node.core.tables.asideCount,
+            node.core.tables.queueSettings.count, node.core.detector.excludedCount,
         ]
     }
 

@@ -62,8 +62,6 @@ import Testing
         #expect(node.group(leaving) == [:])
         #expect(node.group(staying.name!) == [0: "10.0.0.1:10911"])
         #expect(node.routeData("A")?.brokerDatas.map(\.brokerName) == [staying.name!])
-        // After a silence it would be given time to come back.
-        node.core.removesAsStock = end == .silence
         node.close(connections.staying)
         #expect(node.topicList() == #"{"topicList":[]}"#)
     }

@@ -203,18 +203,17 @@ import Testing
         #expect(nodes[1].changes == [.registered(token)])
     }
 
-    @Test("A replica whose connection closes between two steps was told of before it is told of as closed")
-    func tellsGossipOfTheEnd() throws {
+    @Test("A replica whose connection closes between two steps was reported before its removal is")
+    func tellsGossipOfTheEnd() {
         let node = node(tracking: KeyedHash(low: 5, high: 6))
-        node.core.closeGrace = .seconds(1)
         node.betweenSteps = {
             node.betweenSteps = nil
             node.close(1)
         }
         node.register(Self.large())
-        let token = try #require(node.token(of: Self.large()))
-        #expect(node.changes == [.registered(token), .closed(token)])
-        #expect(visible(node) == 7)
+        let token = ReplicaToken(number: 0)
+        #expect(node.changes == [.registered(token), .removed(token, Self.large().identity, .connectionClosed)])
+        #expect(visible(node) == 0)
     }
 
     /// Registrations of four replicas of two groups in small steps, with anything between any two steps.

@@ -33,7 +33,7 @@ extension HTTPSimulatedTests {
         brokers= brokers:list contested:list
         brokers.brokers= cluster:text name:text id:number address:text haAddress:text ageMillis:number
             registrationAgeMillis:number timeoutMillis:number topics:number dataVersion:object
-            connected:flag held:number
+            connected:flag held:number state:text probe:text
         brokers.brokers.dataVersion= counter:number stateVersion:number timestamp:number
         brokers.contested= name:text id:number sinceMillis:number addresses:list
         events= events:list lastEventSequence:number

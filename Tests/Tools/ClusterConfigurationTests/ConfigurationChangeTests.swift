@@ -14,6 +14,7 @@ import Testing
         timings: {heartbeat: 30s, scan: 10s, expiry: 2m, routePoll: 30s}
         limits: {connections: 10, idleConnection: 2m, frameBytes: 16MiB, unsentBytes: 64MiB, topics: 10, brokers: 11, routeCacheBytes: 1MiB}
         gossip: {mode: observe, period: 1s, label: l, insecure: false, allow: [], replicate: [kv], applyUnregister: false, witnesses: 1, closeGrace: 1s, outageShare: 50, gateUnknownTopics: false}
+        probes: {enabled: true, advertisedNetworks: [13.0.0.0/8]}
         http: {connections: 256, eventStreams: 64, requestsPerSecond: 50, brokerMetrics: false}
         tls: {mode: permissive, certificate: t.pem, privateKey: t.key, testMode: true, clientCertificates: optional}
         access: {accountsFile: acc, lookup: {networks: [10.0.0.0/8], accounts: false}, register: {networks: [11.0.0.0/8], accounts: false}, administer: {networks: [12.0.0.0/8], accounts: false}}
@@ -51,6 +52,8 @@ import Testing
         "gossip.witnesses": ("witnesses: 1", "witnesses: 2"), "gossip.closeGrace": ("closeGrace: 1s", "closeGrace: 2s"),
         "gossip.outageShare": ("outageShare: 50", "outageShare: 30"),
         "gossip.gateUnknownTopics": ("gateUnknownTopics: false", "gateUnknownTopics: true"),
+        "gossip.unreachableAfter": ("outageShare: 50", "outageShare: 50, unreachableAfter: 20s"),
+        "probes.enabled": ("enabled: true", "enabled: false"), "probes.advertisedNetworks": ("[13.0.0.0/8]", "[]"),
         "http.connections": ("connections: 256", "connections: 255"),
         "http.eventStreams": ("eventStreams: 64", "eventStreams: 63"),
         "http.requestsPerSecond": ("requestsPerSecond: 50", "requestsPerSecond: 51"),

@@ -64,10 +64,10 @@ import Testing
                 "  ns-6  no      not listed",
                 "  ns-7  ?       it does not answer: no answer in time",
                 "  ns-8  yes     heard by itself 50 s ago; late: drops it in 70 s unless heard again; ns-1 heard it 2.1 s ago",
-                "  ns-9  no      put aside 4.0 s ago: its machine has not answered for 38 s: 3 of 3 nodes; back as soon as it is "
-                    + "heard again, else dropped in 74 s",
+                "  ns-9  no      excluded from routes 4.0 s ago: its machine has not answered for 38 s: 3 of 3 nodes; back with "
+                    + "its first answer, else dropped in 74 s",
                 "  ns-0  yes     heard by itself 46 s ago; late: drops it in 74 s unless heard again; its machine has not answered "
-                    + "for 38 s: 3 of 3 nodes, but many fell silent with it: look at the network first",
+                    + "for 38 s: 3 of 3 nodes, but most hosts are silent: check the network first",
             ])
         #expect(explanation.exitStatus == 1)
         #expect(explanation.errors == ["ns-7": "no answer in time"])

@@ -30,10 +30,11 @@ extension LiveRun {
         for broker in scenario.replicas.indices { try makeLinks(toBroker: broker) }
     }
 
-    /// A client's link to a broker and, since a slave dials what its master registers, the master's front.
+    /// The links of clients and nodes to a broker and, since a slave dials what its master registers, the master's front.
     private func makeLinks(toBroker broker: Int) throws(PlatformError) {
         let address = cluster.brokers[broker]
         for client in scenario.clients.indices { try link(.client(client), to: .broker(broker), at: address) }
+        for node in scenario.nodes.indices { try link(.node(node), to: .broker(broker), at: address) }
         cluster.advertised[broker] = address
         guard let slave = scenario.onlySlave(ofMaster: broker) else { return }
         cluster.advertised[broker] = try link(.broker(slave), to: .broker(broker), at: address)
@@ -87,7 +88,12 @@ extension LiveRun {
             if arm == .apache, let command = setting.apacheCommand {
                 try launch(party, "/bin/sh", ["-c", "exec \(cluster.apacheCommand(node, command))"])
             } else {
-                try launch(party, setting.executable, cluster.nodeArguments(node))
+                let probes = scenario.replicas.indices.flatMap { broker in
+                    links.address(party, to: .broker(broker)).map {
+                        probeDetour(to: cluster.advertised[broker], through: $0)
+                    } ?? []
+                }
+                try launch(party, setting.executable, cluster.nodeArguments(node) + probes)
             }
             if isDiskFull(node) { setDisks(of: [node], full: true) }
         }

@@ -41,6 +41,7 @@ struct NodeSettings {
         talk.settings.scan = scenario.timings.scan
         talk.settings.expiry = scenario.timings.expiry
         talk.settings.closeGrace = gossip.closeGrace
+        talk.settings.unreachableAfter = gossip.unreachableAfter
         talk.settings.witnesses = gossip.witnesses
         talk.settings.massShare = gossip.outageShare
         talk.settings.appliesUnregister = mode == .replicate && gossip.applyUnregister

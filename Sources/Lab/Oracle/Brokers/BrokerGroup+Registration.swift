@@ -103,9 +103,7 @@ extension BrokerGroup {
         if let known {
             let former = known.formerConnections + (known.connection == new.connection ? [] : [known.connection])
             entry.formerConnections = Array(former.filter { $0 != new.connection && $0 != 0 }.suffix(8))
-            (entry.wasLate, entry.hadLateEnd) = (known.isLate(at: now), known.hadLateEnd)
         }
-        if new.isLate { entry.wasLate = true }
         live[new.place] = entry
     }
 

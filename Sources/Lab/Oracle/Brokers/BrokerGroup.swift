@@ -32,22 +32,13 @@ struct LiveBroker: Hashable {
     var filterServers: [String] = []
     /// Its connection has ended, which may or may not have been its own end: then it may go at any time, and has to by this one.
     var leavesBy: Instant?
-    /// Whether a sign of life has come late: then it may have given its connection up, and the end of that may say nothing.
-    var wasLate = false
-    /// Whether such an end has come before: then its link may flap, and it may stay for its timeout.
-    var hadLateEnd = false
     /// What it registered, if to register it again would change no topic.
     var standing = Standing()
 
-    /// gossip.md 2.3: nobody is late within a quarter of its timeout; a second more for the network.
-    func isLate(at now: Instant) -> Bool { wasLate || now - heardAt > usualInterval + .seconds(1) }
-
-    var usualInterval: Duration { Duration(attoseconds: timeout.attoseconds >> 2) }
-
     /// Who has lost its connection goes on over the one that it is heard on.
     mutating func hear(at now: Instant, on other: UInt64) {
-        (wasLate, heardAt) = (isLate(at: now), now)
-        if leavesBy != nil { (leavesBy, connection, wasLate) = (nil, other, true) }
+        heardAt = now
+        if leavesBy != nil { (leavesBy, connection) = (nil, other) }
     }
 
     /// Equal whatever it holds: it saves work and says nothing that the topics do not.
@@ -97,27 +88,16 @@ struct BrokerGroup: Hashable {
         if group.enableActingMaster == true, group.brokerAddrs[0] == nil { wipeWritePermission() }
     }
 
-    /// protocol.md 4.6 and gossip.md 2.9: all that may come of the end of a connection.
-    func closed(_ connection: UInt64, at now: Instant, grace: Duration?) -> [BrokerGroup] {
-        var group = self
-        for place in live.keys { group.live[place]?.formerConnections.removeAll { $0 == connection } }
-        return group.live.filter { $0.value.connection == connection }.sorted { $0.key < $1.key }.reduce([group]) {
-            groups, bound in
-            groups.flatMap { group in
-                let (place, entry) = bound
-                var (ended, moved) = (group, group)
-                if let grace = grace ?? (entry.isLate(at: now) ? entry.timeout * 5 / 8 : nil) {
-                    ended.live[place]?.leavesBy = max(
-                        now + grace, entry.hadLateEnd ? entry.heardAt + entry.timeout : now)
-                    ended.live[place]?.hadLateEnd = true
-                    ended.live[place]?.connection = 0
-                } else {
-                    ended.remove(place)
-                }
-                // It may go on over another that it has registered over.
-                guard let other = moved.live[place]?.formerConnections.popLast() else { return [ended] }
-                moved.live[place]?.connection = other
-                return [ended, moved]
+    /// protocol.md 4.6: a connection has ended. With a grace, its brokers may stay so long, but not beyond their timeouts.
+    mutating func closed(_ connection: UInt64, at now: Instant, grace: Duration?) {
+        for (place, entry) in live.sorted(by: { $0.key < $1.key }) {
+            live[place]?.formerConnections.removeAll { $0 == connection }
+            guard entry.connection == connection else { continue }
+            if let grace {
+                live[place]?.leavesBy = min(now + grace, entry.heardAt + entry.timeout)
+                live[place]?.connection = 0
+            } else {
+                remove(place)
             }
         }
     }

@@ -53,8 +53,6 @@ struct Registration {
     var actingMaster: Bool?
     var connection: UInt64
     var table: RegisteredTable
-    /// It is the first on a connection that has been open for a while: it may have been lost, and sent again.
-    var isLate = false
 
     /// Why a request is refused, before anything is changed.
     enum Refusal: Error { case checksum, unreadable }

@@ -1,6 +1,7 @@
 import Basics
 import BrokerAgent
 import GossipCore
+import NameServerCore
 import NameServerNode
 import Oracle
 import Remoting
@@ -32,6 +33,10 @@ final class AnswerChecks: Invariant {
         let questioner: Questioner
         /// The connection whose bytes the node has just taken in.
         var turn: UInt64?
+        /// How many brokers the node had removed as dead at the last look.
+        var deaths = 0
+        /// True time when it last served a learned broker.
+        var learnedAt = Int64.min / 2
 
         init(number: Int, oracle: NodeOracle, questioner: Questioner) {
             (self.number, self.oracle, self.questioner) = (number, oracle, questioner)
@@ -63,6 +68,7 @@ final class AnswerChecks: Invariant {
 
     private func complaint(about node: SimulatedNode) -> String? {
         endTurn(node.index)
+        noteDeaths(at: node)
         return lives[node.index]?.oracle.complaint.map { "\(node.host.name), \($0)" }
     }
 
@@ -73,7 +79,6 @@ final class AnswerChecks: Invariant {
         guard let node = node(of: stream) else { return }
         endTurn(node)
         lives[node]?.turn = stream.id
-        lives[node]?.oracle.model.openedAt[stream.id] = stream.madeAt
         prepare(node).received(bytes, on: stream.id)
     }
 
@@ -88,10 +93,24 @@ final class AnswerChecks: Invariant {
     func closed(_ stream: SimulatedStream) {
         guard let node = node(of: stream) else { return }
         endTurn(node)
+        // While all is calm a connection closes because its process has ended, and the probe is refused at once.
         let isOwnEnd = cluster.world.time < calmUntil && cluster.options.mode < .protect
+        let grace = isOwnEnd ? Duration.milliseconds(10) : cluster.options.longestTimeout
         prepare(node).closed(
             stream.id, at: stream.platform.now, stream.platform.wallTime,
-            grace: isOwnEnd ? nil : Cluster.longestReturn(cluster.options.longestTimeout) + .seconds(1))
+            grace: cluster.options.hasExactShadows ? nil : grace)
+    }
+
+    /// A node may remove a broker that has ended although its registration connection is still open.
+    private func noteDeaths(at node: SimulatedNode) {
+        guard let life = lives[node.index], life.number == node.starts, cluster.options.mode >= .protect,
+            let deaths = node.node?.inspectTables({ $0.counters.closedConnections }), deaths != life.deaths
+        else { return }
+        life.deaths = deaths
+        for broker in cluster.brokers
+        where broker.endedAt != nil && cluster.truth.views[node.index][broker.index].token == nil {
+            prepare(node.index).model.mayHaveEnded(broker.replica, at: node.host.now)
+        }
     }
 
     /// Which node's remoting port it was accepted at; nil for all other streams.
@@ -151,7 +170,13 @@ final class AnswerChecks: Invariant {
         let stoodEarly = cluster.truth.pausedAt[host] - cluster.nodes[node].startedAt < handedOver.wholeNanoseconds
         let awake = cluster.world.time - cluster.truth.resumedAt[host]
         let isWaking = awake < (stoodEarly ? cluster.options.timeout.wholeNanoseconds : 100_000_000)
-        rules.mayLearn = cluster.options.mode == .replicate || uptime < handedOver || isWaking
+        // Mode protect keeps what it was handed for as long as peers receive its heartbeats.
+        if cluster.nodes[node].node?.inspectTables({ $0.learnedCount > 0 }) == true {
+            life.learnedAt = cluster.world.time
+        }
+        rules.mayLearn =
+            cluster.options.mode == .replicate || uptime < handedOver || isWaking
+            || cluster.world.time - life.learnedAt < handedOver.wholeNanoseconds
         // One that stops tells only its peers so.
         rules.mayGate =
             gatesUnknownTopics && (state == .draining ? life.oracle.model.rules?.mayGate == true : state != .ready)
@@ -159,23 +184,15 @@ final class AnswerChecks: Invariant {
         return life.oracle
     }
 
-    /// How long after its timeout a broker may be there: until it is noticed, unless there was a silence, or another node heard it.
+    /// How long after its timeout a broker may be there: until it is noticed, unless the node was paused or a peer keeps it.
     private func patience(for broker: SilentBroker, at node: SimulatedNode) -> Duration {
         let forEver = Duration.seconds(1 << 32)
         let resumed = cluster.truth.resumedAt[node.host.index]
-        // In its last second a node that stops lets nobody go.
-        if cluster.maySpare(node.host) || node.isStopping { return forEver }
-        guard cluster.options.mode >= .protect else {
-            // A machine that lost its power while all was calm answers no more.
-            let isOff = cluster.brokers.contains {
-                $0.replica.address == broker.address && !$0.host.isOn && $0.downSince == calmUntil
-            }
-            if cluster.world.time < calmUntil || isOff && resumed == 0 { return NameServerModel.expirySlack }
-            // When its machine answers again after a silence, a living one would need as long to register (gossip.md 2.9).
-            return Cluster.longestReturn(broker.timeout) + cluster.options.scan + .seconds(1)
-        }
-        if hearsay.isAlive(broker) { return forEver }
-        return cluster.options.scan + .seconds(1)
+        // Invariant 3 bounds what a pause adds. In its last second a node that stops lets nobody go.
+        let wasPaused = resumed > 0 && .nanoseconds(cluster.world.time - resumed) < broker.timeout + .seconds(2)
+        if wasPaused || node.isStopping { return forEver }
+        guard cluster.options.mode >= .protect else { return NameServerModel.expirySlack }
+        return hearsay.isAlive(broker) ? forEver : cluster.options.scan + .seconds(1)
     }
 
     // MARK: Asking

@@ -52,7 +52,7 @@ final class GapsAreBridged: Invariant {
             let hearing = watch.looks[node.index]?.hearings[broker.index]
         else { return false }
         let now = node.host.now
-        return hearing.hearsMachine(at: now) && !hearing.isLate(at: now)
+        return hearing.isConnected && watch.cluster.world.isSound(node.host, broker.host) && !hearing.isLate(at: now)
     }
 }
 

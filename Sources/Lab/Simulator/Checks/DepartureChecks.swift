@@ -87,13 +87,12 @@ final class DepartureChecks: Invariant {
         guard let look = watch.looks[node.index], let server = node.node else { return nil }
         for (broker, hash) in watch.hashes.enumerated()
         where !look.learned.isEmpty || look.hearings[broker]?.heldUntil != nil {
-            let found = server.inspectGossip { gossip in
-                (gossip.inspectTombstone(of: hash)?.event, gossip.inspectIsClosing(hash))
+            guard let tombstone = server.inspectGossip({ $0.inspectTombstone(of: hash)?.event }) ?? nil else {
+                continue
             }
-            guard let (tombstone, isClosing) = found, let tombstone else { continue }
             let replica = cluster.brokers[broker].replica
             let learned = look.learned.first { $0.identity == replica }
-            let isHeld = holds(node, broker, look) && !isClosing
+            let isHeld = holds(node, broker, look)
             guard learned != nil || isHeld else { continue }
             let slack = Duration.seconds(3)
             let isBacked = look.evidence[broker].contains {

@@ -309,7 +309,10 @@ final class GossipWatch {
 
     private func noteRemovals(_ node: Int, _ look: Look, _ last: Look) {
         let unregistered = look.tables.unregistrations > last.tables.unregistrations
-        let closed = look.tables.closedConnections > last.tables.closedConnections
+        // Where brokers also expired in this step, the counters do not tell which ones.
+        let closed =
+            look.tables.closedConnections > last.tables.closedConnections
+            && look.tables.expirations == last.tables.expirations
         var hasLeft = false
         for broker in hashes.indices where look.hearings[broker] == nil && last.hearings[broker] != nil {
             if unregistered {

@@ -94,8 +94,10 @@ final class StatesInTime: Invariant {
 
     private func hearsNobody(_ node: SimulatedNode) -> Bool {
         node.node?.inspectTables { tables in
-            let tokens = tables.firstHandTokens
-            return !tokens.isEmpty && tokens.allSatisfy { tables.hearing(of: $0)?.isLate(at: node.host.now) == true }
+            let hearings = tables.firstHandTokens.compactMap { tables.hearing(of: $0) }
+            // An answer to a probe counts as a heartbeat does.
+            return !hearings.isEmpty
+                && hearings.allSatisfy { $0.isLate(at: node.host.now + min(.zero, $0.lastHeard - $0.lastSign)) }
         } == true
     }
 }

@@ -3,9 +3,8 @@ import GossipCore
 import NameServerCore
 import NameServerNode
 
-/// 3: a broker is served for at most its timeout, the time that a living one needs to return after a silence, one scan and a second
-/// after the last heartbeat that any node processed. What a node reads after it stood still counts for itself alone, as RocketMQ's rule
-/// has it.
+/// 3: a broker is served for at most its timeout after the last heartbeat that any node processed, plus the time for which this node
+/// was paused since. What a node reads after a pause counts for itself alone, as RocketMQ's rule has it.
 final class NoZombies: Invariant {
     let number = 3
     let name = "no zombies"
@@ -23,20 +22,18 @@ final class NoZombies: Invariant {
 
     private func checkOne(_ cluster: Cluster, _ node: SimulatedNode) -> String? {
         let time = cluster.world.time
-        // What stands still serves nobody; and it may need a moment to catch up, or grant one.
-        guard node.node != nil, node.host.pause == nil, !cluster.maySpare(node.host),
-            time - cluster.truth.resumedAt[node.host.index] > 100_000_000
-        else { return nil }
+        guard node.runs, !cluster.hasJustResumed(node.host) else { return nil }
         for (index, view) in cluster.truth.views[node.index].enumerated() where view.isServed {
             let timeout = cluster.brokers[index].timeout
             if let heard = view.heardAt, time - heard <= timeout.wholeNanoseconds { continue }
-            let limit = (timeout + Cluster.longestReturn(timeout) + cluster.options.scan).wholeNanoseconds
+            let limit = (node.startedWith?.removesAsStock == true ? timeout + cluster.options.scan : timeout)
+                .wholeNanoseconds
             let allowed = limit + NoZombies.slack(limit)
             guard let heard = cluster.truth.lastHeard[index].map({ max($0, view.heardAt ?? 0) }) else {
                 return "\(node.host.name) serves \(cluster.brokers[index].replica.label), which nobody ever heard"
             }
             if time - heard <= allowed { continue }
-            let age = time - heard - cluster.truth.frozenTime(of: node.host, since: heard)
+            let age = time - heard - cluster.truth.pausedTime(of: node.host, since: heard)
             if age > allowed, !isProvisional(cluster.brokers[index], cluster, node) {
                 return "\(node.host.name) serves \(cluster.brokers[index].replica.label), last heard by anybody "
                     + "\(seconds(time - heard)) ago"
@@ -54,12 +51,8 @@ final class NoZombies: Invariant {
 }
 
 extension Cluster {
-    /// An interval and a quarter, of the longest interval that a node takes for usual: half the timeout.
-    static func longestReturn(_ timeout: Duration) -> Duration { timeout * 5 / 8 }
-
-    /// Whether a node may still keep brokers only because it stood still itself.
-    func maySpare(_ host: Host) -> Bool {
-        guard truth.resumedAt[host.index] > 0 else { return false }
-        return world.time - truth.resumedAt[host.index] < longestSparing
+    /// Whether the host's last pause ended within the second in which a node judges no broker.
+    func hasJustResumed(_ host: Host) -> Bool {
+        truth.resumedAt[host.index] > 0 && world.time - truth.resumedAt[host.index] < 1_100_000_000
     }
 }

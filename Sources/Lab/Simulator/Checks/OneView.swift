@@ -94,6 +94,10 @@ final class OneView: Invariant {
 
     /// But that a slave may act under the id 0.
     private func replicas(of route: TopicRouteData?, _ all: ClusterInfo) -> String? {
+        // A route names excluded brokers if it has no others.
+        guard route?.brokerDatas.contains(where: { all.brokerAddrTable[$0.brokerName] != nil }) == true else {
+            return nil
+        }
         for shown in route?.brokerDatas ?? [] {
             guard var group = all.brokerAddrTable[shown.brokerName] else { return "\(shown.brokerName) is not in 106" }
             if shown.brokerAddrs[0] != nil, group.enableActingMaster == true,
@@ -117,7 +121,8 @@ final class OneView: Invariant {
         guard let list = asker.read(TopicList.self, RequestCode.getTopicsByCluster, ["cluster": cluster]) else {
             return nil
         }
-        let isThere = route?.brokerDatas.contains { $0.cluster == cluster } == true
+        let isThere =
+            route?.brokerDatas.contains { $0.cluster == cluster && all.brokerAddrTable[$0.brokerName] != nil } == true
         return list.topicList.contains(topic) == isThere ? nil : "224 says otherwise of \(cluster)"
     }
 

@@ -3,11 +3,11 @@ import GossipCore
 import NameServerCore
 import NameServerNode
 
-/// 4: what protect keeps, some stock node would keep, too; and a hold rests on as many witnesses as it must.
-final class UnionBound: Invariant {
+/// 4: a broker that is kept or learned by the heartbeats of peers rests on as many witnesses as it must.
+final class Witnessed: Invariant {
     let number = 4
-    let name = "union bound"
-    fileprivate let watch: GossipWatch
+    let name = "witnesses"
+    private let watch: GossipWatch
     private var suspected: Set<Int> = []
 
     init(_ watch: GossipWatch) { self.watch = watch }
@@ -15,14 +15,10 @@ final class UnionBound: Invariant {
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         if node != nil { return nil }
         var suspects: Set<Int> = []
-        let hasBound = cluster.options.mode == .protect && cluster.options.hasShadows
         for node in cluster.nodes where node.node != nil && node.host.pause == nil {
             guard let look = watch.looks[node.index] else { continue }
             for broker in cluster.brokers.indices where cluster.truth.views[node.index][broker].isServed {
-                let text =
-                    (hasBound ? beyond(cluster, node, look, broker) : nil)
-                    ?? unwitnessed(node, look, broker) ?? overlong(node, look, broker)
-                guard let text else { continue }
+                guard let text = unwitnessed(node, look, broker) else { continue }
                 let key = node.index * cluster.brokers.count + broker
                 if suspected.contains(key) {
                     return "\(node.host.name) serves \(cluster.brokers[broker].replica.label), \(text)"
@@ -34,69 +30,20 @@ final class UnionBound: Invariant {
         return nil
     }
 
-    private func beyond(
-        _ cluster: Cluster, _ node: SimulatedNode, _ look: GossipWatch.Look, _ broker: Int
-    ) -> String? {
-        if cluster.truth.views[node.index][broker].isServedByShadow { return nil }
-        let views = cluster.truth.views.map { $0[broker] }
-        guard look.state != .warming, !views.contains(where: \.isServedByShadow) else { return nil }
-        let last = views.compactMap(\.lastServedByShadow).max() ?? 0
-        let limit = cluster.options.scan + .seconds(2)
-        guard watch.time - last > limit.wholeNanoseconds else { return nil }
-        // Light heartbeats keep an entry that a hold has saved, and bring back none that a stock node has lost.
-        if views.contains(where: { $0.heardAt ?? 0 > last }) { return nil }
-        // A node that has asked a process keeps a connection that a stock node closes as idle: there RocketMQ's timeout still runs.
-        let isInTime = cluster.nodes.contains { other in
-            watch.hearing(of: broker, at: other).map { $0.isConnected && other.host.now - $0.lastHeard <= $0.timeout }
-                == true
-        }
-        if isInTime { return nil }
-        // What a peer said stays true while the peer cannot be asked: then the broker's own timeout bounds it (3).
-        for record in look.evidence[broker] where record.trusted != nil || record.isConnected {
-            guard let peer = watch.index(of: record.peer) else { return nil }
-            let asked = watch.exchangedAt[node.index][peer] ?? 0
-            if asked < last + limit.wholeNanoseconds || watch.looks[peer] == nil { return nil }
-        }
-        // The luckiest stock node may have died since: it would serve the broker still.
-        let heard = watch.lastHeard(of: broker, except: node.index) ?? 0
-        if cluster.nodes.contains(where: { $0.node == nil || $0.startedAt > heard }) { return nil }
-        // After a close that said nothing it has the time to return, which another past would not have granted, and then its timeout (3).
-        if let hearing = look.hearings[broker], !hearing.isConnected {
-            let closed = node.node?.inspectGossip { $0.inspectClosing(of: watch.hashes[broker]) } ?? nil
-            let returns = hearing.interval * 5 / 4 + .seconds(2)
-            if closed.map({ $0.endsSilence || node.host.now - $0.at <= returns }) ?? true { return nil }
-        }
-        // A witness that waits out that interval itself vouches meanwhile.
-        for other in cluster.nodes where other !== node {
-            guard let hearing = watch.hearing(of: broker, at: other), !hearing.isConnected else { continue }
-            // Its gossip forgets the close when all peers have answered; its tables wait on, for the timeout at the most.
-            let closed = other.node?.inspectGossip { $0.inspectClosing(of: watch.hashes[broker]) } ?? nil
-            let waits =
-                closed.map { other.host.now - $0.at <= hearing.interval * 5 / 4 + .seconds(2) }
-                ?? (other.host.now - hearing.lastHeard <= hearing.timeout)
-            if waits { return nil }
-        }
-        // Nor is a node that stood still to blame.
-        if cluster.maySpare(node.host) { return nil }
-        if watch.wasAnyFrozen(since: last - cluster.brokers[broker].timeout.wholeNanoseconds) { return nil }
-        return "which no stock node has served for \(seconds(watch.time - last))"
-    }
-
     /// A silent replica that is held is vouched for by the configured number of witnesses.
     private func unwitnessed(_ node: SimulatedNode, _ look: GossipWatch.Look, _ broker: Int) -> String? {
         guard let hearing = look.hearings[broker] else { return learnedUnwitnessed(node, look, broker) }
         let now = node.host.now
         guard now - hearing.lastHeard > hearing.timeout + .seconds(1) else { return nil }
-        let found = node.node?.inspectGossip { ($0.inspectIsClosing(watch.hashes[broker]), $0.settings.witnesses) }
-        guard let (isClosing, wanted) = found, !isClosing, watch.holds(broker, at: node) else { return nil }
+        guard let wanted = node.node?.inspectGossip({ $0.settings.witnesses }), watch.holds(broker, at: node) else {
+            return nil
+        }
         let witnesses = look.evidence[broker].count {
             $0.trusted.map { $0.ageHi(at: now) <= hearing.timeout } ?? false
         }
         return witnesses >= wanted ? nil : "held on \(witnesses) of \(wanted) witnesses"
     }
-}
 
-extension UnionBound {
     /// So is one that is learned, unless it was only handed over.
     private func learnedUnwitnessed(_ node: SimulatedNode, _ look: GossipWatch.Look, _ broker: Int) -> String? {
         let replica = watch.cluster.brokers[broker].replica
@@ -105,26 +52,6 @@ extension UnionBound {
         else { return nil }
         let witnesses = look.evidence[broker].count { $0.trusted != nil }
         return witnesses >= wanted ? nil : "learned on \(witnesses) of \(wanted) witnesses"
-    }
-
-    /// An open connection elsewhere is no sign of life: it buys one interval, and what a heartbeat may be late by. Two seconds
-    /// are for a look at everything. What peers heard before the close counts only if it ended a silence, and while they are
-    /// connected.
-    private func overlong(_ node: SimulatedNode, _ look: GossipWatch.Look, _ broker: Int) -> String? {
-        // What the tables grant by themselves after a late close is no hold: 3 and 32 bound that.
-        guard let hearing = look.hearings[broker], !hearing.isConnected, watch.holds(broker, at: node),
-            let closed = node.node?.inspectGossip({ $0.inspectClosing(of: watch.hashes[broker]) }) ?? nil
-        else { return nil }
-        let now = node.host.now
-        let waited = now - closed.at
-        guard waited > max(hearing.interval, hearing.timeout / 4) * 5 / 4 + .seconds(2) else { return nil }
-        let isVouchedFor = look.evidence[broker].contains { record in
-            guard let life = record.trusted else { return false }
-            if life.earliest > closed.at { return true }
-            return closed.endsSilence && life.ageHi(at: now) <= hearing.timeout
-        }
-        if isVouchedFor { return nil }
-        return "whose connection closed \(seconds(waited.wholeNanoseconds)) ago, on the word that another is open"
     }
 }
 
@@ -218,7 +145,7 @@ final class WarmUpChecks: Invariant {
         guard last == .warming, look.state == .ready, cluster.nodes.count > 1 else { return nil }
         let uptime = watch.time - node.startedAt
         // By the node's own clock, which drifts.
-        if uptime * 1_001 / 1_000 >= (cluster.options.heartbeat * 7 / 6).wholeNanoseconds { return nil }
+        if uptime * 1_001 / 1_000 >= cluster.options.warmUp.wholeNanoseconds { return nil }
         let isFilled = filled[node.index] == (node.starts, true)
         // Where nodes serve by hearsay, one that knows as little is no measure.
         let isEqual =
@@ -252,7 +179,7 @@ final class WarmUpChecks: Invariant {
 
     private func provisional(_ cluster: Cluster, _ node: SimulatedNode) -> String? {
         guard let look = watch.looks[node.index], node.host.pause == nil,
-            let entry = look.learned.first(where: { $0.isProvisional || cluster.options.mode == .protect })
+            let entry = look.learned.first(where: { $0.isProvisional })
         else { return nil }
         let limit = (cluster.options.heartbeat * 7 / 3 + .seconds(3)).wholeNanoseconds
         let age = watch.time - node.startedAt - watch.frozen(node.index, since: node.startedAt)

@@ -69,9 +69,4 @@ extension Hearing {
     func isLate(at now: Instant) -> Bool {
         now.nanoseconds - lastHeard.nanoseconds > max(interval.wholeNanoseconds * 5, timeout.wholeNanoseconds) / 4
     }
-
-    /// Kernels ask every 2 s, nodes look every 3 s, and the checks once a second.
-    func hearsMachine(at now: Instant) -> Bool {
-        isConnected && signs.map { now.nanoseconds - $0.machineHeard.nanoseconds < 7_000_000_000 } == true
-    }
 }

@@ -1,9 +1,8 @@
 import Basics
-import GossipCore
 import NameServerCore
 import NameServerNode
 
-/// 5: a node in mode off or observe answers and serves exactly what its stock shadow does.
+/// 5: without probes, a node in mode off or observe answers and serves exactly what its stock shadow does.
 ///
 /// Registration images, which only gossip keeps, have a say in whether a large registration is read as a difference, at once, or
 /// decoded on another thread, while other requests overtake it. Where one of the two took that way more often they saw requests in
@@ -17,7 +16,6 @@ final class SameAsStock: Invariant {
 
     init(_ cluster: Cluster) {
         compared = Array(repeating: [], count: cluster.nodes.count)
-        guard cluster.options.mode == .off || cluster.options.mode == .observe else { return }
         cluster.world.onMirrorDifference = { [weak self, nodes = cluster.nodes] host, text in
             guard let self, difference == nil else { return }
             if !nodes.contains(where: { $0.host === host && Self.haveParted($0) }) {
@@ -31,7 +29,6 @@ final class SameAsStock: Invariant {
     }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
-        guard cluster.options.mode == .off || cluster.options.mode == .observe else { return nil }
         if let difference { return difference }
         // Within an event one of the two may be ahead; a second later neither is.
         if node != nil { return nil }

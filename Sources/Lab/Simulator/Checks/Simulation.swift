@@ -98,8 +98,9 @@ public final class Simulation {
                 ]
             } ?? []
         let ofTables: [any Invariant] =
-            watch.map { [OneAddress($0), DepartureChecks($0), NoFalseEviction($0), PutAsideByMajority($0)] } ?? []
-        afterChange = [NoZombies(), SameAsStock(cluster)] + ofTables
+            watch.map { [OneAddress($0), DepartureChecks($0), NoFalseEviction($0), NotExcludedEarly($0)] } ?? []
+        let shadows: any Invariant = options.cluster.hasExactShadows ? SameAsStock(cluster) : NoWorseThanApache(cluster)
+        afterChange = [NoZombies(), shadows] + ofTables
         var slow = Self.slowInvariants(cluster, watch)
         if let answers, options.cluster.mode >= .protect { slow.append(OneView(cluster, answers)) }
         slow += Self.oddInvariants(cluster, watch, answers)
@@ -119,8 +120,8 @@ public final class Simulation {
     private static func slowInvariants(_ cluster: Cluster, _ watch: GossipWatch?) -> [any Invariant] {
         guard let watch else { return [Liveness(), NothingLeft()] }
         return [
-            Liveness(), NothingLeft(), OneNodeAName(watch), LearnedAnswersNobody(cluster), UnionBound(watch),
-            GossipLiveness(watch), DeadBrokersLeave(watch), ManyAreSpared(watch), HungBrokersLeave(watch),
+            Liveness(), NothingLeft(), OneNodeAName(watch), LearnedAnswersNobody(cluster), Witnessed(watch),
+            GossipLiveness(watch), DeadBrokersLeave(watch), OutageChecks(),
             DifferencesAreTold(watch), GapsAreBridged(watch),
             LearnedAsRegistered(watch), LearningEnds(watch), WritesArrive(watch), GoodbyesArrive(watch),
             ToldAsRegistered(watch), NodesMeet(watch), StatesInTime(watch),

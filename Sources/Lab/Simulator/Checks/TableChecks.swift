@@ -3,7 +3,7 @@ import GossipCore
 import NameServerCore
 import NameServerNode
 
-/// 6: gossip never refreshes a first-hand entry, and never ends one that a stock node would still have.
+/// 6: gossip never refreshes a first-hand entry.
 final class FirstHandUntouched: Invariant {
     let number = 6
     let name = "first-hand untouched"
@@ -12,33 +12,7 @@ final class FirstHandUntouched: Invariant {
     init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
-        if let node { return refreshed(node) }
-        for node in cluster.nodes where node.host.pause == nil {
-            guard let look = watch.looks[node.index], let shadow = node.shadow else { continue }
-            for broker in cluster.brokers where look.hearings[broker.index] == nil {
-                // Whom a node has not heard since it stood still it spares until peers say that they dropped it.
-                let isThere = shadow.inspectTables { tables in
-                    let hearing = tables.token(of: broker.replica).flatMap { tables.hearing(of: $0) }
-                    guard let hearing else { return false }
-                    let silence = node.host.now - hearing.lastHeard
-                    // After a silent close each gives it its usual interval to return, and each has measured that by itself.
-                    // With other pasts they may even differ on whether there was a silence.
-                    let view = cluster.truth.views[node.index][broker.index]
-                    if !hearing.isConnected, silence > hearing.interval || view.hasOtherPast { return false }
-                    // If it has let that one go, only a registration brings it back; the shadow goes on by light heartbeats.
-                    let awake = cluster.truth.resumedAt[node.host.index] + 100_000_000
-                    let registeredAt = watch.time - (node.host.now - hearing.registeredAt).wholeNanoseconds
-                    return max(registeredAt, view.heardAt ?? 0) > awake
-                }
-                let hasLeft =
-                    isThere
-                    && node.node?.inspectGossip {
-                        $0.settings.appliesUnregister && $0.inspectTombstone(of: watch.hashes[broker.index]) != nil
-                    } == true
-                if isThere, !hasLeft { return "\(node.host.name) has ended \(broker.replica.label), stock has it" }
-            }
-        }
-        return nil
+        node.flatMap(refreshed)
     }
 
     private func refreshed(_ node: SimulatedNode) -> String? {

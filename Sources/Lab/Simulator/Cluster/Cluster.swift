@@ -24,15 +24,11 @@ public final class Cluster {
     public private(set) var truth: Truth!
     /// Which nodes each node lists as its peers, in ascending order.
     public let peers: [[Int]]
-    /// Nanoseconds for which a node that stood still may keep brokers: a sixth more than the longest interval that it takes for usual, half
-    /// a timeout, and until the scan after that (gossip.md 2.7).
-    let longestSparing: Int64
 
     /// Makes everything; nothing runs before `start`.
     public init(options: ClusterOptions) {
         self.options = options
         peers = options.peersOfNodes()
-        longestSparing = (options.longestTimeout / 2 * 7 / 6 + options.scan + .seconds(1)).wholeNanoseconds
         var random = SeededGenerator(seed: options.seed)
         world = World(seed: random.next())
         world.gossipPorts = [SimulatedNode.gossipPort]

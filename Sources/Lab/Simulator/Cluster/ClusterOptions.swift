@@ -38,7 +38,10 @@ public struct ClusterOptions: Sendable {
     public var scan: Duration = .seconds(10)
     /// How often clients pull each route.
     public var poll: Duration = .seconds(30)
-    /// Whether a stock node runs beside each node and gets the same bytes.
+    /// Whether brokers answer probes at their listen ports.
+    public var brokersListen = true
+    /// Whether a shadow runs beside each node and gets the same bytes from brokers and clients: a node with Apache's rule, or,
+    /// in modes off and observe with the trait `noProbes`, one in mode off.
     public var hasShadows = true
     /// Whether machines differ: clock drift up to 200 ppm, any uptime, wall clocks some seconds off.
     public var hasUnevenClocks = true
@@ -67,6 +70,9 @@ public struct ClusterOptions: Sendable {
         return peers.map { $0.sorted() }
     }
 
+    /// Whether nodes must answer exactly as their shadows do. With probes they cannot, because a shadow dials nobody.
+    var hasExactShadows: Bool { mode <= .observe && traits.contains(.noProbes) }
+
     /// What a node is told at its start.
     func options(of node: SimulatedNode, peers: [Int], isShadow: Bool) -> NodeOptions {
         var options = node.options(scan: scan, properties: drawnProperties)
@@ -77,6 +83,7 @@ public struct ClusterOptions: Sendable {
             options.gossip?.settings.scan = scan
             options.gossip?.settings.expiry = timeout
         }
+        options.removesAsStock = isShadow && !hasExactShadows
         applyTraits(to: &options)
         adjustNode?(&options, isShadow)
         return options
@@ -84,6 +91,9 @@ public struct ClusterOptions: Sendable {
 
     /// After how long a silence a broker is dead that has no timeout of its own.
     public var timeout: Duration { brokerTimeout ?? .seconds(120) }
+
+    /// How long a node without a ready peer waits for the slowest brokers.
+    var warmUp: Duration { max(heartbeat * 7 / 6, min(heartbeat * 13 / 6, timeout * 13 / 24)) }
 
     /// After how long a silence every broker is dead.
     public var longestTimeout: Duration {
@@ -109,6 +119,7 @@ struct BrokerPace {
         BrokerPace(heartbeat: .seconds(1), timeout: .seconds(10)),
         BrokerPace(heartbeat: .seconds(10), timeout: .seconds(45)),
         BrokerPace(heartbeat: .seconds(30), timeout: nil),
+        BrokerPace(heartbeat: .seconds(60), timeout: nil),
         BrokerPace(heartbeat: .seconds(60), timeout: .seconds(300)),
     ]
 }

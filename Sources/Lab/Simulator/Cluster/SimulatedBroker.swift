@@ -1,8 +1,9 @@
 import Basics
 import BrokerAgent
+import Platform
 import Remoting
 
-/// One broker host: the production registration agent with real topics, and nothing else of a broker.
+/// One broker host: the production registration agent with real topics, and a port that answers probes.
 public final class SimulatedBroker: SimulatedMachine {
     /// From 0.
     public let index: Int
@@ -18,11 +19,16 @@ public final class SimulatedBroker: SimulatedMachine {
     public private(set) var agent: RegistrationAgent?
     /// True time since which it is down or stopping; nil while it is up.
     public private(set) var downSince: Int64? = 0
+    /// True time when its last process ended.
+    private(set) var endedAt: Int64?
     /// True time of its last start.
     private(set) var startedAt: Int64 = 0
 
     /// Topics it has dropped, and when in true time; its next full registration no longer names them.
     public private(set) var dropped: [String: Int64] = [:]
+
+    /// Whether nodes can reach its listen port.
+    let listens: Bool
 
     private let nameServers: [Address]
     private let timings: RegistrationTimings
@@ -36,6 +42,7 @@ public final class SimulatedBroker: SimulatedMachine {
         self.index = index
         self.identity = identity
         self.nameServers = nameServers
+        listens = options.brokersListen && !options.has(.closedPorts, index)
         replica = ReplicaIdentity(
             cluster: identity.cluster, name: identity.name, id: identity.brokerID, address: "\(identity.address)")
         let period = options.pace(of: index).heartbeat
@@ -64,6 +71,9 @@ public final class SimulatedBroker: SimulatedMachine {
     /// Starts the agent.
     public override func launch(on platform: SimulatedPlatform, seed: UInt64) {
         (downSince, startedAt) = (nil, host.world.time)
+        if listens {
+            _ = try? platform.listen(at: identity.address, options: StreamOptions(), handler: ProbeResponder())
+        }
         let agent = RegistrationAgent(
             platform: platform, identity: guise ?? identity, nameServers: nameServers, timings: timings,
             seed: random.next()
@@ -81,6 +91,7 @@ public final class SimulatedBroker: SimulatedMachine {
     /// The process is gone.
     public override func forget() {
         agent = nil
+        endedAt = host.world.time
         downSince = downSince ?? host.world.time
     }
 

@@ -36,6 +36,12 @@ public enum Trait: String, CaseIterable, Sendable {
     /// Nodes are asked for too much (37), and for their accounts of themselves (38).
     case refusals, accounts
 
+    // Of failure detection.
+    /// Half of the brokers cannot be reached at their listen ports, as behind a NAT.
+    case closedPorts
+    /// Nodes do not dial brokers.
+    case noProbes
+
     /// Only one world in six has any of these, and then each with even chances.
     private static let odd: Set<Trait> = [
         .drills, .crowds, .olderNode, .strangers, .mistakes, .tampering, .storedSettings, .refusals, .accounts,
@@ -56,7 +62,7 @@ public enum Trait: String, CaseIterable, Sendable {
         switch self {
         case .returnOrderTopicConfigToBroker, .enableAllTopicList, .enableTopicList, .needWaitForService, .discovery: 10
         case .calm, .twoWitnesses, .deleteTopicWithBrokerRegistration, .tightLimits, .manyTopics, .ownTimeouts,
-            .lightHeartbeats:
+            .lightHeartbeats, .closedPorts, .noProbes:
             4
         default: 2
         }
@@ -97,6 +103,7 @@ extension ClusterOptions {
     }
 
     func applyTraits(to options: inout NodeOptions) {
+        if traits.contains(.noProbes) { options.probes.isEnabled = false }
         if traits.contains(.tightLimits) {
             (options.limits.routeCacheBytes, options.limits.inlineBodyBytes) = (4 << 10, 8 << 10)
         }

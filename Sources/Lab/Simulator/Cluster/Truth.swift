@@ -17,8 +17,6 @@ public final class Truth {
         fileprivate var lastHeard: Instant?
         /// Its first-hand entry.
         var token: ReplicaToken?
-        /// Whether that entry, or the last one, began after the shadow's or outlived it: then the two know other pasts.
-        var hasOtherPast = false
     }
 
     /// A node's answers began or ceased to name a broker.
@@ -50,8 +48,8 @@ public final class Truth {
     public private(set) var frozen: [[Range<Int64>]]
     /// True time when a host last went on after a pause, by host.
     public private(set) var resumedAt: [Int64]
-    /// The same after a pause of two seconds by the host's clock: a shorter one may leave no timer late by a period, and goes unnoticed.
-    public private(set) var listensSince: [Int64]
+    /// The pauses that have ended, in true time, by host.
+    private var pauses: [[Range<Int64>]]
     /// True time when a host last began to stand still, by host.
     private(set) var pausedAt: [Int64]
 
@@ -75,7 +73,7 @@ public final class Truth {
         shadowTicks = Array(repeating: 0, count: nodes)
         frozen = Array(repeating: [], count: cluster.hosts.count)
         resumedAt = Array(repeating: 0, count: cluster.hosts.count)
-        listensSince = resumedAt
+        pauses = frozen
         pausedAt = resumedAt
     }
 
@@ -131,13 +129,11 @@ public final class Truth {
         let (token, isServed) = server.inspectTables { ($0.token(of: broker.replica), $0.serves(broker.replica)) }
         let time = world.time
         var view = views[node.index][broker.index]
-        if view.token == nil, token != nil { view.hasOtherPast = view.isServedByShadow }
         view.token = token
         if isServed != view.isServed { note(node.index, broker.index, isServed) }
         view.isServed = isServed
         let isShadowed = node.shadow?.inspectTables { $0.serves(broker.replica) } ?? false
         if view.isServedByShadow || isShadowed { view.lastServedByShadow = time }
-        if view.isServedByShadow, !isShadowed, token != nil { view.hasOtherPast = true }
         view.isServedByShadow = isShadowed
         views[node.index][broker.index] = view
     }
@@ -171,8 +167,7 @@ public final class Truth {
 
     func didResume(_ host: Host) {
         resumedAt[host.index] = world.time
-        let lost = world.time - pausedAt[host.index] - frozenTime(of: host, since: pausedAt[host.index])
-        if lost >= 2_000_000_000 { listensSince[host.index] = world.time }
+        if host.pause != nil { pauses[host.index].append(pausedAt[host.index]..<world.time) }
         if let last = frozen[host.index].last, last.upperBound == .max {
             frozen[host.index][frozen[host.index].count - 1] = last.lowerBound..<world.time
         }
@@ -180,7 +175,14 @@ public final class Truth {
 
     /// For how long a host's clock stood still since a moment.
     public func frozenTime(of host: Host, since moment: Int64) -> Int64 {
-        frozen[host.index].reduce(0) { sum, range in
+        length(of: frozen[host.index], since: moment)
+    }
+
+    /// For how long a host was paused since a moment, with or without its clock.
+    func pausedTime(of host: Host, since moment: Int64) -> Int64 { length(of: pauses[host.index], since: moment) }
+
+    private func length(of ranges: [Range<Int64>], since moment: Int64) -> Int64 {
+        ranges.reduce(0) { sum, range in
             sum + max(0, min(range.upperBound, world.time) - max(range.lowerBound, moment))
         }
     }

@@ -49,6 +49,8 @@ public enum Fault: Hashable, Sendable {
     case reset(Machine, Machine)
     /// All connections between two machines are dead, and nobody is told.
     case forget(Machine, Machine)
+    /// A NAT between two machines loses its table.
+    case flushNAT(Machine, Machine)
     /// Whole gossip frames from one node to another are lost, doubled and overtaken, per mille.
     case frames(from: Int, to: Int, drop: Int, double: Int, delay: Int, for: Int64)
     /// An operator's command to some nodes (a bit each).
@@ -112,6 +114,7 @@ extension Fault: CustomStringConvertible {
         case .stall(let from, let to, let time): "hold bytes \(from) -> \(to) for \(seconds(time))"
         case .reset(let first, let second): "reset connections \(first) <-> \(second)"
         case .forget(let first, let second): "connections \(first) <-> \(second) go dead silently"
+        case .flushNAT(let first, let second): "the NAT between \(first) and \(second) loses its table"
         case .frames(let from, let to, let drop, let double, let delay, let time):
             "gossip frames ns-\(from + 1) -> ns-\(to + 1): drop \(drop), double \(double), delay \(delay) per mille for \(seconds(time))"
         case .command(let command, let nodes): "operator: \(command) at nodes of mask \(nodes)"

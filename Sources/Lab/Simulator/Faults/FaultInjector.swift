@@ -108,6 +108,7 @@ public final class FaultInjector {
         case .stall(let from, let to, let time): world.stall(from: host(from), to: host(to), for: time)
         case .reset(let first, let second): world.resetConnections(between: host(first), and: host(second))
         case .forget(let first, let second): world.forgetConnections(of: host(first), to: host(second))
+        case .flushNAT(let first, let second): world.flushNAT(between: host(first), and: host(second))
         case .frames(let from, let to, let drop, let double, let delay, let time):
             changeOneWay(host(.node(from)), host(.node(to)), time) {
                 ($0.frameDropPerMille, $0.frameDoublePerMille, $0.frameDelayPerMille) = (drop, double, delay)

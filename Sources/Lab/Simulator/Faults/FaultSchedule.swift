@@ -25,7 +25,7 @@ public struct FaultSchedule {
     /// Kinds of faults, to choose among.
     private enum Kind: CaseIterable {
         case kill, powerLoss, stop, pause, frozen, drift, wallStep, cut, partition, isolate, split, loss, slow, narrow
-        case stall, reset, forget, frames, command, topics, fullDisk
+        case stall, reset, forget, flushNAT, frames, command, topics, fullDisk
     }
 
     private mutating func draw() -> [ScheduledFault] {
@@ -85,6 +85,7 @@ public struct FaultSchedule {
         case .stall: return .stall(from: first, to: second, for: Int64(below(60_000)) * 1_000_000)
         case .reset: return .reset(first, second)
         case .forget: return .forget(first, second)
+        case .flushNAT: return .flushNAT(first, second)
         default:
             let rates = [0, 10, 100, 300]
             return .frames(

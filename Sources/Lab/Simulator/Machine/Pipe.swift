@@ -20,6 +20,8 @@ final class Pipe: EventTarget {
     let link: Link
     /// Nothing gets through and nobody is told: a middlebox has forgotten the connection.
     var isBlackHole = false
+    /// A NAT has forgotten the connection, and answers what is sent with a reset.
+    var isUnmapped = false
     /// Whether whole frames may be lost, doubled and reordered.
     let carriesGossip: Bool
 
@@ -204,6 +206,11 @@ final class Pipe: EventTarget {
         // One that stands still sends nothing again until it goes on.
         if isAgain, !from.platform.host.answersPackets { return schedule(at: world.time + Retransmission.first) }
         if link.cuts > 0 || isBlackHole || !to.platform.host.answersPackets { return sendAgainLater() }
+        if isUnmapped, !isAnswerBarred {
+            from.schedule(.reset, at: world.time + back.conditions.latency)
+            return abandon()
+        }
+        if isUnmapped { return sendAgainLater() }
         if to.isSocketClosed || !to.platform.isAlive { return arrivedAtNobody() }
         to.heard()
         let bytes = deliver()

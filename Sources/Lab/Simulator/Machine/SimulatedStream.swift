@@ -82,8 +82,6 @@ final class SimulatedStream: EventTarget, ByteStream {
     // The other machine.
     /// When its last packet came, by our clock.
     var heardAt: Instant
-    /// By the host's clock.
-    let madeAt: Instant
     /// Our kernel asks it whether it is there.
     var isWatched = false
     /// It has been asked, and nothing has come since.
@@ -105,7 +103,7 @@ final class SimulatedStream: EventTarget, ByteStream {
         self.handler = handler
         self.listener = listener
         remoteAddress = remote
-        (heardAt, madeAt) = (platform.now, platform.now)
+        heardAt = platform.now
         powerLosses = platform.host.powerLosses
         id = platform.nextStreamID()
     }

@@ -3,9 +3,10 @@
 import GossipCore
 
 extension ClusterOptions {
-    /// The node of the trait, and the newest protocol that it speaks: 1 knows no handovers, 2 no signs of life.
+    /// The node of the trait, and the newest protocol that it speaks: 1 knows no handovers, 2 no answers to probes, 3 no doubts.
     var olderNode: (index: Int, version: UInt8)? {
-        traits.contains(.olderNode) ? (Int(seed % UInt64(nodes)), has(.olderNode, 0) ? 1 : 2) : nil
+        traits.contains(.olderNode)
+            ? (Int(seed % UInt64(nodes)), has(.olderNode, 0) ? 3 : has(.olderNode, 1) ? 1 : 2) : nil
     }
 
     /// Whether neither of the two is that node.

@@ -52,9 +52,8 @@ extension FaultScenario {
             let own = stage.changes(1, 0).last { !$0.isServed }?.time
             run.note(
                 "the resumed node drops the dead broker \(own.map { oneDecimal($0 - 700) } ?? "-") s after it went on")
-            // With a clock that stood still, a timeout and a scan. Otherwise when a living one would have come back; in protect as
-            // soon as the peers have been asked.
-            let limit = pause == .machine(clockRuns: false) ? 132.0 : run.protects ? 11 : 41
+            // With a clock that stood still, a timeout and a scan. Otherwise as soon as it has left a probe unanswered.
+            let limit = pause == .machine(clockRuns: false) ? 132.0 : 1.1
             run.expect((own ?? 9_999) < 700 + limit, "the resumed node keeps the dead broker")
             run.expectAgreement(stage)
             run.add(stage.finish(healed: 700))

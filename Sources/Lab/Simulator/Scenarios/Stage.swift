@@ -79,8 +79,7 @@ public final class Stage: ScriptedCluster {
         guard time > countsFrom else { return }
         let now = cluster.world.time
         let timeout = cluster.options.timeout.wholeNanoseconds
-        let returns = Cluster.longestReturn(cluster.options.timeout).wholeNanoseconds
-        let limit = timeout + returns + cluster.options.scan.wholeNanoseconds + 1_000_000_000
+        let limit = timeout + cluster.options.scan.wholeNanoseconds + 1_000_000_000
         // What just went on after a pause needs a moment to catch up.
         for node in cluster.nodes
         where node.node != nil && node.host.pause == nil && now - cluster.truth.resumedAt[node.host.index] > 100_000_000
@@ -90,8 +89,8 @@ public final class Stage: ScriptedCluster {
                 let view = cluster.truth.views[node.index][broker.index]
                 let isAlive = broker.isUp && broker.host.pause == nil && now - heard < timeout
                 if isAlive, !view.isServed { measures.falseEviction += Stage.step }
-                let frozen = cluster.truth.frozenTime(of: node.host, since: heard)
-                if view.isServed, now - heard - frozen > limit + limit / 1_000, !cluster.maySpare(node.host) {
+                let paused = cluster.truth.pausedTime(of: node.host, since: heard)
+                if view.isServed, now - heard - paused > limit + limit / 1_000 {
                     measures.zombie += Stage.step
                 }
             }

@@ -23,6 +23,8 @@ public final class Host {
     public private(set) var isOn = true
     /// How often its power has gone: its kernel knows no connection of before.
     private(set) var powerLosses = 0
+    /// True time when its power last came back.
+    private(set) var poweredAt: Int64 = 0
 
     unowned let world: World
     var clock: HostClock
@@ -124,6 +126,7 @@ public final class Host {
 
     /// The power is back; the monotonic clock starts anew, near zero.
     public func powerOn() {
+        poweredAt = world.time
         guard !isOn else { return }
         isOn = true
         let wall = now.nanoseconds + wallOffset

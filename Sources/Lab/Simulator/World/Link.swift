@@ -28,6 +28,8 @@ final class Link {
     var cuts = 0
     /// Nothing arrives before this true time.
     var stalledUntil: Int64 = 0
+    /// True time of its last change, or of the last loss of connections over it.
+    var disturbedAt: Int64 = 0
     /// When the line is free for the next byte.
     private(set) var busyUntil: Int64 = 0
 

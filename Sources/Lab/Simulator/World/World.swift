@@ -116,14 +116,23 @@ public final class World {
         return isSound(link(from: first, to: second)) && isSound(link(from: second, to: first))
     }
 
+    /// Since when both directions have been sound, in true time; nil while one is not.
+    func soundSince(_ first: Host, _ second: Host) -> Int64? {
+        guard isSound(first, second) else { return nil }
+        let (there, back) = (link(from: first, to: second), link(from: second, to: first))
+        return max(there.disturbedAt, there.stalledUntil, back.disturbedAt, back.stalledUntil)
+    }
+
     /// The conditions from one host to another; changes hold for what is sent from now on.
     public func setConditions(from: Host, to: Host, _ change: (inout LinkConditions) -> Void) {
         change(&link(from: from, to: to).conditions)
+        link(from: from, to: to).disturbedAt = time
     }
 
     /// Cuts one direction, or takes one cut back; packets already on the way are lost, too.
     public func cut(from: Host, to: Host, _ isCut: Bool) {
         link(from: from, to: to).cuts += isCut ? 1 : -1
+        link(from: from, to: to).disturbedAt = time
     }
 
     /// Holds everything that would arrive for a while; nothing is lost.
@@ -134,20 +143,29 @@ public final class World {
 
     /// Resets every connection between two hosts, at both ends, as a middlebox does that has lost its state.
     public func resetConnections(between first: Host, and second: Host) {
-        for process in first.processes {
-            for stream in process.streamsInOrder where stream.peer?.platform.host === second {
-                stream.peer?.resetByPeer()
-                stream.resetByPeer()
-            }
+        disturbConnections(of: first, to: second) { stream in
+            stream.peer?.resetByPeer()
+            stream.resetByPeer()
         }
     }
 
     /// Makes connections between two hosts half-open: the first host's end is gone without a word.
     public func forgetConnections(of first: Host, to second: Host) {
+        disturbConnections(of: first, to: second) { $0.vanish() }
+    }
+
+    /// A NAT between two hosts loses its table: each end of a connection gets a reset when it next sends.
+    public func flushNAT(between first: Host, and second: Host) {
+        disturbConnections(of: first, to: second) { stream in
+            stream.outgoing?.isUnmapped = true
+            stream.incoming?.isUnmapped = true
+        }
+    }
+
+    private func disturbConnections(of first: Host, to second: Host, _ disturb: (SimulatedStream) -> Void) {
+        link(from: first, to: second).disturbedAt = time
         for process in first.processes {
-            for stream in process.streamsInOrder where stream.peer?.platform.host === second {
-                stream.vanish()
-            }
+            for stream in process.streamsInOrder where stream.peer?.platform.host === second { disturb(stream) }
         }
     }
 

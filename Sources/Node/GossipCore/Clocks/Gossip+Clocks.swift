@@ -50,8 +50,6 @@ extension Gossip {
         stalls.note(loss, by: observer, at: now + settings.readingOut)
         if !planted(.ignoreOwnStalls) { evidence.age(by: loss, from: nil) }
         ageHandedOn(by: loss, from: nil)
-        // Whoever stands still for so long may have missed somebody.
-        if loss >= Self.longStall { listeningSince = now }
         // A clock that runs slow loses a little at every exchange: that is one alarm, as for a peer's clock.
         let isNews = stallAlarmedAt.map { now - $0 >= DivergenceTable.alarmInterval } ?? true
         if isNews || loss >= Self.longStall {
@@ -76,8 +74,6 @@ extension Gossip {
     public mutating func stoodStill(for span: Duration, now: Instant) {
         // Something was due when the span began; what was done last before that was done within a period.
         stalls.noteBacklog(from: now + (.zero - span - settings.period), until: now + settings.readingOut)
-        noteStandstill(now: now)
-        if !planted(.silenceWhileStanding) { listeningSince = now }
     }
 
     /// For how long operators' tools wait for an answer: RocketMQ's `mqadmin` for 5 s.

@@ -9,8 +9,6 @@ public protocol FirstHandTables: ~Copyable {
     func summary(of replica: ReplicaToken) -> RegistrationSummary?
     /// Those that have been silent for `Silence.unusual` or longer, in any order; cheap when they are few, however many others there are.
     func lateReplicas(at now: Instant) -> [ReplicaToken]
-    /// Those whose machines were silent when last looked at, for 3 s or longer, and those put aside; in any order, and as cheap.
-    var quietReplicas: [ReplicaToken] { get }
     /// At least the bytes of the replica's image, cheaply told.
     func imageSize(of replica: ReplicaToken) -> Int
     /// Appends the registration images of the replicas, in this order, as one run of bytes that only the tables of

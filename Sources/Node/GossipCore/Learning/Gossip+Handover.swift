@@ -79,7 +79,7 @@ extension Gossip {
         if let token = served.token {
             guard let known = own[token], let hearing = tables.hearing(of: token) else { return nil }
             // One that is held is served on a peer's word: that is what can be handed on.
-            guard held.contains(token.number) else {
+            guard hearing.heldUntil != nil, late.contains(token.number) else {
                 return HandoverEntry(
                     item: known.item,
                     record: ReplicaRecord(summary: served.summary, hearing: report(hearing, now: now)))

@@ -1,7 +1,7 @@
 import Basics
 
-// Modes replicate, and protect while it warms up: registrations that a peer heard and this node did not. They live in an
-// overlay of the tables; here is what is known of each, and until when it may be served.
+// Registrations that a peer received and this node did not: any in mode replicate, and in mode protect those that it was handed
+// at its start. They live in an overlay of the tables. Here is what is known of each, and until when it may be served.
 
 /// What is known of a registration that is served by hearsay.
 struct ServedHearsay {
@@ -55,8 +55,6 @@ extension Gossip {
             guard let remote = peers[peer].session.remote[item], remote.restsUntil <= now,
                 own.replica(hash: remote.replica) == nil || planted(.learnedBesideFirstHand),
                 learned[remote.replica]?.item != item, replacesLearned(remote),
-                // Silent for everybody: there is nothing to learn until somebody hears it.
-                absences[remote.replica]?.verdict == nil,
                 usableUntil(remote, now: now) != nil
             else { continue }
             return askForImage(of: item, from: peer, offset: 0, now: now)
@@ -189,8 +187,6 @@ extension Gossip {
                 unlearn(replica, cause: "no peer heard it within its timeout")
             } else if known.isProvisional, now >= warmUp.provisionalEnd {
                 unlearn(replica, cause: "known from a snapshot only, and not heard of since")
-            } else if settings.mode < .replicate, now >= warmUp.provisionalEnd {
-                unlearn(replica, cause: "warm-up is over")
             } else if let item = known.handedItem, now - startedAt >= settings.brokersReturn {
                 // The broker has named all that it has by now: whatever else was handed over is to go with the next image.
                 learned[replica]?.item = item

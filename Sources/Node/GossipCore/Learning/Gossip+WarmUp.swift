@@ -47,20 +47,15 @@ extension Gossip {
         if planted(.readyAtOnce) { return true }
         if contacts.allSatisfy(\.isSelf), !settings.acceptsUnlistedPeers { return true }
         let isPulling = peers.contains { $0.session.snapshot != nil }
-        // As long as brokers need to come by themselves, half as long again: nothing is gained by waiting longer. But while a peer
-        // has more, or hands it over, every broker gets its second chance.
+        // Once the slowest broker has come by itself, nothing is gained by waiting. But while a peer has more, or hands it over,
+        // every broker gets its second chance.
         let isLacking = isPulling || !isWhole || peers.indices.contains { hasMore($0, now: now) }
-        if uptime >= (isLacking ? settings.brokersReturnLate : settings.heartbeat * 3 / 2) { return true }
+        if uptime >= (isLacking ? settings.brokersReturnLate : settings.slowestBrokersReturn) { return true }
         let isEqual = peers.indices.contains {
             isMeasure($0, now: now) && peers[$0].session.digest?.root == own.sketch.root
         }
         if isEqual, !warmsBySnapshot || planted(.emptyIsComplete) { return true }
-        if warmUp.completed > 0, !isPulling, isWhole, !isMeeting(now: now) { return true }
-        let mayTell = peers.indices.contains {
-            warmsBySnapshot ? peers[$0].isWitness && !peers[$0].session.hasHandedOver : isMeasure($0, now: now)
-        }
-        return !mayTell && !isPulling && uptime >= settings.brokersReturn
-            && now - lastNewReplica >= settings.heartbeat / 3
+        return warmUp.completed > 0 && !isPulling && isWhole && !isMeeting(now: now)
     }
 
     /// Whether a peer is about to be met, who may serve what the others lack.
@@ -278,7 +273,9 @@ extension Gossip {
         var imageRoom = Self.snapshotImageRoom
         var next = Int(clamping: request.cursor)
         while let entry = own.replica(from: next) {
-            guard let record = record(ofItem: entry.item, tables, now: now) else {
+            guard let record = record(ofItem: entry.item, tables, now: now),
+                tables.hearing(of: entry.token)?.aside == nil
+            else {
                 next = Int(entry.token.number) + 1
                 continue
             }

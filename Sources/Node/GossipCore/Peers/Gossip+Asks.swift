@@ -3,24 +3,23 @@ import Basics
 // Whom a node asks a peer about, by name.
 
 extension Gossip {
-    /// Whom to ask the peers about: what is closing, what is late, and what is known by hearsay only and getting old;
+    /// Whom to ask the peers about: what is late, and what is known by hearsay only and getting old;
     /// those closest to their end first.
     mutating func asks(
         of peer: Int, _ tables: borrowing some FirstHandTables & ~Copyable, now: Instant
     ) -> [UInt64] {
         var wanted: [(end: Instant, hash: UInt64)] = []
-        for (hash, closed) in closing { wanted.append((closed.closedAt, hash)) }
         for number in late {
-            guard let entry = own[ReplicaToken(number: number)], closing[entry.hash] == nil,
+            guard let entry = own[ReplicaToken(number: number)],
                 let hearing = tables.hearing(of: entry.token)
             else { continue }
             wanted.append((max(hearing.lastHeard + hearing.timeout, hearing.heldUntil ?? .zero), entry.hash))
         }
-        // Those who tell no signs of life say at least when they heard it last.
+        // A peer of an older version cannot report answers to probes, so it is asked for heartbeats earlier.
         if !peers[peer].tellsSigns {
-            for (hash, absence) in absences where closing[hash] == nil {
+            for (hash, askedAt) in consultations.askedAt {
                 guard let entry = own.replica(hash: hash), !late.contains(entry.token.number) else { continue }
-                wanted.append((absence.quietSince, hash))
+                wanted.append((askedAt, hash))
             }
         }
         for (hash, replica) in learned {

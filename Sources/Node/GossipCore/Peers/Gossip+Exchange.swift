@@ -56,7 +56,8 @@ extension Gossip {
         case .handoverRequest(let request): answer(request, from: peer, tables, now)
         case .handover(let answer): received(answer, from: peer, now)
         case .signsRequest(let request): answer(request, from: peer, tables, now)
-        case .signs(let answer): received(answer, from: peer, tables, now)
+        case .signs(let answer): received(answer, from: peer, now)
+        case .doubts(let doubts): received(doubts, from: peer)
         case .hint:
             // A hint is worth an exchange, but not one after the other.
             if peers[peer].lastExchange.map({ now - $0 > settings.period / 2 }) ?? true { peers[peer].isUrgent = true }
@@ -250,9 +251,6 @@ extension Gossip {
                 denied(report.replica, by: peer)
             }
             answered(report, by: peer, tables, now: now)
-            if report.heard == nil {
-                deniedAfterStandstill(report.replica, by: peer, round, tables, now: now)
-            }
         }
     }
 

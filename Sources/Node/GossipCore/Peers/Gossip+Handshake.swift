@@ -63,7 +63,7 @@ extension Gossip {
     static let farewell = "it was stopped"
 
     private mutating func leave(_ peer: Int, isFarewell: Bool, now: Instant) {
-        peers[peer].unlink(at: now, patience: isFarewell ? .zero : settings.redialPatience)
+        peers[peer].unlink(at: now)
         for key in divergences.keys(peer: peer, where: { !$0.kind.outlivesLink }) {
             // Nobody knows any more whether it still holds: it is dropped without a word.
             _ = divergences.cleared(key, at: now)
@@ -251,7 +251,6 @@ extension Gossip {
         if peers[peer].incarnation != hello.incarnation {
             // Another life, another clock: nothing is known of it yet. What it said before stays true.
             peers[peer].clock = PeerClock()
-            peers[peer].expectedUntil = .zero
             peers[peer].incarnation = hello.incarnation
         }
         peers[peer].startedAt = now + (.zero - hello.uptime)
@@ -259,6 +258,7 @@ extension Gossip {
         peers[peer].software = hello.software
         peers[peer].handsOver = hello.protocols.contains(GossipFrame.handoverVersion)
         peers[peer].tellsSigns = hello.protocols.contains(GossipFrame.signsVersion)
+        peers[peer].reportsDoubts = hello.protocols.contains(GossipFrame.doubtsVersion)
         peers[peer].problem = nil
         peers[peer].nextExchange = now + settings.period * 2
         links[link]?.peer = peer
@@ -277,7 +277,6 @@ extension Gossip {
         }
         for key in divergences.keys(peer: old) { _ = divergences.cleared(key, at: now) }
         evidence.removeAll(of: old)
-        for replica in absences.keys { absences[replica]?.told[old] = nil }
         peers[old] = Peer(name: name, isListed: false, now: now)
         reconsiderAll(now: now)
         return old
@@ -297,7 +296,7 @@ extension Gossip {
     /// The peer has a newer link. One of the same life is closed; one of an earlier life is watched for a while: if it
     /// goes on speaking, two nodes go by one name.
     private mutating func supersede(_ old: LinkID, of peer: Int, by incarnation: UInt64, now: Instant) {
-        peers[peer].unlink(at: now, patience: settings.redialPatience)
+        peers[peer].unlink(at: now)
         if peers[peer].incarnation == incarnation {
             if let contact = links[old]?.contact { rest(contact, now: now) }
             links[old] = nil

@@ -56,12 +56,12 @@ final class Peer {
     var handsOver = false
     /// It understands `SignsRequest`.
     var tellsSigns = false
+    /// It understands and sends `Doubts`.
+    var reportsDoubts = false
     /// When its present life began, by its own word.
     var startedAt = Instant.zero
     var problem: String?
     var downSince: Instant
-    /// It was a witness until its link broke, and should be one again before this: closed connections wait for its answer.
-    var expectedUntil = Instant.zero
 
     // Clocks
     var clock = PeerClock()
@@ -80,8 +80,6 @@ final class Peer {
     var roundTrip = Duration.zero
     /// The last replica it was asked about in turn, when there are too many for one exchange.
     var lastAsked: UInt64 = 0
-    /// The same for questions about signs of life.
-    var lastSignsAsked: UInt64 = 0
     /// Not to be compared before: it did not answer. A new link is no way round that.
     var reconcilesFrom = Instant.zero
     var budget: ReplyBudget
@@ -102,14 +100,8 @@ final class Peer {
     /// Whether what it serves is being taken over, or was.
     var isSource: Bool { session.snapshot != nil || session.hasHandedOver }
 
-    /// Whether it answers, or is about to, what it hears of a replica.
-    func mayAnswer(at now: Instant) -> Bool { isWitness || (now < expectedUntil && duplicateUntil == nil) }
-
     /// The link is gone, and all that hung on it; what was learned from it stays.
-    ///
-    /// - Parameter patience: how long another link to it may take.
-    func unlink(at now: Instant, patience: Duration = .zero) {
-        if isWitness { expectedUntil = now + patience }
+    func unlink(at now: Instant) {
         session = Session()
         downSince = now
     }

@@ -16,12 +16,8 @@ struct Session {
     /// What it asked about in its last exchange.
     var asks: [UInt64] = []
 
-    // Signs of life
-    var signsRound: Round?
-    /// When it is asked again about those that are still quiet.
-    var nextSigns = Instant.zero
-    /// It left its last such question unanswered: nobody waits for it.
-    var isMute = false
+    /// Questions about answers to probes that it has not answered, the oldest first.
+    var signsRounds: [Round] = []
 
     // Differences
     var reconciliation: Reconciliation?

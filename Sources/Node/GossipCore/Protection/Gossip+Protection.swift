@@ -1,20 +1,7 @@
 import Basics
 
-// Mode protect: the removal of a replica that fell silent here is put off while a peer provably heard it.
-//
-// Only trusted evidence counts: from a ready peer, of an event after our first contact with its clock, not covered by a
-// goodbye. It ends by itself when the replica's timeout has passed since the last heartbeat that any peer really received.
-
-/// A replica whose connection closed here and whose removal was put off.
-struct ClosedConnection {
-    var closedAt: Instant
-    /// Until when it is kept because a peer's connection to it is open, unless a sign of life comes.
-    var waitsUntil: Instant
-    /// Peers that answered since.
-    var answered: Set<Int> = []
-    /// It was held for its silence: then the end is no news, and what peers heard before still counts if they are connected.
-    var endsSilence = false
-}
+// The heartbeats that peers received of a replica that is late here. The failure detector gets the newest one that can be trusted:
+// from a ready peer, after our first contact with its clock, and not covered by an unregistration.
 
 extension Gossip {
     /// A peer has answered about a replica, with or without an age.
@@ -26,8 +13,6 @@ extension Gossip {
             return
         }
         compareHearing(of: entry, hearing, report, with: peer, tables, now: now)
-        guard settings.mode >= .protect || planted(.observeHolds) else { return }
-        if closing[entry.hash] != nil { closing[entry.hash]?.answered.insert(peer) }
         reconsider(entry, hearing, now: now)
     }
 
@@ -57,64 +42,17 @@ extension Gossip {
             now: now)
     }
 
-    /// Puts the removal of a late or disconnected replica off, or no longer.
+    /// Gives the failure detector the newest heartbeat that `witnesses` peers have received, or takes it back.
     mutating func reconsider(_ entry: FirstHandSet.Replica, _ hearing: Hearing, now: Instant) {
         guard settings.mode >= .protect || planted(.observeHolds) else { return }
-        let closed = closing[entry.hash]
-        // An answer may come after the replica was heard again: then nobody has to vouch for it.
-        let isLate = hearing.lastHeard + Self.lateAfter(hearing) <= now
-        guard isLate || closed != nil else { return release(entry) }
-        var lives = usableLives(of: entry.hash, timeout: hearing.timeout, now: now)
-        if let closed, !planted(.beforeCloseCounts) {
-            // What a peer heard after the close counts until that peer drops the replica: two cannot keep each other so. By what they
-            // heard before they could, so that counts only while they are connected.
-            let open = evidence.evidence(of: entry.hash).filter(\.evidence.isConnected).map(\.peer)
-            lives.removeAll { peer, life in
-                let isLater = life.earliest > closed.closedAt
-                return
-                    !(open.contains(peer) ? isLater || closed.endsSilence : isLater && peers[peer].mayAnswer(at: now))
-            }
-        }
+        let lives = usableLives(of: entry.hash, timeout: hearing.timeout, now: now)
         let wanted = planted(.oneWitness) ? 1 : settings.witnesses
-        if lives.count >= wanted {
-            let witness = lives[wanted - 1]
-            return hold(
-                entry, hearing, until: witness.life.usableUntil(timeout: hearing.timeout),
-                "\(peers[witness.peer].name) heard it \(witness.life.ageHi(at: now).wholeMilliseconds) ms ago")
-        }
-        guard let closed else {
-            if planted(.goodbyeReleasesNothing), departures.tombstones[entry.hash] != nil { return }
-            return release(entry)
-        }
-        // Its connection closed here: is it open anywhere else?
-        let answers = evidence.evidence(of: entry.hash).filter {
-            peers[$0.peer].mayAnswer(at: now) && $0.evidence.answeredAt >= closed.closedAt
-        }
-        let open = answers.filter { $0.evidence.isConnected }
-        let end = planted(.openIsForEver) ? Instant.distantFuture : closed.waitsUntil
-        if let other = open.first, open.count >= settings.witnesses, now < end, !planted(.closeIsDeath) {
-            return hold(entry, hearing, until: end, "its connection to \(peers[other.peer].name) is open")
-        }
-        waitForAnswers(entry, hearing, now: now)
-    }
-
-    /// The connection of a replica closed, and nobody has vouched for it so far: is there anybody who may yet?
-    mutating func waitForAnswers(_ entry: FirstHandSet.Replica, _ hearing: Hearing, now: Instant) {
-        guard let closed = closing[entry.hash] else { return }
-        let awaited = peers.indices.filter { peers[$0].mayAnswer(at: now) && !closed.answered.contains($0) }
-        if awaited.isEmpty {
-            // If the tables keep it nevertheless, the close said nothing, and it counts as one that is silent.
-            closing[entry.hash] = nil
-            held.remove(entry.token.number)
-            outbox.append(.release(entry.token))
-            return
-        }
-        // What cut the replica off may have cut the peers off as well: their links come back first.
-        let expected = awaited.filter { !peers[$0].isWitness }.map { peers[$0].expectedUntil }.max() ?? .zero
-        let until = min(expected, closed.waitsUntil)
-        if until > max(now, closed.closedAt + settings.closeGrace) {
-            hold(entry, hearing, until: until, "its peers are being dialled again")
-        }
+        var until = lives.count >= wanted ? lives[wanted - 1].life.usableUntil(timeout: hearing.timeout) : nil
+        if until ?? .never <= hearing.lastHeard + hearing.timeout { until = nil }
+        guard until != hearing.heldUntil else { return }
+        if until == nil, planted(.goodbyeReleasesNothing), departures.tombstones[entry.hash] != nil { return }
+        if hearing.heldUntil == nil { counters.holds += 1 }
+        outbox.append(.evidence(entry.token, .heartbeat(until.map { $0 + (.zero - hearing.timeout) })))
     }
 
     /// The trusted signs of life that are still of use, those that last longest first.
@@ -132,20 +70,6 @@ extension Gossip {
         return lives.sorted { ($1.life.earliest, $0.peer) < ($0.life.earliest, $1.peer) }
     }
 
-    private mutating func hold(
-        _ entry: FirstHandSet.Replica, _ hearing: Hearing, until: Instant, _ witness: String
-    ) {
-        let isNew = held.insert(entry.token.number).inserted
-        if isNew { counters.holds += 1 }
-        guard isNew || hearing.heldUntil != until else { return }
-        outbox.append(.hold(entry.token, until: until, witness: witness))
-    }
-
-    mutating func release(_ entry: FirstHandSet.Replica) {
-        guard held.remove(entry.token.number) != nil else { return }
-        outbox.append(.release(entry.token))
-    }
-
     /// Something that holds rest on has changed: a clock, a witness, a goodbye. Looks at every hold again at the next turn.
     mutating func reconsiderAll(now: Instant) {
         mustReconsider = true
@@ -154,10 +78,8 @@ extension Gossip {
 
     mutating func reconsiderHolds(_ tables: borrowing some FirstHandTables & ~Copyable, now: Instant) {
         mustReconsider = false
-        let tokens = held.union(closing.keys.compactMap { own.replica(hash: $0)?.token.number })
-        for number in tokens.sorted() {
+        for number in late.sorted() {
             guard let entry = own[ReplicaToken(number: number)], let hearing = tables.hearing(of: entry.token) else {
-                held.remove(number)
                 continue
             }
             reconsider(entry, hearing, now: now)

@@ -36,12 +36,6 @@ public struct GossipCounters: Hashable, Sendable {
     public var busyAnswers = 0
     /// Warnings that the tables of this node and of a peer differ.
     public var alarms = 0
-    /// Replicas put aside: silent for every node that answers.
-    public var putAside = 0
-    /// Those of them that were heard again before their own timeout was over.
-    public var broughtBack = 0
-    /// Those of them that had lived all the while: they came back without registering anew.
-    public var falseRemovals = 0
 
     /// Each counter with its name, in the order of a node's status.
     public var named: [(name: String, value: Int)] {
@@ -52,8 +46,7 @@ public struct GossipCounters: Hashable, Sendable {
             ("missedExchanges", missedExchanges), ("reconciliations", reconciliations),
             ("failedDecodings", failedDecodings), ("holds", holds), ("learned", learned), ("busyAnswers", busyAnswers),
             ("operations", operations), ("quarantinedOperations", quarantinedOperations),
-            ("refusedOperations", refusedOperations), ("alarms", alarms), ("putAside", putAside),
-            ("broughtBack", broughtBack), ("falseRemovals", falseRemovals),
+            ("refusedOperations", refusedOperations), ("alarms", alarms),
         ]
     }
 }

@@ -26,16 +26,8 @@ public struct GossipFigures: Hashable, Sendable {
     public var state: NodeState
     /// 0 is well, 8 is worst.
     public var localHealth: Int
-    /// First-hand replicas that are kept because a peer hears them.
-    public var protected: Int
     /// First-hand replicas that have been silent for unusually long.
     public var late: Int
-    /// First-hand replicas that are put aside: silent for every node that answers.
-    public var aside: Int
-    /// First-hand replicas that are as silent, and stay in the answers because so many fell silent together.
-    public var spared: Int
-    /// Nanoseconds from a broker's last sign of life to its removal from the answers, for silence: put aside, or by its own timeout.
-    public var removalDelays: Histogram
     /// Replicas served by hearsay.
     public var learned: Int
     /// Goodbyes remembered.
@@ -54,9 +46,8 @@ extension Gossip {
     /// The figures now.
     public func figures(now: Instant) -> GossipFigures {
         GossipFigures(
-            state: state, localHealth: localHealth.score, protected: held.count, late: late.count,
-            aside: absences.values.count { $0.verdict != nil }, spared: massSilence?.replicas.count ?? 0,
-            removalDelays: removalDelays, learned: learned.count, tombstones: departures.tombstones.count,
+            state: state, localHealth: localHealth.score, late: late.count, learned: learned.count,
+            tombstones: departures.tombstones.count,
             floors: departures.floors.count,
             uncountedDivergences: divergences.uncounted, stalled: stalls.total,
             peers: peers.indices.map { figures(of: $0, now: now) })

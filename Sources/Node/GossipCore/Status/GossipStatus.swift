@@ -58,34 +58,8 @@ public struct GossipStatus: Hashable, Sendable {
         public var isProvisional: Bool
         /// What each peer said last.
         public var evidence: [Testimony]
-        /// What speaks against it; nil for one that is not quiet, and for a learned one.
-        public var absence: Absence?
-    }
-
-    /// What the nodes notice of a replica that is quiet.
-    public struct Absence: Hashable, Sendable {
-        /// Why it is put aside, or would be in mode protect; nil while it is not.
-        public var reason: AsideReason?
-        /// For how long; nil as `reason`.
-        public var since: Duration?
-        /// Whether it is left alone because so many fell silent with it.
-        public var isSpared: Bool
-        /// In words: `its machine has not answered for 34 s: 3 of 3 nodes`.
-        public var account: String
-        /// What each node says, this one first, then those that have answered, by name.
-        public var nodes: [Signs]
-    }
-
-    /// What one node notices of a replica.
-    public struct Signs: Hashable, Sendable {
-        /// The node.
-        public var node: String
-        /// Since its machine was heard there, at most; nil when the node does not know the replica.
-        public var machineAge: Duration?
-        /// Since its process was heard there, at most.
-        public var processAge: Duration?
-        /// Whether the node says that it is gone.
-        public var saysGone: Bool
+        /// By peer's name: the time since its last heartbeat or answer there, if the peers were asked lately.
+        public var signs: [String: Duration] = [:]
     }
 
     /// What one peer said of a replica.
@@ -145,18 +119,20 @@ extension Gossip {
         _ tables: borrowing some FirstHandTables & ~Copyable, now: Instant
     ) -> [GossipStatus.Replica] {
         var replicas: [GossipStatus.Replica] = []
-        let aside = absences.filter { $0.value.verdict != nil }.keys.compactMap { own.replica(hash: $0)?.token.number }
-        for number in late.union(held).union(aside).sorted() {
+        let unreachable = consultations.askedAt.keys.compactMap { own.replica(hash: $0)?.token }.filter {
+            tables.hearing(of: $0)?.isUnreachable == true
+        }
+        for number in late.union(unreachable.map(\.number)).sorted() {
             guard let entry = own[ReplicaToken(number: number)], let hearing = tables.hearing(of: entry.token),
                 let identity = tables.summary(of: entry.token)?.identity
             else { continue }
-            let isHeld = held.contains(number)
+            let isHeld = hearing.heldUntil != nil
             replicas.append(
                 GossipStatus.Replica(
                     identity: identity, source: isHeld ? .protected : .late, age: now - hearing.lastHeard,
                     timeout: hearing.timeout, remaining: isHeld ? hearing.heldUntil.map { $0 - now } : nil,
                     isProvisional: false,
-                    evidence: testimonies(of: entry.hash, now: now), absence: absence(of: entry.hash, tables, now: now))
+                    evidence: testimonies(of: entry.hash, now: now), signs: signs(of: entry.hash, now: now))
             )
         }
         for (hash, known) in learned {
@@ -165,7 +141,7 @@ extension Gossip {
                     identity: known.identity, source: .learned, age: nil,
                     oldest: latestLife(of: hash, handedOn: known.handedOn)?.life.ageHi(at: now), timeout: known.timeout,
                     remaining: known.usableUntil - now, isProvisional: known.isProvisional,
-                    evidence: testimonies(of: hash, now: now)))
+                    evidence: testimonies(of: hash, now: now), signs: signs(of: hash, now: now)))
         }
         return replicas.sorted {
             ($0.identity.cluster, $0.identity.name, $0.identity.id, $0.identity.address)
@@ -180,28 +156,7 @@ extension Gossip {
         }
     }
 
-    private func absence(
-        of replica: UInt64, _ tables: borrowing some FirstHandTables & ~Copyable, now: Instant
-    ) -> GossipStatus.Absence? {
-        guard let absence = absences[replica], let suspect = suspect(replica, tables), let notice = notice(of: suspect)
-        else { return nil }
-        // Of a process only when it has been asked in vain, or it is what the verdict is about.
-        let reason = absence.verdict?.reason ?? (notice.unansweredSince == nil ? .machineSilent : .processHung)
-        var nodes = [
-            GossipStatus.Signs(
-                node: settings.node, machineAge: now - notice.machine, processAge: now - notice.process,
-                saysGone: word(of: notice, suspect, reason).saysGone(at: now))
-        ]
-        for (peer, told) in absence.told.sorted(by: { peers[$0.key].name < peers[$1.key].name }) {
-            nodes.append(
-                GossipStatus.Signs(
-                    node: peers[peer].name, machineAge: told.machine.map { now - $0 },
-                    processAge: told.process.map { now - $0 },
-                    saysGone: word(of: peer, told, reason).saysGone(at: now)))
-        }
-        return GossipStatus.Absence(
-            reason: absence.verdict?.reason, since: absence.verdict.map { now - $0.at },
-            isSpared: massSilence?.replicas[replica] != nil,
-            account: account(of: suspect, reason, now: now), nodes: nodes)
+    private func signs(of replica: UInt64, now: Instant) -> [String: Duration] {
+        consultations.signs[replica]?.mapValues { now - $0 } ?? [:]
     }
 }

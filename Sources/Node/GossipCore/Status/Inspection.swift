@@ -175,20 +175,7 @@ extension Gossip {
     /// Changes whenever anything was received, sent or decided.
     public var inspectionTick: Int {
         counters.framesReceived + counters.framesSent + counters.malformedFrames + counters.holds + counters.learned
-            + counters.putAside + counters.broughtBack + counters.refusedLinks + periods
-    }
-
-    /// Whether the replica's connection closed and its removal was put off.
-    public func inspectIsClosing(_ replica: UInt64) -> Bool { closing[replica] != nil }
-
-    /// Since when it is spared because too many others fell silent with it.
-    public func inspectSparedSince(_ replica: UInt64) -> Instant? {
-        massSilence?.replicas[replica]
-    }
-
-    /// When the connection closed of a replica whose removal was put off.
-    public func inspectClosing(of replica: UInt64) -> (at: Instant, endsSilence: Bool)? {
-        closing[replica].map { ($0.closedAt, $0.endsSilence) }
+            + counters.refusedLinks + periods
     }
 
     /// The stamp of each key-value known, by `namespace/key`.

@@ -5,7 +5,7 @@ import Basics
 /// | bytes | meaning |
 /// |---|---|
 /// | 4 | bytes of the whole frame, these included, big-endian: 8 to 65,536 |
-/// | 1 | protocol version that brought the kind: 1, 2 for a handover, 3 for signs of life |
+/// | 1 | protocol version that brought the kind: 1, 2 for a handover, 3 for answers to probes, 4 for doubts |
 /// | 1 | kind (`GossipMessage.Kind`) |
 /// | 1 | flags, 0 |
 /// | 1 | reserved, 0 |
@@ -20,8 +20,10 @@ public enum GossipFrame {
     static let handoverVersion: UInt8 = 2
     /// The version that brought questions about quiet replicas.
     static let signsVersion: UInt8 = 3
+    /// The version that brought doubts.
+    static let doubtsVersion: UInt8 = 4
     /// The newest one that this code speaks.
-    public static let newestVersion: UInt8 = signsVersion
+    public static let newestVersion: UInt8 = doubtsVersion
     /// Bytes before the payload.
     public static let headerBytes = 8
 

@@ -48,6 +48,8 @@ public enum GossipMessage: Hashable, Sendable {
     case signsRequest(SignsRequest)
     /// What is noticed of replicas beside their heartbeats.
     case signs(Signs)
+    /// Connections to replicas have closed, or their ports refuse; comes unasked.
+    case doubts(Doubts)
 
     /// The byte that names a message in its header; none is ever used again for another.
     public enum Kind: UInt8, Hashable, Sendable, CaseIterable {
@@ -97,12 +99,15 @@ public enum GossipMessage: Hashable, Sendable {
         case signsRequest = 22
         /// `GossipMessage.signs`.
         case signs = 23
+        /// `GossipMessage.doubts`.
+        case doubts = 24
 
         /// The version of the protocol that brought it, and that its frames name.
         var version: UInt8 {
             switch self {
             case .handoverRequest, .handover: GossipFrame.handoverVersion
             case .signsRequest, .signs: GossipFrame.signsVersion
+            case .doubts: GossipFrame.doubtsVersion
             default: GossipFrame.version
             }
         }
@@ -134,6 +139,7 @@ public enum GossipMessage: Hashable, Sendable {
         case .handover: .handover
         case .signsRequest: .signsRequest
         case .signs: .signs
+        case .doubts: .doubts
         }
     }
 
@@ -210,6 +216,7 @@ extension GossipMessage {
         case .handover(let payload): payload.encode(into: &output)
         case .signsRequest(let payload): payload.encode(into: &output)
         case .signs(let payload): payload.encode(into: &output)
+        case .doubts(let payload): payload.encode(into: &output)
         }
     }
 
@@ -238,6 +245,7 @@ extension GossipMessage {
         case .handover: self = .handover(try Handover(decoding: &reader))
         case .signsRequest: self = .signsRequest(try SignsRequest(decoding: &reader))
         case .signs: self = .signs(try Signs(decoding: &reader))
+        case .doubts: self = .doubts(try Doubts(decoding: &reader))
         }
     }
 }

@@ -9,7 +9,8 @@ import Basics
 /// | varint | only with a silence: milliseconds, rounded down |
 /// | varint | only with an unanswered question: milliseconds, rounded down |
 ///
-/// Ages say that it lived, so they are never too short; the other two speak against it, so they are never too long.
+/// A node sends the age of the last heartbeat or answer as both ages, and the age of the last answer at the listen port as the
+/// silence. Only nodes of protocol version 3 distinguish the two ages and send unanswered questions.
 public struct ReportedSigns: Hashable, Sendable {
     /// Since anything last came from its machine, at most; acknowledgements of its kernel count.
     public var machineAge: Duration

@@ -1,4 +1,5 @@
 import Basics
+import FailureDetector
 import Remoting
 
 // What the gossip layer asks of the tables. Only what this node heard itself is visible here, and no residue.
@@ -11,7 +12,7 @@ extension NameServer {
 
     /// The first-hand entry of a replica, whether or not another has taken its place in the group; nil for none.
     public func token(of replica: ReplicaIdentity) -> ReplicaToken? {
-        live(of: replica).flatMap { tables.live[$0.index].brokerID == replica.id ? $0.token : nil }
+        live(of: replica).flatMap { tables.live[$0.index].brokerID == replica.id ? $0 : nil }
     }
 
     /// The live entry of the broker at that address, under whatever id.
@@ -25,13 +26,15 @@ extension NameServer {
 
     /// When and how the replica was last heard; nil when it has no first-hand entry.
     public func hearing(of replica: ReplicaToken) -> Hearing? {
-        guard let live = live(replica) else { return nil }
+        guard let live = live(replica), let report = detector.report(.firstHand(live)) else { return nil }
         let entry = tables.live[live.index]
-        return Hearing(
+        var hearing = Hearing(
             lastHeard: entry.lastHeard, registeredAt: entry.registeredAt, isConnected: entry.connection != 0,
             interval: Duration(wholeNanoseconds: entry.interval), timeout: Duration(wholeNanoseconds: entry.timeout),
-            signs: entry.signs,
-            aside: entry.aside, heldUntil: entry.heldUntil == .never ? nil : entry.heldUntil)
+            aside: report.excludedAt == nil ? nil : report.silence, heldUntil: report.keptUntil)
+        (hearing.lastSign, hearing.portAnswer) = (report.ownSign, report.portAnswer)
+        hearing.isUnreachable = report.state == .unreachable
+        return hearing
     }
 
     /// What the replica registered, without its topics; nil when it has no first-hand entry, and without tracking.
@@ -77,7 +80,6 @@ extension NameServer {
 
     /// The live entry of a token; nil when there is none.
     func live(_ replica: ReplicaToken) -> LiveID? {
-        let live = LiveID(number: replica.number)
-        return live.index < tables.live.count && tables.live[live.index].isInUse ? live : nil
+        replica.index < tables.live.count && tables.live[replica.index].isInUse ? replica : nil
     }
 }

@@ -22,7 +22,6 @@ struct FirstHandMark {
     var registeredAt: Instant
     var brokerID: Int64
     var version: DataVersion
-    var isClosing: Bool
     var registrationHash: UInt64
     var topicCount: Int
     /// Whether the tables have all topics of the image.
@@ -58,7 +57,7 @@ extension NameServer {
         let image = firstHand.images[live.index]
         return FirstHandMark(
             registeredAt: entry.registeredAt, brokerID: entry.brokerID, version: entry.dataVersion,
-            isClosing: entry.isClosing, registrationHash: image.registrationHash, topicCount: image.entries.count,
+            registrationHash: image.registrationHash, topicCount: image.entries.count,
             isWhole: tables.exists(entry.group) && image.countedAt == tables.groups[entry.group.index].revisedAt
                 && image.presentCount == image.entries.count)
     }
@@ -66,7 +65,7 @@ extension NameServer {
     private mutating func tell(_ live: LiveID, _ directives: inout [Directive]) {
         let residue = residueCount(of: live)
         firstHand?.images[live.index].toldResidue = residue
-        directives.append(.firstHand(.registered(live.token)))
+        directives.append(.firstHand(.registered(live)))
     }
 
     /// Whether the replica's image has the topics that a difference leaves out; old slaves have none.
@@ -220,7 +219,7 @@ extension NameServer {
         firstHand?.images[live.index].removeAll(&tables.topicNames)
         firstHand?.images[live.index] = RegistrationImage()
         endGivingWay(of: broker)
-        directives.append(.firstHand(.removed(live.token, broker, cause)))
+        directives.append(.firstHand(.removed(live, broker, cause)))
         if settleAdministration(of: group) { directives.append(.firstHand(.administered)) }
     }
 }
@@ -229,7 +228,7 @@ extension FirstHandMark {
     /// Whether the gossip layer sees a difference.
     fileprivate func differs(from mark: FirstHandMark?) -> Bool {
         guard let mark else { return true }
-        return brokerID != mark.brokerID || version != mark.version || isClosing != mark.isClosing
+        return brokerID != mark.brokerID || version != mark.version
             || registrationHash != mark.registrationHash || topicCount != mark.topicCount
     }
 }
@@ -267,8 +266,4 @@ extension RegistrationImage {
         }
         countedAt = tables.groups[group.index].revisedAt
     }
-}
-
-extension LiveID {
-    var token: ReplicaToken { ReplicaToken(number: number) }
 }

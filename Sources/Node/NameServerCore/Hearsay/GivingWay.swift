@@ -7,6 +7,7 @@
 //     two periods pass         what it has not named by now is no topic of it any more
 
 import Basics
+import FailureDetector
 import Remoting
 
 extension NameServer {
@@ -22,6 +23,7 @@ extension NameServer {
                 continue
             }
             if learned.isGivingWay { continue }
+            detect(.removed(.learned(id)), arrival, &directives)
             hearsay.beginGivingWay(id, end: arrival.now.advanced(byNanoseconds: window))
             noteDrop(of: learned.replica, LearnedDrop.heardFirstHand.rawValue, arrival, &directives)
             directives.append(.learnedDropped(replica, .heardFirstHand))

@@ -1,4 +1,5 @@
 import Basics
+import FailureDetector
 
 // What this node serves, replica by replica, for a node that starts: what it heard itself, with the topics that brokers register one
 // by one (217) and name in their next whole registration; then what it learned.
@@ -8,6 +9,8 @@ extension NameServer {
     private static let firstLearned = UInt64(UInt32.max) + 1
 
     /// The first replica that is served whose number is at least `number`; nil when there is none. Needs tracking.
+    ///
+    /// Excluded replicas are skipped: the other node would serve them until it has asked about them.
     public func served(from number: UInt64) -> ServedRegistration? {
         var number = number
         while number < UInt64(tables.live.count) {
@@ -16,7 +19,7 @@ extension NameServer {
         }
         var index = number <= Self.firstLearned ? 0 : Int(clamping: number - Self.firstLearned)
         while index < hearsay.entries.count {
-            if let entry = hearsay.entries[index] {
+            if let entry = hearsay.entries[index], !detector.isExcluded(.learned(LearnedID(number: UInt32(index)))) {
                 return ServedRegistration(
                     number: Self.firstLearned + UInt64(index),
                     token: entry.isGivingWay ? token(of: entry.identity) : nil, summary: entry.replica.summary,
@@ -30,7 +33,7 @@ extension NameServer {
     private func served(_ replica: ReplicaToken) -> ServedRegistration? {
         // Of one that registers in pieces, what was learned is still the whole.
         guard let live = live(replica), var summary = summary(of: replica), let hash = imageHash,
-            hearsay.entryGivingWay(to: summary.identity) == nil
+            hearsay.entryGivingWay(to: summary.identity) == nil, !detector.isExcluded(.firstHand(live))
         else { return nil }
         var bytes = imageSize(of: replica)
         forEachSingleTopic(of: live) { id, registered, topic in

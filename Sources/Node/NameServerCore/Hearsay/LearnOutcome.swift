@@ -30,6 +30,8 @@ public enum LearnedDrop: String, Hashable, Sendable, CaseIterable {
     case heardFirstHand = "heard first-hand now"
     /// `usableUntil` has passed.
     case evidenceRanOut = "its evidence ran out"
+    /// The failure detector has found it dead.
+    case dead = "a peer lost its connection, and it answered no node"
     /// UNREGISTER_BROKER named it.
     case unregistered = "unregistered"
     /// Another learned replica with a newer state has taken its place in the group.

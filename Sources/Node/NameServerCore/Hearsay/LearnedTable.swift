@@ -154,7 +154,7 @@ struct LearnedTable: ~Copyable {
     // MARK: Changing
 
     /// Adds a replica; nobody may be in its place.
-    mutating func add(_ replica: LearnedReplica, _ image: LearnedImage) {
+    mutating func add(_ replica: LearnedReplica, _ image: LearnedImage) -> LearnedID {
         let identity = replica.summary.identity
         precondition(entries(excludedBy: identity).isEmpty, "\(identity.label) is to stand where another one stands")
         let group = identity.name.withBytes { groupNames.retain($0) }
@@ -171,6 +171,7 @@ struct LearnedTable: ~Copyable {
         let place = slots.firstIndex { identity.id < $0.brokerID } ?? slots.count
         groups[group.index].slots.insert(slot, at: place)
         expiry.set(id, due: replica.usableUntil)
+        return id
     }
 
     private mutating func putQueues(of id: LearnedID, _ image: LearnedImage) {

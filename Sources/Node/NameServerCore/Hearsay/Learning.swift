@@ -6,6 +6,7 @@
 //     scan             its evidence has run out: it goes                                     (from `scan`)
 
 import Basics
+import FailureDetector
 import Remoting
 
 extension NameServer {
@@ -45,7 +46,7 @@ extension NameServer {
         if !isImage(image, of: summary) { return .imageMismatch }
         if exceedsTopicLimits(image) { return .limit }
         let known = removeRivals(of: identity, arrival, &directives)
-        hearsay.add(replica, image)
+        watch(.learned(hearsay.add(replica, image)), at: identity.address, arrival, &directives)
         if known != summary.registrationHash {
             note(
                 .learned, identity,
@@ -79,6 +80,10 @@ extension NameServer {
     ) {
         guard !hearsay.isEmpty else { return }
         let count = hearsay.count
+        for number in hearsay.entries.indices {
+            let id = BrokerID.learned(LearnedID(number: UInt32(number)))
+            detect(.removed(id), now: now, wallTime: wallTime, directives: &directives)
+        }
         hearsay = LearnedTable()
         guard count > 0 else { return }
         note(
@@ -178,6 +183,7 @@ extension NameServer {
         var known: UInt64?
         for rival in hearsay.entries(excludedBy: newcomer) {
             if hearsay[rival].identity == newcomer {
+                detect(.removed(.learned(rival)), arrival, &directives)
                 known = hearsay.remove(rival).summary.registrationHash
             } else {
                 dropLearned(rival, .outranked, arrival, &directives)
@@ -216,6 +222,7 @@ extension NameServer {
     private mutating func dropLearned(
         _ id: LearnedID, _ cause: String, _ arrival: Arrival, _ directives: inout [Directive]
     ) {
+        detect(.removed(.learned(id)), arrival, &directives)
         noteDrop(of: hearsay.remove(id), cause, arrival, &directives)
     }
 

@@ -2,13 +2,14 @@
 //
 // Nothing is queued and nothing is matched by name alone: each of the three ends exactly the registration it belongs to.
 //
-//     expiry       looks at the entry's own time stamp, which a newer registration has moved
-//     close        looks at the connection of the last registration only, and whether it says anything (ClosedConnections.swift)
+//     expiry       is the failure detector's verdict (Detection.swift), which a newer registration has put off
+//     close        counts for the connection of the last registration only, and is the detector's to judge as well
 //     104          takes the address out of the group, as RocketMQ does; a slot that has meanwhile gone to another address
 //                  stays (a late farewell of the old master does not remove the new one), and a farewell over a connection
 //                  that a newer registration of the same replica has replaced removes nothing
 
 import Basics
+import FailureDetector
 import Remoting
 
 extension NameServer {
@@ -61,7 +62,7 @@ extension NameServer {
         if let live {
             let registered = identity(of: live)
             let group = tables.live[live.index].group
-            tables.removeLive(live)
+            removeLive(live, arrival, &directives)
             endFirstHand(live, registered, group, .unregistered, &directives)
             hasLeft = true
         }
@@ -88,64 +89,37 @@ extension NameServer {
         let entry = tables.live[live.index]
         guard arrival.connection != 0, !entry.others.isEmpty else { return false }
         let carriedRegistration =
-            entry.connection == arrival.connection || entry.others.contains { $0.number == arrival.connection }
-        let youngest = entry.others.reduce(entry.connection) { max($0, $1.number) }
+            entry.connection == arrival.connection || entry.others.contains(arrival.connection)
+        let youngest = entry.others.reduce(entry.connection, max)
         return carriedRegistration && arrival.connection < youngest
     }
 
     // MARK: Silence
 
-    /// Removes every replica whose time is over (protocol.md 4.2) and does what can wait: says who is kept beyond its time, or heard again
-    /// after that, and which places are contested no more. Looks only at entries that may be due.
+    /// Removes every replica whose time is over (protocol.md 4.2), and settles places that are contested no more.
     public mutating func scan(now: Instant, wallTime: WallTime, directives: inout [Directive]) {
         let arrival = Arrival(now: now, wallTime: wallTime)
-        endHolds(arrival, &directives)
         removeDue(arrival, &directives)
         settleContests(arrival, &directives)
     }
 
-    /// The instant by which `removeDue` must run at the latest; may be in the past. Nil for nothing.
-    public var nextRemoval: Instant? {
-        let removal = removesAsStock ? nil : nextDeadline
-        let due = min(removal ?? .distantFuture, nextImageDeadline ?? .distantFuture)
-        return due == .distantFuture ? nil : due.advanced(byNanoseconds: 1)
-    }
-
-    /// Removes every replica that has been silent for longer than its timeout, or whose connection closed and whose grace has passed,
-    /// unless it is held, and asks for the connection of who was silent to be closed; lets go what was learned and is outdated, and
-    /// topics that nothing confirms any more.
-    ///
-    /// As RocketMQ does (`removesAsStock`), it leaves the replicas to `scan`.
+    /// Does what `nextDeadline` was set for: runs the failure detector's timer, and drops outdated learned replicas and topics.
     public mutating func removeDue(now: Instant, wallTime: WallTime, directives: inout [Directive]) {
-        let arrival = Arrival(now: now, wallTime: wallTime)
-        if removesAsStock { return expireImageTopics(now: now, &directives) }
-        removeDue(arrival, &directives)
-    }
-
-    /// `removeDue`, by the name that it had when only graces did not wait for the scan.
-    public mutating func endGraces(now: Instant, wallTime: WallTime, directives: inout [Directive]) {
-        removeDue(now: now, wallTime: wallTime, directives: &directives)
+        removeDue(Arrival(now: now, wallTime: wallTime), &directives)
     }
 
     private mutating func removeDue(_ arrival: Arrival, _ directives: inout [Directive]) {
-        while let (due, id) = tables.expiry.first, due < arrival.now {
-            let deadline = tables.live[id.index].deadline
-            if deadline < arrival.now || (planted(.scanForgetsHold) && tables.holds[id]?.since != nil) {
-                depart(id, arrival, &directives)
-            } else {
-                noteHold(id, arrival, &directives)
-                tables.expiry.set(id, due: tables.live[id.index].nextLook(now: arrival.now))
-            }
-        }
+        detect(.timer, arrival, &directives)
         expireImageTopics(now: arrival.now, &directives)
         dropOutdatedLearned(arrival, &directives)
     }
 
-    /// The earliest instant at which a replica may have expired, unless it is heard before, or a learned one is to be
-    /// dropped; nil without replicas.
+    /// `removeDue` must be called right after this instant; nil for never. Under Apache's rule everything waits for `scan`.
     public var nextDeadline: Instant? {
-        guard let learned = hearsay.nextExpiry?.due else { return tables.expiry.first?.due }
-        return tables.expiry.first.map { min($0.due, learned) } ?? learned
+        guard detector.policy != .apache else { return nil }
+        let (timer, learned) = (detector.nextTimer?.advanced(byNanoseconds: -1), hearsay.nextExpiry?.due)
+        guard let timer, let learned else { return timer ?? learned }
+        return min(timer, learned)
     }
 
     // MARK: Removal
@@ -160,7 +134,7 @@ extension NameServer {
         tables.addressNames.retain(entry.address)
         tables.clusterNames.retain(entry.cluster)
         tables.groupNames.retain(entry.group)
-        tables.removeLive(id)
+        removeLive(id, arrival, &directives)
         var hadSlot = false
         if tables.exists(entry.group) {
             hadSlot = leave(entry.group, entry.address, listedIn: entry.cluster, arrival, &directives) {
@@ -178,6 +152,12 @@ extension NameServer {
             kind, broker, "\(broker.name):\(broker.id) at \(broker.address) removed: \(cause)\(standing)", arrival,
             &directives)
         settleContests(arrival, &directives)
+    }
+
+    private mutating func removeLive(_ id: LiveID, _ arrival: Arrival, _ directives: inout [Directive]) {
+        tables.removeLive(id)
+        detect(.removed(.firstHand(id)), arrival, &directives)
+        directives.append(.forgotten(id))
     }
 
     /// Takes slots out of the group; with the last one the group goes. Says whether there were any.

@@ -119,7 +119,7 @@ extension NameServer {
         let candidates = silence.candidates(at: now) { tables.live[$0.index].lastHeard }
         return candidates.compactMap { id in
             let entry = tables.live[id.index]
-            return entry.lastHeard.advanced(byNanoseconds: entry.tolerance) <= now ? id.token : nil
+            return entry.lastHeard.advanced(byNanoseconds: entry.tolerance) <= now ? id : nil
         }
     }
 }

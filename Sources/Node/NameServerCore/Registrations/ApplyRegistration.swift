@@ -1,4 +1,5 @@
 import Basics
+import FailureDetector
 import Remoting
 
 // Steps 1 to 14 of protocol.md 2.5, for a registration that was accepted: `start`, its topics in one piece or several
@@ -74,9 +75,12 @@ extension NameServer {
         var pieces = isNewVersion ? [] : registeredPieces(of: live, request.layout)
         let formerConnection = tables.live[live.index].connection
         update(live, registration, body, number: number, at: tick, &difference)
-        if tables.live[live.index].aside != nil { bringBack(live, "it registered", registration.arrival, &directives) }
-        let connection = registration.arrival.connection
-        if connection != formerConnection, connection != 0 { directives.append(.watch(connection)) }
+        if standing.live == nil { watch(.firstHand(live), at: request.address, registration.arrival, &directives) }
+        let heartbeat = BrokerEvent.registered(
+            timeout: Duration(wholeNanoseconds: tables.live[live.index].timeout),
+            overdueAfter: tables.live[live.index].tolerance)
+        detect(.broker(.firstHand(live), heartbeat), registration.arrival, &directives)
+        if registration.arrival.connection != formerConnection { reportConnection(of: live, &directives) }
         // One topic is a change, more are the table: it brings its own permissions.
         if isNewVersion, standing.contributesTopics, body.topicCount > 1 {
             tables.groups[names.group.index].hasSetPermissions = false
@@ -225,7 +229,6 @@ extension NameServer {
         tables.live[id.index].body = nil
         tables.live[id.index].pieces = []
         tables.live[id.index].underWay = number
-        tables.watch(id)
     }
 
     /// What the entry remembers of its DataVersion's table.

@@ -1,4 +1,5 @@
 import Basics
+import FailureDetector
 import Remoting
 
 // Signs of life: the repeated registration, BROKER_HEARTBEAT (904) and QUERY_DATA_VERSION (322).
@@ -43,7 +44,7 @@ extension NameServer {
         counters.registrations += 1
         counters.heartbeats += 1
         if tables.live[id.index].connection != arrival.connection { moved(id, arrival, &directives) }
-        heard(id, by: "it registered", arrival, &directives)
+        heartbeatReceived(id, arrival, &directives)
         tables.live[id.index].registeredAt = arrival.now
         if !tables.live[id.index].pieces.isEmpty { tables.completeTopics(of: id) }
         if !pending.isEmpty || hasStepsLeft {
@@ -56,30 +57,26 @@ extension NameServer {
 
     /// The replica, which registers what it did before, does so over another connection.
     private mutating func moved(_ id: LiveID, _ arrival: Arrival, _ directives: inout [Directive]) {
-        let wasClosing = tables.live[id.index].isClosing
         tables.bind(id, to: arrival.connection)
-        if arrival.connection != 0 { directives.append(.watch(arrival.connection)) }
-        if wasClosing, firstHand != nil { directives.append(.firstHand(.registered(id.token))) }
+        reportConnection(of: id, &directives)
         let broker = identity(of: id)
         note(
             .reregistered, broker, "\(broker.name):\(broker.id) at \(broker.address) is heard over a new connection",
             arrival, &directives)
     }
 
-    /// A sign of life in a request of the replica's own.
+    /// A heartbeat of any kind.
     @inline(__always)
-    private mutating func heard(
-        _ id: LiveID, by sign: StaticString, _ arrival: Arrival, _ directives: inout [Directive]
-    ) {
+    private mutating func heartbeatReceived(_ id: LiveID, _ arrival: Arrival, _ directives: inout [Directive]) {
         tables.heard(id, at: arrival.now)
-        if tables.live[id.index].aside != nil { bringBack(id, "\(sign)", arrival, &directives) }
+        detect(.heartbeat(.firstHand(id), overdueAfter: tables.live[id.index].tolerance), arrival, &directives)
     }
 
     /// 904 or 322. They leave the entry with the connection of its last registration; but if that has closed, the broker goes on over
     /// this one, though it may register much later.
     private mutating func heardLightly(_ id: LiveID, _ arrival: Arrival, _ directives: inout [Directive]) {
-        if tables.live[id.index].isClosing, arrival.connection != 0 { moved(id, arrival, &directives) }
-        heard(id, by: "it sent a heartbeat", arrival, &directives)
+        if tables.live[id.index].connection == 0, arrival.connection != 0 { moved(id, arrival, &directives) }
+        heartbeatReceived(id, arrival, &directives)
     }
 
     /// 904: moves the time stamp of a known replica; an unknown one is no error (protocol.md 2.12). Of two brokers at one

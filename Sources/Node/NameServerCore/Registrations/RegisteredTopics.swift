@@ -1,3 +1,4 @@
+import Basics
 import Remoting
 
 /// Which topics a replica has, as far as its registrations tell. Holds a reference to each name; see `RouteTables.setTopics`.

@@ -9,7 +9,7 @@
 //                the group's: its master, or the smallest 5.x slave, as for registrations (protocol.md 2.5 step 9).
 //                But a learned master takes back what its acting first-hand slave has made read-only, as one that
 //                registers does (4.8).
-//     aside      replicas put aside are left out (Aside.swift), as are groups and topics that only they have
+//     excluded   such replicas are left out (Exclusion.swift), except from a route that would be empty without them
 //
 // Only reading happens here. While nothing is learned a `Shown…` value is just its first-hand half.
 
@@ -27,6 +27,8 @@ struct ShownTopic {
 struct ShownGroup {
     var firstHand: GroupID?
     var learned: LearnedGroupID?
+    /// Whether its excluded replicas are shown, because the route has no others.
+    var showsExcluded = false
 }
 
 /// One group's queues of one topic, as answers show them.
@@ -57,8 +59,8 @@ struct ShownQueue {
 }
 
 extension NameServer {
-    /// Whether answers show the first-hand tables as they are: nothing is learned and nobody aside.
-    var showsTables: Bool { hearsay.isEmpty && tables.asideCount == 0 }
+    /// Whether answers show the first-hand tables as they are: nothing is learned and nobody is excluded.
+    var showsTables: Bool { hearsay.isEmpty && excludesNobody }
 
     // MARK: Groups
 
@@ -66,7 +68,7 @@ extension NameServer {
     func shownGroup(named name: UnsafeRawBufferPointer) -> ShownGroup? {
         let group = ShownGroup(
             firstHand: tables.group(named: name), learned: hearsay.isEmpty ? nil : hearsay.group(named: name))
-        return (group.firstHand == nil && group.learned == nil) || isAside(group) ? nil : group
+        return (group.firstHand == nil && group.learned == nil) || isExcluded(group) ? nil : group
     }
 
     func shownGroup(_ id: GroupID) -> ShownGroup {
@@ -88,10 +90,11 @@ extension NameServer {
     func precedes(_ first: ShownGroup, _ second: ShownGroup) -> Bool { name(of: first).precedes(name(of: second)) }
 
     func hasMaster(_ group: ShownGroup) -> Bool {
-        if let id = group.firstHand, let slot = tables.groups[id.index].slot(0), !tables.isAside(slot, in: id) {
+        if let id = group.firstHand, let slot = tables.groups[id.index].slot(0), !isExcluded(slot, in: group) {
             return true
         }
-        return group.learned.map { hearsay.groups[$0.index].slot(0) != nil } ?? false
+        return group.learned.flatMap { hearsay.groups[$0.index].slot(0) }.map { !isExcluded($0.replica, in: group) }
+            ?? false
     }
 
     func actsAsMaster(_ group: ShownGroup) -> Bool {
@@ -116,12 +119,13 @@ extension NameServer {
     func shownSlots(of group: ShownGroup) -> [(brokerID: Int64, address: String)] {
         var slots: [(brokerID: Int64, address: String)] = []
         if let id = group.firstHand {
-            for slot in tables.groups[id.index].slots where !tables.isAside(slot, in: id) {
+            for slot in tables.groups[id.index].slots where !isExcluded(slot, in: group) {
                 slots.append((slot.brokerID, tables.addressNames.text(of: slot.address)))
             }
         }
         if let id = group.learned {
-            for slot in hearsay.groups[id.index].slots where !hearsay[slot.replica].isGivingWay {
+            for slot in hearsay.groups[id.index].slots
+            where !hearsay[slot.replica].isGivingWay && !isExcluded(slot.replica, in: group) {
                 slots.append((slot.brokerID, hearsay[slot.replica].identity.address))
             }
         }
@@ -163,19 +167,8 @@ extension NameServer {
         return tables.entry(of: group, in: topic)
     }
 
-    /// Calls `body` with each group's queues of the topic, in no particular order.
-    func forEachShownQueue(of topic: ShownTopic, _ body: (ShownQueue) -> Void) {
-        if tables.asideCount == 0 { return forEachQueue(of: topic, body) }
-        forEachQueue(of: topic) { queue in
-            if isAside(queue.group) { return }
-            var queue = queue
-            if hasMasterAside(queue.group), actsAsMaster(queue.group) { queue.permission &= ~PermissionBits.write }
-            body(queue)
-        }
-    }
-
-    /// Also those of groups that are aside.
-    private func forEachQueue(of topic: ShownTopic, _ body: (ShownQueue) -> Void) {
+    /// Calls `body` with each group's queues of the topic, in no particular order; also with those of excluded groups.
+    func forEachQueue(of topic: ShownTopic, _ body: (ShownQueue) -> Void) {
         if hearsay.isEmpty {
             guard let id = topic.firstHand, id.index < tables.topics.count else { return }
             for entry in tables.topics[id.index].entries {
@@ -205,11 +198,26 @@ extension NameServer {
     ///
     /// - Parameter zone: leaves out brokers that have a master and lie in another zone (protocol.md 2.7); nil none.
     func shownQueues(of topic: ShownTopic, zone: String?) -> ContiguousArray<ShownQueue> {
+        let queues = shownQueues(of: topic, zone: zone, showsExcluded: false)
+        // A client that gets no route cannot even try, so a doubtful route is better than none.
+        guard queues.isEmpty, !excludesNobody, !planted(.lastRouteExcluded) else { return queues }
+        return shownQueues(of: topic, zone: zone, showsExcluded: true)
+    }
+
+    private func shownQueues(of topic: ShownTopic, zone: String?, showsExcluded: Bool) -> ContiguousArray<ShownQueue> {
         var queues: ContiguousArray<ShownQueue> = []
         if let id = topic.firstHand, id.index < tables.topics.count {
             queues.reserveCapacity(tables.topics[id.index].entries.count)
         }
-        forEachShownQueue(of: topic) { queue in
+        forEachQueue(of: topic) { queue in
+            var queue = queue
+            if !excludesNobody {
+                queue.group.showsExcluded = showsExcluded
+                if isExcluded(queue.group) { return }
+                if isMasterExcluded(queue.group), actsAsMaster(queue.group) {
+                    queue.permission &= ~PermissionBits.write
+                }
+            }
             if let zone, hasMaster(queue.group) || hasActingMaster(queue, topic),
                 self.zone(of: queue.group)?.lowercased() != zone.lowercased()
             {
@@ -241,23 +249,16 @@ extension NameServer {
 
     /// Whether the topic has at least one broker.
     func isShown(_ topic: ShownTopic) -> Bool {
-        if let id = topic.firstHand, tables.isTopic(id) {
-            if tables.asideCount == 0 { return true }
-            if tables.topics[id.index].entries.contains(where: { !isAside(shownGroup($0.group)) }) { return true }
-        }
+        if let id = topic.firstHand, tables.isTopic(id) { return true }
         var isShown = false
-        forEachShownQueue(of: topic) { _ in isShown = true }
+        forEachQueue(of: topic) { _ in isShown = true }
         return isShown
     }
 
     /// All topics that have a broker, in byte order.
     mutating func sortedShownTopics() -> ContiguousArray<ShownTopic> {
         let firstHand = tables.sortedTopics()
-        if hearsay.isEmpty {
-            var shown = ContiguousArray(firstHand.lazy.map { ShownTopic(firstHand: $0) })
-            if tables.asideCount > 0 { shown.removeAll { !isShown($0) } }
-            return shown
-        }
+        if hearsay.isEmpty { return ContiguousArray(firstHand.lazy.map { ShownTopic(firstHand: $0) }) }
         let learned = hearsay.sortedTopics()
         var shown: ContiguousArray<ShownTopic> = []
         shown.reserveCapacity(firstHand.count + learned.count)
@@ -271,7 +272,7 @@ extension NameServer {
                 if topic.learned == nil { appendIfShown(shownTopic(learned[next]), to: &shown) }
                 next += 1
             }
-            if tables.asideCount == 0 { shown.append(topic) } else { appendIfShown(topic, to: &shown) }
+            shown.append(topic)
         }
         for id in learned[next...] { appendIfShown(shownTopic(id), to: &shown) }
         return shown
@@ -314,7 +315,7 @@ extension NameServer {
             let group = shownGroup(LearnedGroupID(number: UInt32(index)))
             if group.firstHand == nil { groups.append(group) }
         }
-        if tables.asideCount > 0 { groups.removeAll { isAside($0) } }
+        if !excludesNobody { groups.removeAll { isExcluded($0) } }
         groups.sort { precedes($0, $1) }
         return groups
     }
@@ -325,12 +326,12 @@ extension NameServer {
         var names: [String: Set<String>] = [:]
         for (index, cluster) in tables.clusters.enumerated() {
             // A name without a group is listed all the same (protocol.md 2.9).
-            let listed = cluster.groups.filter { !tables.exists($0) || !isAside(shownGroup($0)) }
+            let listed = cluster.groups.filter { !tables.exists($0) || !isExcluded(shownGroup($0)) }
             let shown = Set(listed.map { tables.groupNames.text(of: $0) })
             if !shown.isEmpty { names[tables.clusterNames.text(of: ClusterID(number: UInt32(index)))] = shown }
         }
         for entry in hearsay.entries {
-            guard let entry, !entry.isGivingWay else { continue }
+            guard let entry, !entry.isGivingWay, !isExcluded(shownGroup(entry.group)) else { continue }
             let identity = entry.identity
             names[identity.cluster, default: []].insert(identity.name)
         }
@@ -356,7 +357,7 @@ extension NameServer {
         for entry in hearsay.entries {
             guard let entry, !entry.isGivingWay, entry.identity.cluster == cluster, known.insert(entry.group).inserted
             else { continue }
-            groups.append(shownGroup(entry.group))
+            if !isExcluded(shownGroup(entry.group)) { groups.append(shownGroup(entry.group)) }
         }
         return groups
     }

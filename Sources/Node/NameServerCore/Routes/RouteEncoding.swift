@@ -29,7 +29,7 @@ extension NameServer {
         output.append(",\"queueDatas\":[")
         output.appendList(queues) { encodeQueueData($0, dialect, &$1) }
         output.append(ascii: "]")
-        if let mappings = shownMappings(of: topic) {
+        if let mappings = shownMappings(of: topic, showsExcluded: queues.first?.group.showsExcluded == true) {
             output.append(",\"topicQueueMappingByBroker\":{")
             output.appendList(mappings) { mapping, output in
                 output.appendJSON(string: mapping.brokerName, dialect: dialect)
@@ -41,12 +41,12 @@ extension NameServer {
         output.append(ascii: "}")
     }
 
-    /// What static topics map to, unless their broker is aside; nil for none.
-    private func shownMappings(of topic: ShownTopic) -> ContiguousArray<TopicMapping>? {
-        guard let mappings = topic.firstHand.flatMap({ tables.mappings[$0] }), tables.asideCount > 0 else {
+    /// What static topics map to, unless their broker is excluded; nil for none.
+    private func shownMappings(of topic: ShownTopic, showsExcluded: Bool) -> ContiguousArray<TopicMapping>? {
+        guard let mappings = topic.firstHand.flatMap({ tables.mappings[$0] }), !excludesNobody, !showsExcluded else {
             return topic.firstHand.flatMap { tables.mappings[$0] }
         }
-        let shown = ContiguousArray(mappings.filter { !isAside(shownGroup($0.owner)) })
+        let shown = ContiguousArray(mappings.filter { !isExcluded(shownGroup($0.owner)) })
         return shown.isEmpty ? nil : shown
     }
 
@@ -87,7 +87,7 @@ extension NameServer {
     ) {
         output.append(ascii: "{")
         var isFirst = true
-        if let id = group.firstHand, group.learned == nil, tables.asideCount == 0, !planted(.missingSlave) {
+        if let id = group.firstHand, group.learned == nil, excludesNobody, !planted(.missingSlave) {
             output.appendList(tables.groups[id.index].slots) { slot, output in
                 output.appendJSON(integerKey: promotes && isFirst ? 0 : slot.brokerID, dialect: dialect)
                 output.append(ascii: ":")
@@ -129,7 +129,7 @@ extension NameServer {
             // Learned replicas bring none.
             guard let id = queue.group.firstHand else { continue }
             let group = tables.groups[id.index]
-            for slot in group.slots where !tables.isAside(slot, in: id) {
+            for slot in group.slots where !isExcluded(slot, in: queue.group) {
                 guard let live = tables.live(cluster: group.cluster, address: slot.address, group: id) else { continue }
                 let servers = tables.live[live.index].filterServers
                 if !servers.isEmpty, !found.contains(where: { $0.address == slot.address }) {

@@ -35,13 +35,12 @@ extension NameServer {
     ) {
         let dialect = dialect(of: header)
         if let zone = wantedZone(header) {
-            if !isShown(ShownTopic(firstHand: topic)) { return missingRoute(header, arrival, &output) }
             // The reference answers in legacy JSON here whatever was asked for; 2.7 allows to keep to what was.
             let mark = output.beginAnswer(arrival)
             encodeRoute(of: ShownTopic(firstHand: topic), dialect: dialect, zone: zone, into: &output)
             return ResponseFrame.end(&output, mark)
         }
-        answerRoute(of: topic, dialect, header, arrival, &output)
+        answerRoute(of: topic, dialect, arrival, &output)
     }
 
     private func dialect(of header: borrowing CommandHeader) -> JSONDialect {
@@ -53,8 +52,7 @@ extension NameServer {
     }
 
     private mutating func answerRoute(
-        of topic: TopicID, _ dialect: JSONDialect, _ header: borrowing CommandHeader, _ arrival: Arrival,
-        _ output: inout ByteWriter
+        of topic: TopicID, _ dialect: JSONDialect, _ arrival: Arrival, _ output: inout ByteWriter
     ) {
         let cached = tables.topics[topic.index].cachedRoutes[dialect]
         if let (body, goodAt) = cache.body(at: cached, topic: topic, dialect: dialect),
@@ -66,8 +64,6 @@ extension NameServer {
             output.append(body)
             return ResponseFrame.end(&output, mark)
         }
-        // Of a topic whose brokers are all aside no route is kept.
-        if !isShown(ShownTopic(firstHand: topic)) { return missingRoute(header, arrival, &output) }
         let mark = output.beginAnswer(arrival)
         defer { ResponseFrame.end(&output, mark) }
         let start = output.count

@@ -32,7 +32,7 @@ extension NameServer {
             return first.map { passes(tables.queueSettings[$0.settings].systemFlag) } ?? false
         }
         var first: ShownQueue?
-        forEachShownQueue(of: topic) { queue in
+        forEachQueue(of: topic) { queue in
             if first.map({ precedes(queue.group, $0.group) }) ?? true { first = queue }
         }
         return first.map { passes($0.systemFlag) } ?? false

@@ -1,4 +1,5 @@
 import Basics
+import FailureDetector
 import Remoting
 
 // GET_NODE_STATUS (29001), a request of ours: one node's account of itself as JSON. Apache's NameServer answers code 3 to
@@ -49,11 +50,13 @@ extension NameServer {
             json.name("dataVersion")
             entry.dataVersion.write(to: &json)
             json.member("connected", entry.connection != 0)
-            json.member("aside", entry.aside.map { "\($0)" })
-            if entry.isClosing, now <= entry.graceEnd { json.member("closing", true) }
-            if entry.ownDeadline < now, now <= entry.keptUntil {
-                json.member("held", entry.keptUntil.milliseconds(since: now))
-            }
+            guard let report = detector.report(.firstHand(LiveID(number: UInt32(index)))) else { return }
+            if report.excludedAt != nil { json.member("aside", report.silence.map { "\($0)" }) }
+            if report.state == .inDoubt { json.member("closing", true) }
+            if report.leasedSince != nil { json.member("held", max(0, report.expiry.milliseconds(since: now))) }
+            guard detector.policy.isWatching else { return }
+            json.member("state", report.state.rawValue)
+            json.member("probe", report.probe.rawValue)
         }
     }
 

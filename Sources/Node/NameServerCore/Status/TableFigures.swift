@@ -1,6 +1,7 @@
 import Basics
+import FailureDetector
 
-/// What monitoring wants to know of the tables; read without walking over them.
+/// What monitoring wants to know of the tables.
 public struct TableFigures: Hashable, Sendable {
     /// Replicas heard first-hand.
     public var brokers: Int
@@ -16,7 +17,7 @@ public struct TableFigures: Hashable, Sendable {
     public var held: Int
     /// For how long the one of them would be gone that would be so for longest; zero for none.
     public var longestHold: Duration
-    /// Replicas whose connection closed and that wait for what the peers say.
+    /// Replicas that are in doubt after a close or a refusal.
     public var closing: Int
     /// Replicas that answers leave out though their timeouts are not over.
     public var aside: Int
@@ -37,13 +38,12 @@ public struct TableFigures: Hashable, Sendable {
 extension NameServer {
     /// The figures now.
     public func figures(now: Instant) -> TableFigures {
-        // Only what gossip holds is looked at, usually nothing.
-        let since = tables.holds.values.compactMap(\.since)
+        let liveness = detector.figures
         return TableFigures(
             brokers: tables.liveCount, groups: tables.groupCount, topics: tables.topicCount,
-            clusters: tables.clusterCount, learned: hearsay.count, held: since.count,
-            longestHold: since.min().map { now - $0 } ?? .zero, closing: tables.closingCount,
-            aside: tables.asideCount, contested: contestedCount,
+            clusters: tables.clusterCount, learned: hearsay.count, held: liveness.leased,
+            longestHold: liveness.oldestLease.map { now - $0 } ?? .zero, closing: liveness.inDoubt,
+            aside: detector.excludedCount, contested: contestedCount,
             pendingRegistrations: pending.count + (hasStepsLeft ? 1 : 0), routeCacheBytes: cache.byteCount,
             routeCacheLimit: cache.limit, keyValueBytes: keyValues.byteCount, lastEvent: events.lastSequence)
     }

@@ -76,10 +76,10 @@ extension NameServer {
     private func masterless() -> [(group: GroupID, why: MasterAbsence)] {
         tables.groups.indices.compactMap { index in
             let group = tables.groups[index]
-            guard group.exists, group.smallestID != 0 || tables.asideCount > 0 else { return nil }
+            guard group.exists, group.smallestID != 0 || !excludesNobody else { return nil }
             let id = GroupID(number: UInt32(index))
             let shown = shownGroup(id)
-            guard !isAside(shown), !hasMaster(shown) else { return nil }
+            guard !isExcluded(shown), !hasMaster(shown) else { return nil }
             return (id, group.actsAsMaster ? .acting : isReadOnly(id) ? .readOnly : .lost)
         }
     }

@@ -2,10 +2,7 @@ import Basics
 import Remoting
 
 /// The number of a live entry; reused after the entry is removed.
-struct LiveID: Hashable, Sendable {
-    var number: UInt32
-    var index: Int { Int(number) }
-}
+typealias LiveID = ReplicaToken
 
 /// What a replica told in its last accepted registration and when it was heard, RocketMQ's BrokerLiveInfo.
 ///
@@ -18,8 +15,6 @@ struct LiveEntry {
     /// Nanoseconds between two signs of life, as observed; see `Hearing.interval`.
     var interval: Int64 = 0
     var brokerID: Int64 = 0
-    /// Why answers leave it out; changed by `RouteTables.setAside`.
-    var aside: AsideReason?
     /// The body of the last accepted registration; nil when a repeated one is not to be taken for a heartbeat.
     var body: RememberedBody?
     /// Those of the other pieces of its table, likewise; see `RegistrationUnderWay.pieces`.
@@ -42,9 +37,9 @@ struct LiveEntry {
 
     /// The connection of the last registration; 0 for none.
     var connection: UInt64 = 0
-    /// Other open connections that carried registrations of this replica, the last one at the end; usually none. Which of all of them
-    /// the broker uses cannot be told by their numbers: a handshake that lost packets ends late.
-    var others: ContiguousArray<OtherConnection> = []
+    /// Other open connections that carried registrations of this replica, the last one at the end; usually none. An
+    /// unregistration over an older one is out of date.
+    var others: ContiguousArray<UInt64> = []
     var nextWithAddress: LiveID?
     var nextOnConnection: LiveID?
     var previousOnConnection: LiveID?
@@ -58,43 +53,14 @@ struct LiveEntry {
     /// Changed by `RouteTables.setTopics`.
     var topics = RegisteredTopics()
 
-    /// When anything last came from its machine, as the connection told when it was last looked at; `.never` while it has told
-    /// nothing.
-    var machineHeard = Instant.never
-    /// When its process was asked for a word that has not come since; `.never` when nothing is open.
-    var askedAt = Instant.never
-    /// Until when packets of before a silence may still come. What happens to the connection before the replica is heard after that
-    /// says nothing about now.
-    var lateUntil = Instant.never
-    /// Until when another close after a silence says that the link flaps.
-    var flapsUntil = Instant.never
-
-    /// Until when a peer's word keeps the entry; `.never` for not at all.
-    var heldUntil = Instant.never
-    /// Until when it is kept in any case, since this node or the way to the broker's machine was at fault for its silence; counts
-    /// while it was last heard at `sparedSince` or before.
-    var sparedUntil = Instant.never
-    var sparedSince = Instant.never
-    /// When the entry goes because its connection has closed; `.distantFuture` while it has not.
-    var graceEnd = Instant.distantFuture
-
     /// A sign of life.
     @inline(__always)
     mutating func heard(at now: Instant) {
         let gap = now.nanoseconds &- lastHeard.nanoseconds
         lastHeard = now
         guard gap >= timeout / 40 else { return }
-        if gap > overdueAfter { noteLate(by: gap &- interval, now: now) }
-        // An outage counts, too: a broker whose link flaps is granted more.
         interval = max(timeout / 12, min(timeout / 2, interval &+ (gap &- interval) / 4))
     }
-}
-
-/// A connection that an entry could be bound to again.
-struct OtherConnection {
-    var number: UInt64
-    /// The last registration that came over it.
-    var registeredAt: Instant
 }
 
 /// What besides its bytes decides how a registration body is read.
@@ -163,13 +129,8 @@ extension RouteTables {
         let entry = live[id.index]
         precondition(entry.isInUse, "live entry \(id.number) is not in use")
         unbind(id)
-        for other in entry.others { forget(other.number, asOtherOf: id) }
-        expiry.remove(id)
-        if entry.isClosing { closingCount -= 1 }
+        for other in entry.others { forget(other, asOtherOf: id) }
         silence?.remove(id)
-        quiet.remove(id)
-        setAside(id, nil)
-        holds[id] = nil
         setTopics(RegisteredTopics(), of: id)
         if !entry.filterServers.isEmpty { filterServerCount -= 1 }
         if liveByAddress[entry.address.index] == id {
@@ -196,9 +157,9 @@ extension RouteTables {
         guard old != connection else { return }
         if old != 0 {
             if live[id.index].others.count >= Self.otherConnections {
-                forget(live[id.index].others[0].number, asOtherOf: id)
+                forget(live[id.index].others[0], asOtherOf: id)
             }
-            live[id.index].others.append(.init(number: old, registeredAt: live[id.index].registeredAt))
+            live[id.index].others.append(old)
             others[old, default: []].insert(id)
         }
         unbind(id)
@@ -211,14 +172,6 @@ extension RouteTables {
     private mutating func attach(_ id: LiveID, to connection: UInt64) {
         forget(connection, asOtherOf: id)
         live[id.index].connection = connection
-        live[id.index].machineHeard = .never
-        live[id.index].askedAt = .never
-        quiet.remove(id)
-        if live[id.index].isClosing {
-            live[id.index].graceEnd = .distantFuture
-            closingCount -= 1
-            watch(id)
-        }
         if let first = bindings.updateValue(id, forKey: connection) {
             live[id.index].nextOnConnection = first
             live[first.index].previousOnConnection = id
@@ -236,35 +189,21 @@ extension RouteTables {
         live[id.index].nextOnConnection = nil
         live[id.index].previousOnConnection = nil
         live[id.index].connection = 0
-        // A machine that was silent goes on being so, also when it has forgotten the connection: that may be another one by now.
-        if !quiet.contains(id) { live[id.index].machineHeard = .never }
     }
 
     private mutating func forget(_ connection: UInt64, asOtherOf id: LiveID) {
         if live[id.index].others.isEmpty { return }
-        live[id.index].others.removeAll { $0.number == connection }
+        live[id.index].others.removeAll { $0 == connection }
         others[connection]?.remove(id)
         if others[connection]?.isEmpty == true { others[connection] = nil }
     }
 
-    /// The connection is gone, and no entry can go back to it.
+    /// The connection is gone.
     mutating func forgetAsOther(_ connection: UInt64) {
         if others.isEmpty { return }
         for id in others.removeValue(forKey: connection) ?? [] {
-            live[id.index].others.removeAll { $0.number == connection }
+            live[id.index].others.removeAll { $0 == connection }
         }
-    }
-
-    /// The entry's connection closed. If the replica registered over another one that is open, within the time that it takes between
-    /// two registrations, the entry is bound to that; says whether it was so.
-    mutating func returnToOther(_ id: LiveID, now: Instant) -> Bool {
-        let entry = live[id.index]
-        guard let other = entry.others.last,
-            now <= other.registeredAt.advanced(byNanoseconds: entry.timeToReturn)
-        else { return false }
-        unbind(id)
-        attach(id, to: other.number)
-        return true
     }
 
     /// The live entries bound to the connection.

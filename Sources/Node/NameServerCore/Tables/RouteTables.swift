@@ -37,21 +37,8 @@ struct RouteTables: ~Copyable {
     var bindings: [UInt64: LiveID] = [:]
     /// Among whose `others` each connection is; usually nobody's.
     var others: [UInt64: Set<LiveID>] = [:]
-    var expiry = ExpiryQueue()
-    /// How many entries stand though their connection has closed.
-    var closingCount = 0
-    /// Whom answers leave out (Aside.swift).
-    var aside: Set<LiveID> = []
-    /// Whose machines were silent when last looked at (SignsOfLife.swift).
-    var quiet: Set<LiveID> = []
     /// Who was heard when; nil without gossip.
     var silence: SilenceOrder?
-    /// What was said about entries that gossip keeps or no longer keeps.
-    var holds: [LiveID: Hold] = [:]
-    /// When this node last went on after it had stood still.
-    var stoodStillUntil = Instant.never
-    /// Until when packets of before that may still come.
-    var lateUntil = Instant.never
 
     var mappings: [TopicID: ContiguousArray<TopicMapping>] = [:]
 
@@ -68,9 +55,6 @@ struct RouteTables: ~Copyable {
     private let inPlace = InPlace()
 
     init() {}
-
-    /// How many entries answers leave out.
-    var asideCount: Int { aside.count }
 
     var liveCount: Int { live.count - unusedLive.count }
 

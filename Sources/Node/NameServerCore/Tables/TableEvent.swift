@@ -22,9 +22,9 @@ public struct TableEvent: Hashable, Sendable {
         case lateUnregister
         /// A replica was silent for longer than its timeout.
         case expired
-        /// The connection of a replica's last registration closed.
+        /// A replica was removed as dead: a connection to it closed or its port refused, and it did not answer.
         case connectionClosed
-        /// It closed, and the replica is kept for a moment to ask the peers.
+        /// The connection of its last registration closed, and it stays.
         case closing
         /// A replica should have gone and is kept, since a peer hears it.
         case held

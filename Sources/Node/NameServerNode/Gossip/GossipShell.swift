@@ -1,12 +1,13 @@
 // Gossip's sockets and timers.
 //
-//     peers ◀──frames──▶ GossipConnection ◀──▶ Gossip (core) ──directives──▶ hold · release · learn · forget
+//     peers ◀──frames──▶ GossipConnection ◀──▶ Gossip (core) ──directives──▶ evidence · learn · forget
 //                                                 ▲                               │
 //              the tables' first-hand changes ────┘        NameServer (core) ◀────┘
 //
 // Everything runs on the platform's one thread. The cores decide; this shell only carries between them.
 
 import Basics
+import FailureDetector
 import GossipCore
 import NameServerCore
 import Platform
@@ -46,6 +47,8 @@ final class GossipShell {
     private var isScheduleDue = false
     private lazy var timer = platform.makeTimer { [weak self] in self?.wake() }
     private lazy var discoveryTimer = platform.makeTimer { [weak self] in self?.discover() }
+    /// As the failure detector last got it.
+    private var doubtingPeers = 0
     /// Frames that were not sent because the peer did not read.
     private(set) var droppedSends = 0
 
@@ -139,6 +142,11 @@ final class GossipShell {
         hand { $0.changed(change, tables: $1, now: $2, wallTime: self.platform.wallTime) }
     }
 
+    /// The failure detector asks about a broker.
+    func consult(about broker: ReplicaIdentity, doubt: Doubt?) {
+        hand { core, _, now in core.consult(about: broker, doubt: doubt, now: now) }
+    }
+
     /// What the key-value files held at the start; see `Gossip.restoreKeyValues`.
     func restoreKeyValues(_ values: [String: [String: String]], stamps: KeptStamps) -> [String] {
         core.pointee.restoreKeyValues(values, stamps: stamps, wallTime: platform.wallTime)
@@ -205,6 +213,10 @@ final class GossipShell {
 
     /// Does what the core has decided, in order. What follows from it in the tables is left to the node; says whether there was anything.
     func carryOut() -> Bool {
+        if isScheduleDue, core.pointee.doubtingPeers != doubtingPeers {
+            doubtingPeers = core.pointee.doubtingPeers
+            node.detect(.connectedPeers(doubtingPeers))
+        }
         let directives = core.pointee.takeOutbox()
         for directive in directives { carryOut(directive) }
         return !directives.isEmpty
@@ -218,29 +230,11 @@ final class GossipShell {
         case .send(let link, let frames): if connections[link]?.send(frames) != true { droppedSends += 1 }
         case .close(let link): connections[link]?.close()
         case .state(let state): node.gossipStateChanged(to: state)
-        case .event(let event):
-            log.gossip(event, now: now)
-            node.history?.add(event)
-            node.http?.happened(event)
+        case .event(let event): node.report(event)
         case .forgotDeletions(let stamp): node.keyValues?.keep(forgotten: stamp)
-        case .ask(let replica): node.ask(replica)
-        case .hold(let replica, let until, let witness):
-            hot.pointee.core.hold(replica, until: until, witness: witness)
-        case .release(let replica):
-            hot.pointee.core.release(
-                replica, cause: "no peer heard it either", now: now, wallTime: wallTime,
-                directives: &hot.pointee.directives)
-        case .giveUp(let replica):
-            hot.pointee.core.endSparing(
-                replica, cause: "every peer has dropped it", now: now, wallTime: wallTime,
-                directives: &hot.pointee.directives)
-        case .putAside(let replica, let reason, let evidence):
-            hot.pointee.core.putAside(
-                replica, reason, evidence: evidence, now: now, wallTime: wallTime,
-                directives: &hot.pointee.directives)
-        case .bringBack(let replica, let cause):
-            hot.pointee.core.bringBack(
-                replica, cause: cause, now: now, wallTime: wallTime, directives: &hot.pointee.directives)
+        case .evidence(let replica, let evidence): node.detect(.broker(.firstHand(replica), .peer(evidence)))
+        case .learnedEvidence(let replica, let evidence):
+            if let id = hot.pointee.core.brokerID(of: replica) { node.detect(.broker(id, .peer(evidence))) }
         case .unregister(let replica, let peer):
             hot.pointee.core.unregister(
                 replica, saidTo: peer, now: now, wallTime: wallTime, directives: &hot.pointee.directives)

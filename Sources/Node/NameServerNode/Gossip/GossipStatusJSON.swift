@@ -1,4 +1,5 @@
 import Basics
+import FailureDetector
 import GossipCore
 import NameServerCore
 import Remoting
@@ -34,6 +35,10 @@ extension GossipShell {
                 json.key(name)
                 json.add(value)
             }
+            let detector = node.inspectTables { $0.detector.counters }
+            json.member("putAside", detector.exclusions)
+            json.member("broughtBack", detector.returns)
+            json.member("falseRemovals", detector.returnsWithoutHeartbeat)
             json.member("droppedSends", droppedSends)
         }
     }
@@ -111,21 +116,31 @@ extension GossipShell {
                     json.member("connected", testimony.isConnected)
                 }
             }
-            if let absence = replica.absence { json.member("absence") { encode(absence, &$0) } }
+            encodeSilence(of: replica, &json)
         }
     }
 
-    private func encode(_ absence: GossipStatus.Absence, _ json: inout JSONWriter) {
-        json.member("account", absence.account)
-        json.member("reason", absence.reason.map { "\($0)" })
-        json.member("asideMillis", absence.since?.wholeMilliseconds)
-        json.member("spared", absence.isSpared)
-        json.member("nodes", absence.nodes) { json, signs in
-            json.object { json in
-                json.member("node", signs.node)
-                json.member("machineAgeMillis", signs.machineAge?.wholeMilliseconds)
-                json.member("processAgeMillis", signs.processAge?.wholeMilliseconds)
-                json.member("saysGone", signs.saysGone)
+    /// Adds the member `absence` for a broker that is suspect or unreachable.
+    private func encodeSilence(of replica: GossipStatus.Replica, _ json: inout JSONWriter) {
+        let (hot, now) = (node.hot, now)
+        guard let id = hot.pointee.core.brokerID(of: replica.identity),
+            let report = hot.pointee.core.detector.report(id),
+            report.state == .suspect || report.state == .unreachable
+        else { return }
+        let own = id.isLearned ? [] : [(options.settings.node, now - report.ownSign)]
+        json.member("absence") { json in
+            json.member("account", hot.pointee.core.silence(of: id, now))
+            json.member("reason", report.silence.map { "\($0)" })
+            json.member("asideMillis", report.excludedAt.map { now.milliseconds(since: $0) })
+            json.member("spared", hot.pointee.core.detector.isOutage)
+            json.member("nodes", own + replica.signs.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }) {
+                json, sign in
+                json.object { json in
+                    json.member("node", sign.0)
+                    json.member("machineAgeMillis", sign.1.wholeMilliseconds)
+                    json.member("processAgeMillis", sign.1.wholeMilliseconds)
+                    json.member("saysGone", sign.1 >= hot.pointee.core.detector.timeouts.unreachable)
+                }
             }
         }
     }

@@ -1,6 +1,7 @@
 // `/api/…`: one node's account of itself as JSON, encoded by what also answers GET_NODE_STATUS and GET_GOSSIP_STATUS.
 
 import Basics
+import FailureDetector
 import GossipCore
 import HTTPServer
 import NameServerCore
@@ -54,7 +55,7 @@ extension HTTPShell {
         guard let figures = node.inspectGossip({ $0.figures(now: now) }) else { return }
         json.member("gossip") { json in
             json.member("state", figures.state.name)
-            json.member("protected", figures.protected)
+            json.member("protected", node.inspectTables { $0.detector.figures.keptByPeers })
             json.member("late", figures.late)
             json.member("learned", figures.learned)
             json.member("peers", figures.peers.count)

@@ -3,6 +3,7 @@
 // for each broker only when asked for, so that the page costs the same whatever the tables hold.
 
 import Basics
+import FailureDetector
 import GossipCore
 import HTTPServer
 import NameServerCore
@@ -114,7 +115,7 @@ extension HTTPShell {
             "Brokers left out of routes before their timeout, since no node gets an answer from them.")
         text.single(
             "hearsay_closing_brokers", .gauge, figures.closing,
-            "Brokers whose connection closed, kept for a moment to ask the other nodes.")
+            "Brokers in doubt after a close or a refusal, kept while every node probes them.")
         text.single(
             "hearsay_contested_brokers", .gauge, figures.contested,
             "Broker names and ids that several brokers claim, so that clients are sent to one and to the other.")
@@ -213,7 +214,7 @@ extension HTTPShell {
         text.single(
             "hearsay_gossip_reconciliations_total", .counter, counters.reconciliations, "Differences worked out.")
         text.single("hearsay_gossip_holds_total", .counter, counters.holds, "Removals put off.")
-        appendAbsences(figures, counters, &text)
+        appendExclusions(of: gossip.node, &text)
         text.single("hearsay_gossip_learned_total", .counter, counters.learned, "Registrations learned from peers.")
         text.single(
             "hearsay_gossip_operations_total", .counter, counters.operations,
@@ -226,22 +227,24 @@ extension HTTPShell {
     }
 
     /// How well the nodes tell the dead from the living.
-    private func appendAbsences(_ figures: GossipFigures, _ counters: GossipCounters, _ text: inout MetricsText) {
+    private func appendExclusions(of node: NameServerNode, _ text: inout MetricsText) {
+        let (figures, counters) = node.inspectTables { ($0.detector.figures, $0.detector.counters) }
         text.single(
-            "hearsay_spared_brokers", .gauge, figures.spared,
-            "Brokers that no node gets an answer from, left in the routes because so many fell silent together.")
+            "hearsay_spared_brokers", .gauge, figures.keptInOutage,
+            "Brokers that no node gets an answer from, left in the routes because so many hosts are silent.")
         text.single(
-            "hearsay_gossip_put_aside_total", .counter, counters.putAside, "Brokers put aside before their timeout.")
+            "hearsay_gossip_put_aside_total", .counter, counters.exclusions,
+            "Brokers excluded from routes before their timeout.")
         text.single(
-            "hearsay_gossip_brought_back_total", .counter, counters.broughtBack, "Of those, the ones heard again.")
+            "hearsay_gossip_brought_back_total", .counter, counters.returns, "Of those, the ones that returned.")
         text.single(
-            "hearsay_gossip_false_removals_total", .counter, counters.falseRemovals,
+            "hearsay_gossip_false_removals_total", .counter, counters.returnsWithoutHeartbeat,
             "Of those, the ones that had lived all the while.")
         text.family(
             "hearsay_removal_delay_seconds", .histogram,
             "From a silent broker's last sign of life to its removal from the routes.")
         var (counts, sum) = ([Int](repeating: 0, count: Self.delayBounds.count + 1), Duration.zero)
-        for (values, count) in figures.removalDelays.counted {
+        for (values, count) in counters.removalDelays.counted {
             let delay = Duration.nanoseconds(values.upperBound)
             counts[Self.delayBounds.firstIndex { delay <= .milliseconds($0) } ?? Self.delayBounds.count] += count
             sum += delay * count

@@ -10,6 +10,7 @@ final class RemotingTLS {
     private let platform: any Platform
     private let log: NodeLog
     private var context: TLSContext?
+    private var probeContext: TLSContext?
     /// A certificate for testing could not be made; said once.
     private var cannotGenerate = false
     private var watch: CertificateWatch?
@@ -33,6 +34,7 @@ final class RemotingTLS {
         watch = CertificateWatch(paths, used: contents, platform: platform, log: log) {
             [weak self] (new) throws(SecureTransportError) in
             self?.context = try Self.load(new, options)
+            self?.probeContext = nil
         }
     }
 
@@ -64,6 +66,21 @@ final class RemotingTLS {
             log.certificateRefused(error, isRenewal: false)
         }
         return context
+    }
+
+    /// What brokers that registered over TLS are probed with; nil if OpenSSL cannot make it. It accepts any certificate, because
+    /// a probe carries no secret, and shows the node's own to brokers that ask for one.
+    func contextForProbe() -> TLSContext? {
+        if let probeContext { return probeContext }
+        var credentials = ClientCredentials()
+        if let files = options.files,
+            let certificate = try? CredentialFile(reading: files.certificate, from: platform.files),
+            let privateKey = try? CredentialFile(reading: files.privateKey, from: platform.files)
+        {
+            credentials.identity = (certificate, privateKey, files.password)
+        }
+        probeContext = try? TLSContext(client: credentials)
+        return probeContext
     }
 
     /// With a certificate that proves nothing; those of clients are judged all the same.

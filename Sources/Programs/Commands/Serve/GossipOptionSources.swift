@@ -29,6 +29,7 @@ extension GossipOptions {
         settings.scan = cluster.timings.scan
         settings.expiry = cluster.timings.expiry
         settings.closeGrace = configured.closeGrace
+        settings.unreachableAfter = configured.unreachableAfter
         settings.witnesses = configured.witnesses
         settings.massShare = configured.outageShare
         settings.appliesUnregister = mode == .replicate && configured.applyUnregister

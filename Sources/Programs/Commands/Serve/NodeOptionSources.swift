@@ -34,6 +34,8 @@ extension NodeOptions {
         stream.connectionLimit = cluster.limits.connections
         stream.unsentLimit = cluster.limits.unsentBytes
         stream.idleTimeout = cluster.limits.idleConnection
+        probes.isEnabled = cluster.probes.enabled
+        probes.advertisedNetworks = cluster.probes.advertisedNetworks
         if let address = node.http {
             var http = HTTPOptions(listen: address)
             http.server.connections = cluster.http.connections

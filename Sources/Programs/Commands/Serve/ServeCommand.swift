@@ -70,6 +70,7 @@ struct ServeCommand: ParsableCommand {
                 "At once when a connection closes, though the broker may only have given it up, and at the next scan after "
                 + "their timeout. For comparisons; not with gossip in modes protect and replicate."))
     var stockRemoval = false
+    @Flag(help: "Never dial brokers to probe them; as probes.enabled: false in cluster.yaml.") var noProbes = false
     // For the page alone, which asks the other nodes.
     @OptionGroup var signing: SigningOptions
     @Option(help: "The least important lines to log.") var logLevel: LogLevel?

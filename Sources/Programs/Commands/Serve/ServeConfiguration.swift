@@ -62,6 +62,7 @@ struct ServeConfiguration {
             + (configuration.options.http.map { [$0.listen.host] } ?? [])
         configuration.options.http?.server.hosts.add(hosts)
         try configuration.options.access.allowAdministration(from: command.allowAdmin)
+        if command.noProbes { configuration.options.probes.isEnabled = false }
         if command.stockRemoval {
             if let mode = configuration.options.gossip?.settings.mode, mode >= .protect {
                 throw ConfigurationFailure("--stock-removal does not go with gossip in mode \(mode.name)")

@@ -167,7 +167,7 @@ const judge = () => {
   const odd = nodes.filter((node) => nodeState(node)[0] === "odd");
   if (odd.length) return verdict("warn", "●", `${listed(odd.map((node) => `${node.name} is ${node.state}`))}`);
   if (!counts.brokers) return verdict("wait", "○", nodes.length === 1 ? `${nodes[0].name} answers; no broker is registered` : `All ${nodes.length} nodes answer; no broker is registered`);
-  if (counts.silent) return verdict("warn", "⊘", `${counted(counts.silent, "broker")} put aside: no answer`);
+  if (counts.silent) return verdict("warn", "⊘", `${counted(counts.silent, "broker")} excluded: no answer`);
   if (counts.late) return verdict("warn", "▲", `${counted(counts.late, "heartbeat")} late`);
   verdict("good", "✓", nodes.length === 1 ? `${nodes[0].name} hears ${counted(counts.brokers, "broker")}` : `All ${nodes.length} nodes agree on ${counted(counts.brokers, "broker")}`);
 };

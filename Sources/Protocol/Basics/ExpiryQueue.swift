@@ -1,35 +1,36 @@
-import Basics
-
 /// When each live entry is to be looked at next: a binary heap ordered by instant that knows where each entry stands.
 ///
 /// The instant queued for an entry is never later than its true deadline, but may be earlier: a heartbeat moves only the
 /// entry's time stamp and leaves the queue alone. When the scan reaches the queued instant it looks at the stamp, and
 /// puts the entry back with its true deadline if that is still to come. So a heartbeat costs nothing here, and a scan
 /// costs only what is due: each entry comes up at most once per timeout.
-struct ExpiryQueue {
+public struct ExpiryQueue: Sendable {
     private struct Item {
         var due: Instant
-        var entry: LiveID
+        var entry: ReplicaToken
     }
 
     private var heap: ContiguousArray<Item> = []
     /// Where in the heap each entry stands, by its number; -1 for none.
     private var positions: ContiguousArray<Int32> = []
 
+    /// An empty queue.
+    public init() {}
+
     /// How many entries are queued.
-    var count: Int { heap.count }
+    public var count: Int { heap.count }
 
     /// The entry to look at first, and when.
-    var first: (due: Instant, entry: LiveID)? { heap.first.map { ($0.due, $0.entry) } }
+    public var first: (due: Instant, entry: ReplicaToken)? { heap.first.map { ($0.due, $0.entry) } }
 
     /// When the entry is to be looked at; nil when it is not queued.
-    func due(of entry: LiveID) -> Instant? {
+    public func due(of entry: ReplicaToken) -> Instant? {
         guard entry.index < positions.count, positions[entry.index] >= 0 else { return nil }
         return heap[Int(positions[entry.index])].due
     }
 
     /// Queues the entry for `due`, wherever it stood before.
-    mutating func set(_ entry: LiveID, due: Instant) {
+    public mutating func set(_ entry: ReplicaToken, due: Instant) {
         while positions.count <= entry.index { positions.append(-1) }
         let position = Int(positions[entry.index])
         if position < 0 {
@@ -43,13 +44,13 @@ struct ExpiryQueue {
     }
 
     /// Queues the entry for `due` unless it comes up earlier than that anyway.
-    mutating func setNoLater(_ entry: LiveID, due: Instant) {
+    public mutating func setNoLater(_ entry: ReplicaToken, due: Instant) {
         let position = entry.index < positions.count ? Int(positions[entry.index]) : -1
         if position < 0 || due < heap[position].due { set(entry, due: due) }
     }
 
     /// Forgets the entry.
-    mutating func remove(_ entry: LiveID) {
+    public mutating func remove(_ entry: ReplicaToken) {
         guard entry.index < positions.count, positions[entry.index] >= 0 else { return }
         let position = Int(positions[entry.index])
         positions[entry.index] = -1
@@ -94,13 +95,7 @@ struct ExpiryQueue {
     }
 }
 
-extension Instant {
-    /// Earlier than every instant that can be reached.
-    static let never = Instant(nanoseconds: .min)
-
-    /// That many nanoseconds later; saturates upwards.
-    func advanced(byNanoseconds duration: Int64) -> Instant {
-        let (sum, overflow) = nanoseconds.addingReportingOverflow(duration)
-        return Instant(nanoseconds: overflow ? (duration < 0 ? .min : .max) : sum)
-    }
+extension ReplicaToken {
+    /// The number as an index into an array.
+    @inlinable public var index: Int { Int(number) }
 }

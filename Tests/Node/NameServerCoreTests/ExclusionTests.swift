@@ -1,19 +1,21 @@
 import Basics
+import FailureDetector
 import NameServerCore
 import Remoting
 import Testing
 
-/// Who is put aside is in no answer, loses nothing, and comes back as before. `ReferenceModelTests` does it at random.
-@Suite struct AsideTests {
+/// An excluded broker is left out of answers, loses nothing, and comes back as before. `ReferenceModelTests` does it at random.
+@Suite struct ExclusionTests {
     private static let topics = ["A", "B", "Only"]
 
     /// broker-a with a slave, and broker-b, which alone has a topic, the last of them in a cluster of its own.
     private func cluster(acting: String? = nil) -> CoreNode {
-        let node = CoreNode.tracking()
+        let node = CoreNode(tracking: Hearsay.key, detector: .excludingAtOnce)
         node.register(Registration().with { $0.actingMaster = acting }, from: 1)
         node.register(Registration.slave(acting: acting), from: 2)
         node.register(Self.other, from: 3)
         _ = node.takeDirectives()
+        node.pass(.seconds(1))
         return node
     }
 
@@ -31,24 +33,21 @@ import Testing
         node.core.firstHandTokens.map { "\(String(describing: node.core.summary(of: $0)))" }
     }
 
-    @Test("No answer names it, nothing else changes, and bringing it back restores every answer")
+    @Test("Only a route that has no other broker names it, and its return restores every answer")
     func putsAsideAndBack() {
         let node = cluster()
-        let (before, known) = (answers(node), knowledge(node))
-        node.putAside(Self.other)
-        #expect(!answers(node).joined().contains("10.0.1.1"))
+        let (before, known, only) = (answers(node), knowledge(node), node.route("Only").text)
+        node.exclude(Self.other)
+        #expect(!node.route("A").text.contains("10.0.1.1") && node.route("A").text.contains("10.0.0.1"))
         #expect(!node.clusterInfo().contains("broker-b"))
-        #expect(node.route("Only").code == ResponseCode.topicNotExist)
-        #expect(!node.topicList().contains("Only"))
+        #expect(node.route("Only").text == only && node.topicList().contains("Only"))
         #expect(node.eventKinds == [.putAside])
         #expect(node.changes.isEmpty && knowledge(node) == known)
         #expect(node.core.hearing(of: node.token(of: Self.other)!)?.aside == .machineSilent)
-        #expect(node.core.quietReplicas == [node.token(of: Self.other)!])
         #expect(node.core.figures(now: node.now).aside == 1)
-        node.bringBack(Self.other)
+        node.include(Self.other)
         #expect(answers(node) == before && knowledge(node) == known)
         #expect(node.eventKinds == [.putAside, .broughtBack])
-        #expect(node.core.quietReplicas.isEmpty)
         #expect(node.core.hearing(of: node.token(of: Self.other)!)?.aside == nil)
     }
 
@@ -57,28 +56,28 @@ import Testing
         let (node, gone) = (cluster(acting: acting), cluster(acting: acting))
         for node in [node, gone] { _ = node.call(RequestCode.updateNameServerConfig, body: "supportActingMaster=true") }
         let before = answers(node)
-        node.putAside(Registration())
+        node.exclude(Registration())
         gone.unregister(from: 9)
         #expect(answers(node) == answers(gone))
         #expect(node.group() == [1: "10.0.0.2:10911"])
-        node.bringBack(Registration())
+        node.include(Registration())
         #expect(answers(node) == before)
     }
 
-    @Test("With everybody aside nothing shows, and each one comes back by itself") func putsAllAside() {
+    @Test("With every broker excluded the routes stay whole") func putsAllAside() {
         let node = cluster()
-        let before = answers(node)
-        for one in [Registration(), Registration.slave(), Self.other] { node.putAside(one) }
+        let (before, routes) = (answers(node), Self.topics.map { node.route($0).text })
+        for one in [Registration(), Registration.slave(), Self.other] { node.exclude(one) }
         #expect(node.clusterInfo() == #"{"brokerAddrTable":{},"clusterAddrTable":{}}"#)
-        #expect(node.topicList() == #"{"topicList":[]}"#)
-        for one in [Self.other, Registration.slave(), Registration()] { node.bringBack(one) }
+        #expect(Self.topics.map { node.route($0).text } == routes)
+        for one in [Self.other, Registration.slave(), Registration()] { node.include(one) }
         #expect(answers(node) == before)
     }
 
     @Test("Its next word brings it back", arguments: ["registration", "changed registration", "904", "322"])
     func comesBackByItself(_ word: String) {
         let node = cluster()
-        node.putAside(Self.other)
+        node.exclude(Self.other)
         let heartbeats = node.core.counters.heartbeats
         let fields: KeyValuePairs = ["clusterName": "D", "brokerAddr": "10.0.1.1:10911", "brokerName": "broker-b"]
         switch word {
@@ -89,13 +88,13 @@ import Testing
             #expect(node.core.counters.heartbeats == heartbeats + 1, "a repeated registration is still known as one")
         default: node.register(Self.other.with { $0.version.counter = 2 }, from: 3)
         }
-        #expect(node.route("Only").code == 0)
+        #expect(node.route("A").text.contains("10.0.1.1"))
         #expect(node.eventKinds.contains(.broughtBack))
     }
 
     @Test("Its own timeout removes it as ever, and nothing of it is left") func expires() {
         let node = cluster()
-        node.putAside(Self.other)
+        node.exclude(Self.other)
         node.pass(.seconds(60))
         node.register(Registration(), from: 1)
         node.pass(.milliseconds(60_001))
@@ -103,44 +102,60 @@ import Testing
         #expect(node.eventKinds == [.putAside, .expired, .expired])
         #expect(node.core.figures(now: node.now).aside == 0)
         node.register(Self.other, from: 4)
-        #expect(node.route("Only").code == 0)
+        #expect(node.route("A").text.contains("10.0.1.1"))
     }
 
-    @Test("Saying the same twice is no news, another reason is") func saysOnce() {
-        let node = cluster()
-        for _ in 0..<2 { node.putAside(Self.other) }
-        node.putAside(Self.other, .processHung)
-        #expect(node.eventKinds == [.putAside, .putAside])
-        #expect(node.core.figures(now: node.now).aside == 1)
-        for _ in 0..<2 { node.bringBack(Self.other) }
-        #expect(node.eventKinds == [.putAside, .putAside, .broughtBack])
-        node.putAside(Self.other.with { $0.address = "10.0.9.9:10911" })
+    @Test("A learned broker is excluded like any other, and no excluded broker is handed to a peer")
+    func excludesLearned() throws {
+        let node = CoreNode(tracking: Hearsay.key, detector: .excludingAtOnce)
+        node.register(Self.other, from: 3)
+        #expect(node.learn() == .learned)
+        let learned = node.core.brokerID(of: Registration().identity)
+        let (before, id) = (answers(node), try #require(learned))
+        node.detect(.broker(id, .peer(.sign(node.now, portAnswer: nil))))
+        node.exclude(id)
+        #expect(node.routeData("A")?.brokerDatas.map(\.brokerName) == ["broker-b"])
+        #expect(!node.clusterInfo().contains("broker-a") && node.core.served(from: 1) == nil)
+        node.exclude(Self.other)
+        #expect(node.routeData("A")?.brokerDatas.count == 2 && node.core.served(from: 0) == nil)
+        node.include(id)
+        node.include(Self.other)
+        #expect(answers(node) == before)
     }
 
     @Test("What a peer hears of its group still shows") func showsLearnedSlave() {
-        let node = CoreNode.tracking()
+        let node = CoreNode(tracking: Hearsay.key, detector: .excludingAtOnce)
         node.register(from: 1)
         let slave = Hearsay().with { ($0.id, $0.address) = (1, "10.0.0.2:10911") }
         #expect(node.learn(slave) == .learned)
         let before = answers(node)
-        node.putAside(Registration())
+        node.exclude(Registration())
         #expect(node.group() == [1: "10.0.0.2:10911"])
         #expect(node.routeData("A")?.brokerDatas.first?.brokerAddrs == [1: "10.0.0.2:10911"])
-        node.bringBack(Registration())
+        node.include(Registration())
         #expect(answers(node) == before)
     }
 }
 
+extension FailureDetector {
+    /// Removes as RocketMQ does, and finds a broker unreachable as soon as a peer reports that it probes it.
+    static var excludingAtOnce: FailureDetector {
+        var timeouts = DetectorTimeouts()
+        (timeouts.unreachable, timeouts.closeGrace) = (.zero, .zero)
+        return FailureDetector(policy: .protect, timeouts: timeouts, outageShare: 100)
+    }
+}
+
+/// For nodes with `FailureDetector.excludingAtOnce`.
 extension CoreNode {
-    func putAside(_ registration: Registration, _ reason: AsideReason = .machineSilent) {
-        core.putAside(
-            token(of: registration) ?? ReplicaToken(number: 99), reason, evidence: "a test", now: now,
-            wallTime: wallTime, directives: &directives)
+    func exclude(_ id: BrokerID) {
+        detect(.broker(id, .peer(.sign(.never, portAnswer: lastSign(of: id) + .nanoseconds(1)))))
     }
 
-    func bringBack(_ registration: Registration) {
-        core.bringBack(
-            token(of: registration) ?? ReplicaToken(number: 99), cause: "a test", now: now, wallTime: wallTime,
-            directives: &directives)
-    }
+    func include(_ id: BrokerID) { detect(.broker(id, .peer(.sign(lastSign(of: id) + .nanoseconds(1), portAnswer: nil)))) }
+
+    func exclude(_ registration: Registration) { exclude(.firstHand(token(of: registration)!)) }
+    func include(_ registration: Registration) { include(.firstHand(token(of: registration)!)) }
+
+    private func lastSign(of id: BrokerID) -> Instant { core.detector.report(id)!.lastSign }
 }

@@ -1,0 +1,133 @@
+import Basics
+import FailureDetector
+import GossipCore
+import NameServerCore
+import NameServerNode
+
+/// The silence after which a broker is unreachable in the simulator's clusters, in nanoseconds.
+private func unreachable(_ cluster: Cluster) -> Int64 {
+    min(.seconds(34), max(.seconds(5), cluster.options.heartbeat * 34 / 30)).wholeNanoseconds
+}
+
+/// 29: nobody is excluded too early, or stays excluded while a connected peer gets answers from it.
+final class NotExcludedEarly: Invariant {
+    let number = 29
+    let name = "excluded only when unreachable"
+    private let watch: GossipWatch
+    private var answering = Lasting()
+
+    /// The peer probes every 2 s, this node asks it every 2 s, and the checks look every second.
+    private static let relay: Int64 = 6_000_000_000
+
+    init(_ watch: GossipWatch) { self.watch = watch }
+
+    func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
+        for broker in cluster.brokers {
+            let isAnswering = node == nil && lasts(broker, cluster)
+            for node in node.map({ [$0] }) ?? cluster.nodes where node.runs {
+                guard let hearing = watch.hearing(of: broker.index, at: node), hearing.aside != nil else { continue }
+                let silence = (node.host.now - hearing.lastSign).wholeNanoseconds
+                if silence < unreachable(cluster) {
+                    return
+                        "\(node.host.name) excludes \(broker.replica.label) \(seconds(silence)) after its last answer"
+                }
+                if isAnswering { return "\(node.host.name) excludes \(broker.replica.label), which answers a peer" }
+            }
+        }
+        return nil
+    }
+
+    /// Whether some node has had answers from the broker for long enough to have reported them.
+    private func lasts(_ broker: SimulatedBroker, _ cluster: Cluster) -> Bool {
+        let answers =
+            watch.calm.duration > Self.relay && cluster.options.olderNode == nil
+            && cluster.nodes.contains { node in
+                watch.hearing(of: broker.index, at: node).map { node.host.now - $0.lastSign < .seconds(20) } == true
+            }
+        return answering.note(broker.index, answers, at: watch.time) > Self.relay
+    }
+}
+
+/// 30: a probed broker that has lost power or hangs is excluded 34 s later, unless there is an outage.
+final class DeadBrokersLeave: Invariant {
+    let number = 30
+    let name = "dead brokers leave"
+    private let watch: GossipWatch
+
+    /// What clocks drift by in that time.
+    private static let slack: Int64 = 100_000_000
+
+    init(_ watch: GossipWatch) { self.watch = watch }
+
+    func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
+        guard node == nil, cluster.options.mode >= .protect else { return nil }
+        for broker in cluster.brokers {
+            let pausedAt = broker.host.pause == nil ? nil : cluster.truth.pausedAt[broker.host.index]
+            guard let stopped = broker.platform == nil ? broker.endedAt : pausedAt,
+                watch.time - stopped > unreachable(cluster) + Self.slack,
+                // A heartbeat that the network held back counts from its arrival, and a frozen clock makes evidence look newer.
+                watch.lastHeard(of: broker.index, except: -1) ?? 0 <= stopped, !watch.wasAnyFrozen(since: stopped)
+            else { continue }
+            if let node = cluster.nodes.first(where: { serves($0, broker, cluster) }) {
+                return "\(node.host.name) serves \(broker.replica.label), silent for \(seconds(watch.time - stopped))"
+            }
+        }
+        return nil
+    }
+
+    private func serves(_ node: SimulatedNode, _ broker: SimulatedBroker, _ cluster: Cluster) -> Bool {
+        guard node.runs, cluster.truth.views[node.index][broker.index].isServed, !cluster.hasJustResumed(node.host),
+            let portAnswer = watch.hearing(of: broker.index, at: node)?.portAnswer
+        else { return false }
+        return node.node?.inspectTables { tables in
+            // A broker that answered only the peers in the end is judged by what they could report.
+            let lastSign = tables.brokerID(of: broker.replica).flatMap { tables.detector.report($0)?.lastSign }
+            return !tables.detector.isOutage && lastSign ?? .zero < portAnswer + .seconds(10)
+        } == true
+    }
+}
+
+/// 31: while more than half of the hosts are silent nobody is excluded, and only then is exclusion suspended.
+final class OutageChecks: Invariant {
+    let number = 31
+    let name = "no exclusion in an outage"
+    private var unfounded = Lasting()
+
+    /// An outage ends a second after enough hosts are back.
+    private static let ending: Int64 = 1_500_000_000
+
+    func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
+        guard node == nil, cluster.options.mode >= .protect else { return nil }
+        for node in cluster.nodes {
+            let count = node.runs ? node.node?.inspectTables { Self.count($0, now: node.host.now) } : nil
+            let isUnfounded = count.map { $0.isOutage && $0.silent * 2 <= $0.all } == true
+            if unfounded.note(node.index, isUnfounded, at: cluster.world.time) > Self.ending {
+                return "\(node.host.name) sees an outage although most hosts answer"
+            }
+            if let count, count.excluded * 2 > count.all {
+                return "\(node.host.name) excludes \(count.excluded) of \(count.all) hosts"
+            }
+        }
+        return nil
+    }
+
+    /// Hosts on which every broker is silent at this node, those on which every one is excluded, and all.
+    private static func count(
+        _ tables: borrowing NameServer, now: Instant
+    ) -> (silent: Int, excluded: Int, all: Int, isOutage: Bool) {
+        guard tables.detector.isOutage || tables.detector.excludedCount > 0 else { return (0, 0, 0, false) }
+        let replicas = tables.firstHandTokens.compactMap { tables.summary(of: $0) } + tables.learned.map(\.summary)
+        var hosts: [String?: (isSilent: Bool, isExcluded: Bool)] = [:]
+        for replica in replicas.map(\.identity) {
+            guard let report = tables.brokerID(of: replica).flatMap({ tables.detector.report($0) }) else { continue }
+            let host = hosts[Address(replica.address)?.host] ?? (true, true)
+            hosts[Address(replica.address)?.host] = (
+                host.isSilent && report.ownSign + .seconds(10) <= now, host.isExcluded && report.excludedAt != nil
+            )
+        }
+        return (
+            hosts.values.count { $0.isSilent }, hosts.values.count { $0.isExcluded }, hosts.count,
+            tables.detector.isOutage
+        )
+    }
+}

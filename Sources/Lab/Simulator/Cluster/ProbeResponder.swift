@@ -1,0 +1,26 @@
+import Basics
+import Platform
+import Remoting
+import RemotingTransport
+
+/// The listen port of a simulated broker: it answers every request as a real broker answers a probe.
+final class ProbeResponder: ListenerHandler, StreamHandler {
+    /// Probes all have the same opaque number, so one encoded answer serves for all.
+    private static let answer = RemotingCommand.response(
+        to: RemotingCommand(request: RequestCode.checkClientConfig), code: ResponseCode.success
+    ).encoded(as: .json)
+
+    func accept(_ stream: any ByteStream) -> (any StreamHandler)? { self }
+    func streamOpened(_ stream: any ByteStream) {}
+    func streamClosed(_ stream: any ByteStream, reason: CloseReason) {}
+
+    func stream(
+        _ stream: any ByteStream, received bytes: UnsafeRawBufferPointer, output: inout ByteWriter
+    ) -> Consumption {
+        let consumption = try? Consumption.frames(in: bytes) { _ in
+            output.append(Self.answer)
+            return true
+        }
+        return consumption ?? Consumption(consumed: bytes.count)
+    }
+}

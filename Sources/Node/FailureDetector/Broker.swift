@@ -1,0 +1,321 @@
+import Basics
+
+/// One broker's evidence, and the rules that turn it into a `BrokerState`.
+struct Broker {
+    let id: BrokerID
+    /// The host part of its advertised address.
+    let host: String
+    private(set) var state = BrokerState.alive
+    /// Whether it could be probed and has been silent for `DetectorTimeouts.suspect`.
+    private(set) var isSilent = false
+    var excludedAt: Instant?
+    var port: ListenPort
+
+    /// The last heartbeat at this node.
+    private(set) var heartbeat = Instant.never
+    /// When this node sent the last probe that was answered, over any connection.
+    private var answer = Instant.never
+    private(set) var peerHeartbeat = Instant.never
+    /// The last heartbeat or answer at a peer.
+    private var peerSign = Instant.never
+    private var peerPortAnswer = Instant.never
+    /// The last heartbeat plus the pauses of this node that the broker answered after.
+    private var excusedHeartbeat = Instant.never
+
+    /// A learned broker has no timeout here: it leaves when its lease from the peers ends.
+    private var timeout = Duration.zero
+    private var overdueAfter: Int64 = 0
+    private var isConnected = false
+    private var diedWithConnection = false
+    /// When the unanswered probe on the registration connection was sent.
+    private var askedAt: Instant?
+    private var doubt: OpenDoubt?
+    private var consultedAt = Instant.never
+    /// The end of the pause after which it was last asked.
+    private var askedAfterPause = Instant.never
+    /// When its timeout passed at this node, while it stays nevertheless.
+    private(set) var leasedSince: Instant?
+
+    /// Closes and refusals that no newer answer or heartbeat has cleared.
+    private struct OpenDoubt {
+        /// The first and the last of those that are being judged.
+        var since: Instant
+        var latest: Instant
+        /// Nil once it has been judged.
+        var deadline: Instant?
+        /// Whether a port that has answered before has refused, at any node.
+        var isRefused = false
+        var isRefusedHere = false
+        var peerRefusals = 0
+        /// Whether the registration connection closed, and `survivedClose` is still to be reported.
+        var isUnreportedClose = false
+    }
+
+    init(_ id: BrokerID, host: String, timeouts: DetectorTimeouts) {
+        (self.id, self.host) = (id, host)
+        port = ListenPort(of: id, timeouts: timeouts)
+    }
+
+    var isExcluded: Bool { excludedAt != nil }
+    /// The last heartbeat or answer at this node.
+    var ownSign: Instant { max(heartbeat, answer) }
+    /// The last heartbeat or answer at any node.
+    var lastSign: Instant { max(ownSign, peerSign, peerHeartbeat) }
+    /// The last instant at which it has not expired.
+    var expiry: Instant {
+        if id.isLearned { return .distantFuture }
+        return max(heartbeat, excusedHeartbeat, planted(.scanForgetsHold) ? .never : peerHeartbeat) + timeout
+    }
+    /// Whether its silence or a refusal at this node means anything.
+    var isProbeable: Bool { port.isReliable(lastSign: ownSign) }
+
+    // MARK: Heartbeats
+
+    /// Takes a heartbeat if it changes nothing but the time stamp. Returns false if `heartbeatReceived` must follow.
+    @inline(__always)
+    mutating func takeRoutineHeartbeat(overdueAfter: Int64, at now: Instant) -> Bool {
+        guard state == .alive, doubt == nil, leasedSince == nil, !port.wantsRetry(at: now) else { return false }
+        heartbeat = max(heartbeat, now)
+        self.overdueAfter = overdueAfter
+        return true
+    }
+
+    mutating func heartbeatReceived(overdueAfter: Int64, _ step: inout Step) {
+        heartbeat = max(heartbeat, step.now <= step.pause.backlogEnd ? step.pause.start : step.now)
+        self.overdueAfter = overdueAfter
+        clearDoubt(&step)
+        if port.wantsRetry(at: step.now) { port.probe(&step) }
+    }
+
+    /// Whatever this node read between the end of a pause and noticing it may be as old as the pause.
+    mutating func backdate(to start: Instant) { heartbeat = min(heartbeat, start) }
+
+    // MARK: Other events
+
+    mutating func handle(_ event: BrokerEvent, _ step: inout Step) {
+        switch event {
+        case .registered(let timeout, let overdueAfter):
+            self.timeout = timeout
+            heartbeatReceived(overdueAfter: overdueAfter, &step)
+        case .connected(let target):
+            (isConnected, askedAt) = (true, nil)
+            port.setTarget(step.policy == .apache ? nil : target, &step)
+            if port.wantsRetry(at: step.now) { port.probe(&step) }
+        case .targetShared(let isShared): port.setShared(isShared, &step)
+        case .disconnected:
+            (isConnected, askedAt) = (false, nil)
+            if step.policy == .apache || step.timeouts.closeGrace == .zero || planted(.closeIsDeath) {
+                diedWithConnection = true
+                return
+            }
+            raise(.closed, isOwn: true, &step)
+            doubt?.isUnreportedClose = true
+        case .registrationAnswered: if let sentAt = askedAt.take() { answered(sentAt, &step) }
+        case .probeOpened(let serial): port.opened(serial, now: step.now)
+        case .probeAnswered(let serial, let isAccessDenied):
+            guard let sentAt = port.answered(serial, isAccessDenied: isAccessDenied, &step) else { return }
+            doubt?.isRefusedHere = false
+            answered(sentAt, &step)
+            // A late answer shows life only at the time of its probe.
+            if step.now - sentAt > step.timeouts.probeInterval { port.askIfIdle(&step) }
+        case .probeEnded(let serial, let end): probeEnded(serial, end, &step)
+        case .peer(let evidence): take(evidence, &step)
+        }
+    }
+
+    private mutating func answered(_ sentAt: Instant, _ step: inout Step) {
+        let pause = step.pause
+        if askedAfterPause == pause.end, sentAt >= pause.end, answer < pause.end {
+            excusedHeartbeat = min(pause.end, max(heartbeat, excusedHeartbeat) + (pause.end - pause.start))
+        }
+        answer = max(answer, sentAt)
+        settleDoubt(bySignAt: sentAt, &step)
+        // The answer was to a probe from before the doubt, and that probe kept a newer one from being sent.
+        if doubt != nil { ask(&step) }
+    }
+
+    private mutating func probeEnded(_ serial: UInt32, _ end: ProbeEnd, _ step: inout Step) {
+        let counts = isProbeable
+        guard let failure = port.ended(serial, end, isReliable: counts, step) else { return }
+        if doubt?.deadline != nil, doubt?.isRefusedHere == true { return }
+        // Under RocketMQ's rules a broker stays while its registration connection is open.
+        if counts, step.policy == .protect || !isConnected { return raise(failure, isOwn: true, &step) }
+        if failure == .refused { doubt?.isRefusedHere = true }
+    }
+
+    private mutating func take(_ evidence: PeerEvidence, _ step: inout Step) {
+        let accepts = step.policy == .protect
+        switch evidence {
+        case .heartbeat(let instant):
+            guard accepts || planted(.observeHolds) else { return }
+            peerHeartbeat = instant ?? .never
+            settleDoubt(bySignAt: peerHeartbeat, &step)
+        case .sign(let instant, let portAnswer):
+            if planted(.lifeIsNoVeto) { return }
+            peerSign = max(peerSign, instant)
+            peerPortAnswer = max(peerPortAnswer, portAnswer ?? .never)
+            if accepts { settleDoubt(bySignAt: instant, &step) }
+        case .doubt(.unresolved): if accepts { ask(&step) }
+        case .doubt(let kind): if accepts { raise(kind, isOwn: false, &step) }
+        }
+    }
+
+    // MARK: Doubt
+
+    /// Asks the broker at its listen port, and over its registration connection where the port is of no use.
+    mutating func ask(_ step: inout Step) {
+        if doubt?.isRefusedHere != true { port.askIfIdle(&step) }
+        guard isConnected, askedAt == nil, !isProbeable || doubt?.isRefused == true else { return }
+        askedAt = step.now
+        step.effects.append(.askOverRegistration(id))
+    }
+
+    private mutating func raise(_ kind: Doubt, isOwn: Bool, _ step: inout Step) {
+        var open = doubt ?? OpenDoubt(since: step.now, latest: step.now)
+        let isNew = open.deadline == nil
+        if isNew { (open.since, open.deadline, open.isRefusedHere) = (step.now, step.now + step.timeouts.doubt, false) }
+        open.latest = step.now
+        if kind == .refused {
+            open.isRefused = true
+            if isOwn { open.isRefusedHere = true } else { open.peerRefusals += 1 }
+        }
+        doubt = open
+        if step.policy.isWatching, isOwn || isNew {
+            step.effects.append(.consultPeers(id, isOwn && !planted(.doubtsUnreported) ? kind : .unresolved))
+            consultedAt = step.now
+        }
+        // An open probe connection may be one that the other side has forgotten, so a new one is dialled in any case.
+        if isNew, !open.isRefusedHere { port.dial(&step) }
+        ask(&step)
+    }
+
+    /// A sign from after the last close or refusal clears the doubt. An older one only restarts the wait for the later ones.
+    private mutating func settleDoubt(bySignAt instant: Instant, _ step: inout Step) {
+        guard let open = doubt, instant >= open.since else { return }
+        if instant >= open.latest { return clearDoubt(&step) }
+        doubt?.since = open.latest
+        doubt?.deadline = open.latest + step.timeouts.doubt
+    }
+
+    private mutating func clearDoubt(_ step: inout Step) {
+        guard let open = doubt.take() else { return }
+        if open.isUnreportedClose, !isConnected { step.effects.append(.survivedClose(id)) }
+        // The broker lives although its port refuses, so further refusals mean nothing.
+        if open.isRefusedHere { port.forgetAnswers() }
+    }
+
+    /// Whether the broker is dead. A doubt is judged once: at its deadline, or as soon as nobody is left who could clear it.
+    private mutating func judgeDoubt(_ step: inout Step) -> Bool {
+        guard let open = doubt, let deadline = open.deadline, !planted(.doubtNeverKills) else { return false }
+        let protects = step.policy == .protect
+        let isRefusedEverywhere =
+            (open.isRefusedHere || !port.isUsable) && open.peerRefusals >= (protects ? step.connectedPeers : 0)
+        if !isConnected, isRefusedEverywhere { return true }
+        guard step.now >= max(deadline, step.pause.graceEnd) else { return false }
+        // An open probe connection shows that the process exists. If it is paused for long, it becomes unreachable.
+        let exists = protects && isProbeable && port.isOpen(dialledSince: open.isRefused ? open.since : .never)
+        if !exists, open.isRefused || !isConnected { return true }
+        if open.isUnreportedClose { step.effects.append(.survivedClose(id)) }
+        doubt = OpenDoubt(since: open.since, latest: open.latest, isRefused: open.isRefused)
+        return false
+    }
+
+    // MARK: State
+
+    /// Does what is due, brings `state` up to date, and returns when it must be called again at the latest.
+    mutating func review(_ step: inout Step) -> Instant {
+        if diedWithConnection || judgeDoubt(&step) {
+            state = .dead
+            return .distantFuture
+        }
+        let (now, mayJudge) = (step.now, step.now >= step.pause.graceEnd)
+        let hasExpired = mayJudge && now > expiry
+        // Only the timer expires a broker, because the shell reads its sockets before it lets the timer run.
+        if hasExpired, step.isTimer {
+            state = .expired
+            return .distantFuture
+        }
+        var next = Deadline(after: now)
+        if !mayJudge, step.isTimer { askAfterPause(&step) }
+        probeAndConsult(&step, &next)
+        if mayJudge, !hasExpired { updateLease(&step) }
+
+        let silentSince = step.policy.isWatching ? silentSince(step.timeouts) : .distantFuture
+        let suspectAt = silentSince + step.timeouts.suspect
+        let unreachableAt = silentSince + (planted(.excludesEarly) ? step.timeouts.suspect : step.timeouts.unreachable)
+        isSilent = now >= suspectAt && (mayJudge || isSilent)
+        if now >= unreachableAt, mayJudge || state == .unreachable {
+            state = .unreachable
+        } else {
+            state = doubt?.deadline != nil ? .inDoubt : isSilent ? .suspect : .alive
+        }
+        next.add(suspectAt)
+        next.add(unreachableAt)
+        next.add(doubt?.deadline ?? .distantFuture)
+        next.add(step.pause.graceEnd)
+        next.add((heartbeat + timeout).advanced(byNanoseconds: 1))
+        next.add(expiry.advanced(byNanoseconds: 1))
+        return hasExpired ? expiry : next.instant
+    }
+
+    /// From when on the broker has been asked in vain; `.distantFuture` if no node can probe it.
+    private func silentSince(_ timeouts: DetectorTimeouts) -> Instant {
+        if port.isSparing, isProbeable { return overdueAt }
+        let portAnswer = max(port.answeredAt, peerPortAnswer)
+        return portAnswer != .never && lastSign < portAnswer + timeouts.suspect ? lastSign : .distantFuture
+    }
+
+    private var overdueAt: Instant { lastSign.advanced(byNanoseconds: overdueAfter) }
+
+    /// A node that was paused has missed heartbeats through no fault of the broker. It asks before it expires anybody.
+    private mutating func askAfterPause(_ step: inout Step) {
+        guard askedAfterPause != step.pause.end, !id.isLearned,
+            heartbeat.advanced(byNanoseconds: overdueAfter) < step.now
+        else { return }
+        askedAfterPause = step.pause.end
+        ask(&step)
+    }
+
+    private mutating func probeAndConsult(_ step: inout Step, _ next: inout Deadline) {
+        let (now, timeouts) = (step.now, step.timeouts)
+        // Without gossip a probe connection only stands in for a closed registration connection.
+        let isWanted = step.policy.isWatching || !isConnected
+        let isRegular = isProbeable && !port.isSparing
+        if isWanted, isProbeable {
+            let from = isRegular ? .never : overdueAt
+            if now >= max(from, port.nextProbe) { port.probe(&step) }
+            next.add(max(from, port.nextProbe))
+        }
+        // A broker closes an idle connection after two minutes, and that would raise a doubt.
+        if !isWanted || !isRegular { port.closeIdle(&step) }
+        guard step.policy.isWatching else { return }
+
+        let isInDoubt = doubt?.deadline != nil && step.policy == .protect
+        let interval = isInDoubt ? timeouts.doubtInterval : timeouts.probeInterval
+        // A broker that only a peer can probe may become unreachable before its heartbeat is overdue here.
+        let overdueHere = min(ownSign.advanced(byNanoseconds: overdueAfter), silentSince(timeouts))
+        let from = isInDoubt ? .never : max(overdueHere, lastSign + timeouts.consultAfter)
+        if now >= max(from, consultedAt + interval) {
+            consultedAt = now
+            step.effects.append(.consultPeers(id, isInDoubt ? .unresolved : nil))
+        }
+        next.add(max(from, consultedAt + interval))
+    }
+
+    private mutating func updateLease(_ step: inout Step) {
+        let isLeased = step.now > heartbeat + timeout && !id.isLearned
+        guard isLeased != (leasedSince != nil) else { return }
+        leasedSince = isLeased ? heartbeat + timeout : nil
+        step.effects.append(.lease(id, isOver: !isLeased))
+    }
+}
+
+/// The earliest of several instants that are still to come.
+private struct Deadline {
+    private let now: Instant
+    private(set) var instant = Instant.distantFuture
+
+    init(after now: Instant) { self.now = now }
+
+    mutating func add(_ candidate: Instant) { if candidate > now { instant = min(instant, candidate) } }
+}

@@ -1,0 +1,120 @@
+import Basics
+
+/// The detector's name for a broker.
+public struct BrokerID: Hashable, Sendable {
+    /// Even for first-hand brokers, odd for learned ones.
+    public let number: UInt32
+
+    @inlinable init(number: UInt32) { self.number = number }
+
+    /// A broker that registers at this node, by its entry in the tables.
+    @inlinable public static func firstHand(_ entry: ReplicaToken) -> BrokerID { BrokerID(number: entry.number * 2) }
+    /// A broker that is known only from a peer, by its entry among those.
+    @inlinable public static func learned(_ entry: ReplicaToken) -> BrokerID { BrokerID(number: entry.number * 2 + 1) }
+
+    /// Whether it is known only from a peer.
+    @inlinable public var isLearned: Bool { number & 1 == 1 }
+    /// Its entry in the table of its kind.
+    @inlinable public var entry: ReplicaToken { ReplicaToken(number: number / 2) }
+}
+
+/// Where a broker is probed.
+public struct ProbeTarget: Hashable, Sendable {
+    /// Its listen port.
+    public var address: Address
+    /// Whether TLS is spoken there.
+    public var isSecure: Bool
+
+    /// Puts the parts together.
+    public init(_ address: Address, isSecure: Bool = false) { (self.address, self.isSecure) = (address, isSecure) }
+}
+
+/// One probe connection. The shell reports nothing more about a connection that it was told to close.
+public struct ProbeID: Hashable, Sendable {
+    /// Whose port it leads to.
+    public let broker: BrokerID
+    /// Counts the broker's probe connections.
+    public let serial: UInt32
+}
+
+/// Something that happened.
+public enum DetectorEvent: Sendable {
+    /// A broker has entered the tables. A first-hand one goes on with `BrokerEvent.registered`.
+    case added(BrokerID, host: String)
+    /// It has left the tables for another reason than the detector's verdict.
+    case removed(BrokerID)
+    /// This node received a heartbeat of any kind. The next one is overdue after `overdueAfter` nanoseconds.
+    case heartbeat(BrokerID, overdueAfter: Int64)
+    /// Anything else about one broker; ignored if the broker is not known.
+    case broker(BrokerID, BrokerEvent)
+    /// How many connected peers report their doubts.
+    case connectedPeers(Int)
+    /// This node has not run since that instant.
+    case resumed(pausedSince: Instant)
+    /// `FailureDetector.nextTimer` has come.
+    case timer
+}
+
+/// Something that happened to one broker.
+public enum BrokerEvent: Sendable {
+    /// It registered with this heartbeat timeout. This is also a heartbeat.
+    case registered(timeout: Duration, overdueAfter: Int64)
+    /// It registers over a new connection, and is to be probed at this target; nil for nowhere.
+    case connected(ProbeTarget?)
+    /// Another broker has begun, or ceased, to have the same probe address.
+    case targetShared(Bool)
+    /// The connection of its last registration closed.
+    case disconnected
+    /// It answered `DetectorEffect.askOverRegistration`.
+    case registrationAnswered
+    /// A probe connection opened, and the first probe was sent on it.
+    case probeOpened(serial: UInt32)
+    /// A response arrived on a probe connection.
+    case probeAnswered(serial: UInt32, isAccessDenied: Bool)
+    /// A probe connection ended, or never opened.
+    case probeEnded(serial: UInt32, ProbeEnd)
+    /// Evidence from a peer.
+    case peer(PeerEvidence)
+}
+
+/// How a probe connection ended.
+public enum ProbeEnd: Hashable, Sendable {
+    /// Nothing listens at the port.
+    case refused
+    /// The other side accepted the connection and then closed or reset it.
+    case closed
+    /// A timeout or a local error, which is no evidence about the broker.
+    case failed
+}
+
+/// Something to do.
+public enum DetectorEffect: Hashable, Sendable {
+    /// Work for the probe connections.
+    case probe(ProbeCommand)
+    /// Send a probe over the broker's registration connection.
+    case askOverRegistration(BrokerID)
+    /// Ask the peers when the broker last answered them, and pass the doubt on if there is one.
+    case consultPeers(BrokerID, Doubt?)
+    /// Its state has changed. After `dead` and `expired` the detector has forgotten it, and the tables must too.
+    case transition(BrokerID, from: BrokerState, to: BrokerState)
+    /// `FailureDetector.isExcluded` has become true.
+    case exclude(BrokerID)
+    /// `FailureDetector.isExcluded` has become false.
+    case include(BrokerID)
+    /// Its registration connection closed, and it stays.
+    case survivedClose(BrokerID)
+    /// Its timeout has passed at this node and it stays, or such a lease has ended with a heartbeat.
+    case lease(BrokerID, isOver: Bool)
+    /// More than `outageShare` of the hosts are silent, or no longer.
+    case outage(isOver: Bool, silentHosts: Int, hosts: Int)
+}
+
+/// What to do with a probe connection.
+public enum ProbeCommand: Hashable, Sendable {
+    /// Open it and send the first probe.
+    case dial(ProbeID, ProbeTarget)
+    /// Send another probe.
+    case send(ProbeID)
+    /// Close it.
+    case close(ProbeID)
+}

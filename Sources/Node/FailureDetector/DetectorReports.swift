@@ -1,0 +1,92 @@
+import Basics
+
+/// What the detector has done since the start.
+public struct DetectorCounters: Hashable, Sendable {
+    /// Times that a broker was excluded from routes.
+    public var exclusions = 0
+    /// Times that an excluded broker returned to the routes.
+    public var returns = 0
+    /// Those returns that came without a heartbeat, so that the broker had been alive all the time.
+    public var returnsWithoutHeartbeat = 0
+    /// Nanoseconds from a silent broker's last heartbeat or answer until it was excluded or expired.
+    public var removalDelays = Histogram(significantBits: 6)
+
+    mutating func recordRemoval(after delay: Duration) { removalDelays.record(max(0, delay.wholeNanoseconds)) }
+}
+
+/// What the detector knows about one broker.
+public struct BrokerReport: Hashable, Sendable {
+    /// Its state.
+    public var state: BrokerState
+    /// Whether its port is probed.
+    public var probe: ProbeStatus
+    /// The last heartbeat or answer at this node; `.never` for a learned broker.
+    public var ownSign: Instant
+    /// The last heartbeat or answer at any node.
+    public var lastSign: Instant
+    /// The last answer at its port, if this node probes it regularly.
+    public var portAnswer: Instant?
+    /// What is silent, if it is unreachable.
+    public var silence: AsideReason?
+    /// Since when it is excluded from routes.
+    public var excludedAt: Instant?
+    /// Until when a peer's heartbeat keeps it, if that is newer than this node's.
+    public var keptUntil: Instant?
+    /// When its timeout passed at this node, while it stays nevertheless.
+    public var leasedSince: Instant?
+    /// The last instant at which it has not expired.
+    public var expiry: Instant
+}
+
+/// How many brokers are in each unusual condition.
+public struct DetectorFigures: Hashable, Sendable {
+    /// Brokers in doubt.
+    public var inDoubt = 0
+    /// Silent brokers that stay in the routes because of an outage.
+    public var keptInOutage = 0
+    /// Brokers of which a peer has reported a newer heartbeat than this node has.
+    public var keptByPeers = 0
+    /// Brokers whose timeout has passed at this node.
+    public var leased = 0
+    /// When the first of those leases began.
+    public var oldestLease: Instant?
+}
+
+extension FailureDetector {
+    /// Whether the broker is left out of answers. A topic that has no other broker still names it in its route.
+    public func isExcluded(_ id: BrokerID) -> Bool {
+        excludedCount > 0 && brokers.contains(id) && brokers[id].isExcluded
+    }
+
+    /// Whether so many hosts are silent that nobody is excluded.
+    public var isOutage: Bool { hosts.isOutage }
+
+    /// Nil for a broker that is not known.
+    public func report(_ id: BrokerID) -> BrokerReport? {
+        guard brokers.contains(id) else { return nil }
+        let broker = brokers[id]
+        let probe = broker.port.status(lastSign: broker.ownSign)
+        // A host that accepts connections long after the last answer is up, so it is the process that does not answer.
+        let isHostUp = broker.port.openedAt > broker.lastSign + timeouts.suspect
+        return BrokerReport(
+            state: broker.state, probe: probe, ownSign: broker.ownSign, lastSign: broker.lastSign,
+            portAnswer: probe == .probed ? broker.port.answeredAt : nil,
+            silence: broker.state != .unreachable ? nil : isHostUp ? .processHung : .machineSilent,
+            excludedAt: broker.excludedAt, keptUntil: broker.peerHeartbeat > broker.heartbeat ? broker.expiry : nil,
+            leasedSince: broker.leasedSince, expiry: broker.expiry)
+    }
+
+    /// Counts all brokers.
+    public var figures: DetectorFigures {
+        var figures = DetectorFigures()
+        for id in brokers.ids {
+            if brokers[id].state == .inDoubt { figures.inDoubt += 1 }
+            if brokers[id].isSilent, hosts.isOutage { figures.keptInOutage += 1 }
+            if brokers[id].peerHeartbeat > brokers[id].heartbeat { figures.keptByPeers += 1 }
+            guard let since = brokers[id].leasedSince else { continue }
+            figures.leased += 1
+            figures.oldestLease = min(figures.oldestLease ?? since, since)
+        }
+        return figures
+    }
+}

@@ -1,0 +1,49 @@
+/// What a node may do with its evidence.
+public enum DetectorPolicy: Hashable, Sendable, CaseIterable {
+    /// Apache's rule, for comparisons: a close removes the broker at once, and nothing is probed.
+    case apache
+    /// RocketMQ's rules, except that a broker is probed after a close, and stays if it answers.
+    case off
+    /// Routes as `off`. It also probes regularly and reports brokers that no node can reach.
+    case observe
+    /// Also accepts the heartbeats and doubts of peers, and excludes unreachable brokers. Gossip mode `replicate` uses it too.
+    case protect
+
+    /// Whether brokers are probed regularly, and peers are asked about silent ones.
+    public var isWatching: Bool { self == .observe || self == .protect }
+}
+
+/// Every timeout of the detector, except the heartbeat timeout, which each broker has for itself.
+public struct DetectorTimeouts: Hashable, Sendable {
+    /// How long no node may have a heartbeat or an answer before a broker is unreachable. At least 5 s, default 34 s: a
+    /// silence of 30 s and one probe interval on each side of it.
+    public var unreachable: Duration = .seconds(34)
+    /// How long a broker has to answer after a close or a refusal. Default 1 s. With 0, a broker is dead as soon as its
+    /// registration connection closes.
+    public var closeGrace: Duration = .seconds(1)
+
+    /// The least value of `unreachable`.
+    public static let shortestUnreachable = Duration.seconds(5)
+
+    /// The defaults above.
+    public init() {}
+
+    /// Between two probes of one broker. 2 s, and less where `unreachable` would allow fewer than five probes.
+    public var probeInterval: Duration { min(.seconds(2), unreachable / 5) }
+    /// Silence after which a broker is suspect, and by which its port may lag behind its heartbeats. 10 s at most.
+    public var suspect: Duration { min(.seconds(10), unreachable / 2) }
+    /// How long a probe connection may take to open.
+    public var dial: Duration { .seconds(10) }
+
+    /// Silence after which the peers are asked: early enough for their answer to come before `suspect`.
+    var consultAfter: Duration { suspect / 2 }
+    /// How long a doubt stays open.
+    var doubt: Duration { closeGrace == .zero ? .seconds(1) : closeGrace }
+    /// Between two questions to the peers during a doubt. A peer's answer counts only if it is surely newer than the doubt,
+    /// which takes up to three questions.
+    var doubtInterval: Duration { min(doubt / 4, probeInterval) }
+    /// How long brokers have to answer after this node was paused, or after an outage.
+    var resumeGrace: Duration { .seconds(1) }
+    /// How long this node needs after a pause to read what waited in its sockets.
+    var backlog: Duration { .milliseconds(250) }
+}

@@ -1,0 +1,171 @@
+// Decides whether a broker is in the routes.
+//
+// A closed connection or a missing heartbeat does not say why it happened: the broker may be dead, or a packet was lost, or a
+// NAT forgot a connection. So the detector does not guess. It asks the broker at its listen port, as a client would, and asks
+// the other nodes what they have received. The newest evidence wins, and each node judges for itself.
+//
+// docs/failure-detection.md has the diagram, the transition table and the bounds.
+
+import Basics
+
+/// The state of every broker that one node knows. It does no IO and reads no clock.
+public struct FailureDetector: ~Copyable {
+    /// What the node may do with its evidence.
+    public let policy: DetectorPolicy
+    /// The timeouts in force.
+    public let timeouts: DetectorTimeouts
+    /// Totals since the start.
+    public private(set) var counters = DetectorCounters()
+    /// How many brokers are excluded from routes now.
+    public private(set) var excludedCount = 0
+
+    var brokers = BrokerTable()
+    var hosts: HostCensus
+    private var queue = ExpiryQueue()
+    private var connectedPeers = 0
+    private var pause = NodePause()
+    private let inPlace = InPlace()
+
+    /// A detector without brokers.
+    ///
+    /// - Parameter outageShare: percent of the hosts that may be silent before exclusion stops. 0 to 100, default 50.
+    public init(policy: DetectorPolicy = .off, timeouts: DetectorTimeouts = .init(), outageShare: Int = 50) {
+        self.policy = policy
+        self.timeouts = timeouts
+        hosts = HostCensus(outageShare: outageShare)
+    }
+
+    /// When `DetectorEvent.timer` is due next; nil for never.
+    public var nextTimer: Instant? {
+        let next = min(queue.first?.due ?? .distantFuture, hosts.outageEnd)
+        return next == .distantFuture ? nil : next
+    }
+
+    /// Takes one event and appends what must be done because of it, in order. `now` is the node's monotonic clock.
+    public mutating func handle(_ event: DetectorEvent, now: Instant, effects: inout [DetectorEffect]) {
+        // The hot path: a heartbeat of a healthy broker only moves its deadlines, and the queue may wake too early.
+        if case .heartbeat(let id, let overdueAfter) = event, now > pause.backlogEnd,
+            brokers[id].takeRoutineHeartbeat(overdueAfter: overdueAfter, at: now)
+        {
+            return
+        }
+        var step = Step(now: now, policy: policy, timeouts: timeouts, connectedPeers: connectedPeers, pause: pause)
+        dispatch(event, &step)
+        judgeOutage(&step)
+        effects += step.effects
+    }
+
+    private mutating func dispatch(_ event: DetectorEvent, _ step: inout Step) {
+        switch event {
+        case .added(let id, let host):
+            brokers.insert(Broker(id, host: host, timeouts: timeouts))
+            hosts.add(host)
+            if id.isLearned { review(id, &step) }
+        case .removed(let id): if brokers.contains(id) { remove(id, &step) }
+        case .heartbeat(let id, let overdueAfter):
+            brokers[id].heartbeatReceived(overdueAfter: overdueAfter, &step)
+            review(id, &step)
+        case .broker(let id, let event):
+            guard brokers.contains(id) else { return }
+            brokers[id].handle(event, &step)
+            review(id, &step)
+        case .connectedPeers(let count): connectedPeers = count
+        case .resumed(let start):
+            guard policy != .apache else { return }
+            pause = NodePause(start: start, end: step.now, timeouts: timeouts)
+            for id in brokers.ids {
+                brokers[id].backdate(to: start)
+                // The shell reads its sockets before it lets the timer run.
+                queue.setNoLater(ReplicaToken(number: id.number), due: step.now)
+            }
+        case .timer:
+            step.isTimer = true
+            while let (due, entry) = queue.first, due <= step.now {
+                queue.remove(entry)
+                review(BrokerID(number: entry.number), &step)
+            }
+        }
+    }
+
+    /// Brings one broker's state up to date, and sets its timer.
+    private mutating func review(_ id: BrokerID, _ step: inout Step) {
+        let (old, wasSilent) = (brokers[id].state, brokers[id].isSilent)
+        let due = brokers[id].review(&step)
+        let new = brokers[id].state
+        if brokers[id].isSilent != wasSilent { hosts.setSilent(!wasSilent, on: brokers[id].host) }
+        if new != old { step.effects.append(.transition(id, from: old, to: new)) }
+        if new == .expired, !brokers[id].isExcluded { counters.recordRemoval(after: step.now - brokers[id].lastSign) }
+        if new == .dead || new == .expired { return remove(id, &step) }
+        queue.setNoLater(ReplicaToken(number: id.number), due: due)
+        updateExclusion(id, &step)
+    }
+
+    private mutating func remove(_ id: BrokerID, _ step: inout Step) {
+        brokers[id].port.closeAll(&step)
+        if brokers[id].isSilent { hosts.setSilent(false, on: brokers[id].host) }
+        if brokers[id].isExcluded { excludedCount -= 1 }
+        hosts.remove(brokers[id].host)
+        queue.remove(ReplicaToken(number: id.number))
+        brokers.remove(id)
+    }
+
+    // MARK: Exclusion
+
+    private mutating func updateExclusion(_ id: BrokerID, _ step: inout Step) {
+        let isUnreachable = brokers[id].state == .unreachable
+        let excludes = policy == .protect || planted(.observePutsAside)
+        let isWanted = excludes && isUnreachable && !hosts.isOutage
+        guard isWanted != brokers[id].isExcluded, isWanted || !planted(.asideForEver) else { return }
+        if isWanted {
+            counters.exclusions += 1
+            counters.recordRemoval(after: step.now - brokers[id].lastSign)
+        } else {
+            counters.returns += 1
+            if brokers[id].heartbeat <= brokers[id].excludedAt ?? .never { counters.returnsWithoutHeartbeat += 1 }
+        }
+        brokers[id].excludedAt = isWanted ? step.now : nil
+        excludedCount += isWanted ? 1 : -1
+        step.effects.append(isWanted ? .exclude(id) : .include(id))
+    }
+
+    /// While most hosts are silent the fault is more likely in the network than in the hosts, so nobody is excluded.
+    private mutating func judgeOutage(_ step: inout Step) {
+        guard let change = hosts.judge(now: step.now, grace: timeouts.resumeGrace) else { return }
+        if change != .ending {
+            step.effects.append(.outage(isOver: change == .ended, silentHosts: hosts.silentCount, hosts: hosts.count))
+        }
+        for id in brokers.ids where brokers[id].state == .unreachable {
+            // The other hosts may be back as well, and only not probed yet.
+            if change == .ending { brokers[id].ask(&step) } else { updateExclusion(id, &step) }
+        }
+    }
+}
+
+/// What the rules need to know while one event is handled, and what they decide.
+struct Step {
+    let now: Instant
+    let policy: DetectorPolicy
+    let timeouts: DetectorTimeouts
+    let connectedPeers: Int
+    let pause: NodePause
+    var isTimer = false
+    var effects: [DetectorEffect] = []
+}
+
+/// The last time in which this node did not run although its clock did.
+struct NodePause {
+    var start = Instant.never
+    var end = Instant.never
+    /// Heartbeats that are read until then may have waited in a socket since `start`.
+    var backlogEnd = Instant.never
+    /// No broker is removed or excluded before this.
+    var graceEnd = Instant.never
+
+    init() {}
+
+    init(start: Instant, end: Instant, timeouts: DetectorTimeouts) {
+        (self.start, self.end) = (start, end)
+        backlogEnd = end + timeouts.backlog
+        graceEnd = end + timeouts.resumeGrace
+    }
+}

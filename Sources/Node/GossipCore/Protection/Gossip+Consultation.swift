@@ -1,0 +1,103 @@
+import Basics
+
+// Carries the failure detector's evidence between nodes, and decides nothing. Doubts are sent at once. Answers to probes are
+// pulled, as heartbeats are (rule R2), and only for the brokers that the detector asks about.
+
+/// What the failure detector wants from the peers, and what they last reported.
+struct Consultations {
+    /// What is to be sent.
+    var doubts: [DoubtReport] = []
+    var questions: Set<UInt64> = []
+    var sendAt = Instant.distantFuture
+    /// By replica: when it was last asked about.
+    var askedAt: [UInt64: Instant] = [:]
+    /// By replica and peer's name: its last heartbeat or answer there. Only for the status.
+    var signs: [UInt64: [String: Instant]] = [:]
+
+    mutating func prune(before instant: Instant) {
+        askedAt = askedAt.filter { $0.value >= instant }
+        signs = signs.filter { askedAt[$0.key] != nil }
+    }
+}
+
+extension Gossip {
+    /// How many connected peers report their doubts.
+    public var doubtingPeers: Int { peers.count { $0.link != nil && $0.reportsDoubts } }
+
+    /// Asks the peers when a replica last answered them. A doubt is passed on first.
+    public mutating func consult(about replica: ReplicaIdentity, doubt: Doubt?, now: Instant) {
+        let hash = settings.hash.replica(replica)
+        if let doubt { consultations.doubts.append(DoubtReport(replica: hash, doubt: doubt)) }
+        consultations.questions.insert(hash)
+        consultations.askedAt[hash] = now
+        // Questions without a doubt can wait for others to share their frame.
+        consultations.sendAt = min(consultations.sendAt, doubt == nil ? now + settings.period / 20 : now)
+    }
+
+    /// Sends one frame of each kind to each peer, and leaves the rest for the next turn.
+    mutating func sendConsultations(now: Instant) {
+        let doubts = Array(consultations.doubts.prefix(WireLimits.asks))
+        let asked = Array(consultations.questions.sorted().prefix(WireLimits.asks))
+        consultations.doubts.removeFirst(doubts.count)
+        consultations.questions.subtract(asked)
+        consultations.sendAt = consultations.doubts.isEmpty && consultations.questions.isEmpty ? .distantFuture : now
+        for peer in peers.indices where peers[peer].link != nil && peers[peer].tellsSigns {
+            if !doubts.isEmpty, peers[peer].reportsDoubts { send(.doubts(.init(reports: doubts)), to: peer) }
+            if asked.isEmpty { continue }
+            let round = Round(nonce: draw(), sentAt: now, asked: asked)
+            if peers[peer].session.signsRounds.count >= GossipLimits.signsRounds {
+                peers[peer].session.signsRounds.removeFirst()
+            }
+            peers[peer].session.signsRounds.append(round)
+            send(.signsRequest(.init(nonce: round.nonce, replicas: asked)), to: peer)
+        }
+    }
+
+    mutating func received(_ doubts: GossipMessage.Doubts, from peer: Int) {
+        for report in doubts.reports { pass(.doubt(report.doubt), about: report.replica) }
+    }
+
+    /// Reports only what this node received itself (rule R1).
+    mutating func answer(
+        _ request: GossipMessage.SignsRequest, from peer: Int, _ tables: borrowing some FirstHandTables & ~Copyable,
+        _ now: Instant
+    ) {
+        func age(of instant: Instant) -> Duration {
+            AgeBound.reportedAge(heardAt: min(instant, now), now: now) + stalls.loss(since: instant)
+        }
+        let reports = request.replicas.map { replica in
+            let signs = own.replica(hash: replica).flatMap { tables.hearing(of: $0.token) }.map {
+                let age = (sign: age(of: $0.lastSign), port: $0.portAnswer.map(age))
+                return ReportedSigns(machineAge: age.sign, processAge: age.sign, silence: age.port)
+            }
+            return SignsReport(replica: replica, signs: signs)
+        }
+        send(.signs(.init(echo: request.nonce, clock: now, reports: reports)), to: peer)
+    }
+
+    mutating func received(_ answer: GossipMessage.Signs, from peer: Int, _ now: Instant) {
+        guard let index = peers[peer].session.signsRounds.firstIndex(where: { $0.nonce == answer.echo }) else {
+            counters.unsolicitedAnswers += 1
+            return
+        }
+        let round = peers[peer].session.signsRounds.remove(at: index)
+        guard peers[peer].duplicateUntil == nil else { return }
+        func instant(of age: Duration?) -> Instant? {
+            age.flatMap { life(age: $0, from: peer, round, clock: answer.clock, now: now)?.earliest }
+        }
+        let asked = Set(round.asked)
+        for report in answer.reports where asked.contains(report.replica) {
+            guard let sign = instant(of: report.signs?.machineAge) else { continue }
+            consultations.signs[report.replica, default: [:]][peers[peer].name] = sign
+            pass(.sign(sign, portAnswer: instant(of: report.signs?.silence)), about: report.replica)
+        }
+    }
+
+    private mutating func pass(_ evidence: PeerEvidence, about replica: UInt64) {
+        if let entry = own.replica(hash: replica) {
+            outbox.append(.evidence(entry.token, evidence))
+        } else if let identity = learned[replica]?.identity {
+            outbox.append(.learnedEvidence(identity, evidence))
+        }
+    }
+}

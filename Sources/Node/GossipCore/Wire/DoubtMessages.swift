@@ -1,0 +1,53 @@
+import Basics
+
+/// One doubt about one replica.
+///
+/// | bytes | meaning |
+/// |---|---|
+/// | 8 | keyed hash of the replica's identity |
+/// | 1 | `Doubt` |
+public struct DoubtReport: Hashable, Sendable {
+    /// Keyed hash of the replica's identity.
+    public var replica: UInt64
+    /// What has happened.
+    public var doubt: Doubt
+
+    /// Puts the parts together.
+    public init(replica: UInt64, doubt: Doubt) { (self.replica, self.doubt) = (replica, doubt) }
+}
+
+extension GossipMessage {
+    /// Doubts that the sender has now. They carry no age: the receiver dates them when they arrive and then asks the broker, so
+    /// that only an answer that is surely newer clears them. Protocol version 4.
+    ///
+    /// | bytes | meaning |
+    /// |---|---|
+    /// | varint, 9 each | `DoubtReport`, at most 1,024 |
+    public struct Doubts: Hashable, Sendable {
+        /// At most `WireLimits.asks`.
+        public var reports: [DoubtReport]
+
+        /// Puts the parts together.
+        public init(reports: [DoubtReport]) { self.reports = reports }
+    }
+}
+
+extension DoubtReport: WireCodable {
+    func encode(into output: inout ByteWriter) {
+        output.append(bigEndian: replica)
+        output.append(doubt.rawValue)
+    }
+
+    init(decoding reader: inout ByteReader) throws(GossipFormatError) {
+        replica = try reader.readWord("replica")
+        doubt = try reader.readCase("doubt")
+    }
+}
+
+extension GossipMessage.Doubts: WireCodable {
+    func encode(into output: inout ByteWriter) { output.append(list: reports, atMost: WireLimits.asks, "doubts") }
+
+    init(decoding reader: inout ByteReader) throws(GossipFormatError) {
+        reports = try reader.readList(atMost: WireLimits.asks, of: 9, "doubts")
+    }
+}

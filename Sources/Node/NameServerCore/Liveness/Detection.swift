@@ -1,0 +1,143 @@
+// The tables' side of failure detection: events go to the detector, and its verdicts are applied and logged.
+
+import Basics
+import FailureDetector
+
+extension NameServer {
+    /// Hands an event to the failure detector, and applies what it decides.
+    public mutating func detect(
+        _ event: DetectorEvent, now: Instant, wallTime: WallTime, directives: inout [Directive]
+    ) {
+        if planted(.holdRefreshes), case .broker(let id, .peer(.heartbeat(let instant?))) = event {
+            tables.live[id.entry.index].lastHeard = instant
+        }
+        detect(event, Arrival(now: now, wallTime: wallTime), &directives)
+    }
+
+    @inline(__always)
+    mutating func detect(_ event: DetectorEvent, _ arrival: Arrival, _ directives: inout [Directive]) {
+        var effects: [DetectorEffect] = []
+        detector.handle(event, now: arrival.now, effects: &effects)
+        for effect in effects { apply(effect, arrival, &directives) }
+    }
+
+    /// A connection has closed. Brokers whose last registration came over it are in doubt (protocol.md 4.6).
+    public mutating func connectionClosed(
+        _ connection: UInt64, now: Instant, wallTime: WallTime, directives: inout [Directive]
+    ) {
+        let arrival = Arrival(connection: connection, now: now, wallTime: wallTime, opaque: 0, isOneway: true)
+        tearUpTickets(of: connection)
+        tables.forgetAsOther(connection)
+        for id in tables.live(on: connection) {
+            tables.unbind(id)
+            detect(.broker(.firstHand(id), .disconnected), arrival, &directives)
+        }
+        settleContests(closed: connection, arrival, &directives)
+    }
+
+    /// A response has come over a connection on which `Directive.probe` was sent.
+    public mutating func probeAnswered(
+        on connection: UInt64, now: Instant, wallTime: WallTime, directives: inout [Directive]
+    ) {
+        for id in tables.live(on: connection) {
+            detect(
+                .broker(.firstHand(id), .registrationAnswered), now: now, wallTime: wallTime, directives: &directives)
+        }
+    }
+
+    /// Whether a broker's last registration, or an earlier one, came over the connection.
+    public func hasBroker(on connection: UInt64) -> Bool {
+        tables.bindings[connection] != nil || tables.others[connection] != nil
+    }
+
+    /// The detector's name for a replica that is first-hand or learned.
+    public func brokerID(of replica: ReplicaIdentity) -> BrokerID? {
+        token(of: replica).map { .firstHand($0) } ?? hearsay.entry(of: replica).map { .learned($0) }
+    }
+
+    /// Tells the detector of a broker that has entered one of the tables.
+    mutating func watch(_ id: BrokerID, at address: String, _ arrival: Arrival, _ directives: inout [Directive]) {
+        detect(.added(id, host: Address(address)?.host ?? address), arrival, &directives)
+    }
+
+    /// The entry is bound to a new connection, from which the shell derives where to probe it.
+    func reportConnection(of id: LiveID, _ directives: inout [Directive]) {
+        let connection = tables.live[id.index].connection
+        guard connection != 0 else { return }
+        directives.append(.connected(id, connection: connection, address: tables.live[id.index].addressText))
+    }
+
+    // MARK: Effects
+
+    private mutating func apply(_ effect: DetectorEffect, _ arrival: Arrival, _ directives: inout [Directive]) {
+        switch effect {
+        case .probe(let command): directives.append(.probePort(command))
+        case .askOverRegistration(let id): directives.append(.probe(tables.live[id.entry.index].connection))
+        case .consultPeers(let id, let doubt): directives.append(.consultPeers(identity(of: id), doubt))
+        case .outage(let isOver, let silent, let hosts):
+            directives.append(.outage(isOver: isOver, silentHosts: silent, hosts: hosts))
+        case .transition(let id, _, .dead): removeDead(id, arrival, &directives)
+        case .transition(let id, _, .expired): expire(id.entry, arrival, &directives)
+        case .transition(let id, let old, let new):
+            guard detector.policy == .observe, old == .unreachable || new == .unreachable else { return }
+            directives.append(
+                .observed(identity(of: id), silence: new == .unreachable ? silence(of: id, arrival.now) : nil))
+        case .exclude(let id):
+            exclusionChanged(id)
+            log(.putAside, id, "is excluded from routes: \(silence(of: id, arrival.now))", arrival, &directives)
+        case .include(let id):
+            exclusionChanged(id)
+            if planted(.returnUntold) { return }
+            let cause = detector.isOutage ? "too many hosts are silent to exclude it" : "it can be reached again"
+            log(.broughtBack, id, "is back in the routes: \(cause)", arrival, &directives)
+        case .survivedClose(let id):
+            log(.closing, id, "stays although its connection closed: its process still runs", arrival, &directives)
+        case .lease(let id, isOver: false):
+            let age = arrival.now.milliseconds(since: tables.live[id.entry.index].lastHeard)
+            let cause = detector.report(id)?.keptUntil == nil ? "this node was paused" : "a peer has received one"
+            log(.held, id, "stays without a heartbeat here for \(age) ms: \(cause)", arrival, &directives)
+        case .lease(let id, isOver: true): log(.released, id, "sends heartbeats here again", arrival, &directives)
+        }
+    }
+
+    private mutating func log(
+        _ kind: TableEvent.Kind, _ id: BrokerID, _ text: String, _ arrival: Arrival, _ directives: inout [Directive]
+    ) {
+        let broker = identity(of: id)
+        note(kind, broker, "\(broker.label) \(text)", arrival, &directives)
+    }
+
+    private func identity(of id: BrokerID) -> ReplicaIdentity {
+        id.isLearned ? hearsay[id.entry].identity : identity(of: id.entry)
+    }
+
+    /// Why a broker is suspect or unreachable, in words.
+    public func silence(of id: BrokerID, _ now: Instant) -> String {
+        guard let report = detector.report(id), report.lastSign != .never else { return "it does not answer" }
+        let text = "no node has had an answer from it for \(now.milliseconds(since: report.lastSign) / 1_000) s"
+        return report.silence == .processHung ? text + ", although its host accepts connections" : text
+    }
+
+    /// Encoded routes of the broker's group are out of date. Routes with learned brokers are never cached.
+    private mutating func exclusionChanged(_ id: BrokerID) {
+        let tick = tables.tick()
+        if id.isLearned || planted(.asideStaysInRoute) { return }
+        tables.groups[tables.live[id.entry.index].group.index].changedAt = tick
+    }
+
+    private mutating func removeDead(_ id: BrokerID, _ arrival: Arrival, _ directives: inout [Directive]) {
+        if id.isLearned { return dropLearned(id.entry, .dead, arrival, &directives) }
+        counters.closedConnections += 1
+        let cause =
+            tables.live[id.entry.index].connection == 0 ? "its connection closed" : "its port refuses connections"
+        remove(id.entry, .connectionClosed, cause, arrival, &directives)
+    }
+
+    private mutating func expire(_ id: LiveID, _ arrival: Arrival, _ directives: inout [Directive]) {
+        let (connection, lastHeard) = (tables.live[id.index].connection, tables.live[id.index].lastHeard)
+        counters.expirations += 1
+        remove(id, .expired, "silent for \(arrival.now.milliseconds(since: lastHeard)) ms", arrival, &directives)
+        // Other brokers that registered over the same connection and are not silent would be in doubt if it closed.
+        if connection != 0, tables.live(on: connection).isEmpty { directives.append(.close(connection)) }
+    }
+}

@@ -1,0 +1,156 @@
+// The failure detector's connections to brokers' listen ports. The detector decides when to dial, send and close.
+
+import Basics
+import FailureDetector
+import NameServerCore
+import Platform
+import Remoting
+import RemotingTransport
+import SecureTransport
+
+/// Carries out `ProbeCommand`s, and reports what comes of them.
+final class Prober {
+    /// CHECK_CLIENT_CONFIG changes nothing, and a broker answers it from a thread pool that administration cannot block.
+    static let request = RemotingCommand(request: RequestCode.checkClientConfig, body: Array("{}".utf8)).encoded(
+        as: .json)
+
+    /// Outlives it.
+    private unowned let node: NameServerNode
+    private var connections: [ProbeID: ProbeConnection] = [:]
+    private var addresses: [ReplicaToken: Address] = [:]
+    private var brokers: [Address: Set<ReplicaToken>] = [:]
+    private var isStopped = false
+
+    init(node: NameServerNode) { self.node = node }
+
+    func stop() {
+        isStopped = true
+        for id in connections.keys.sorted(by: { ($0.broker.number, $0.serial) < ($1.broker.number, $1.serial) }) {
+            carryOut(.close(id))
+        }
+    }
+
+    // MARK: Targets
+
+    /// A broker registers over a new connection.
+    func connected(_ broker: ReplicaToken, advertised: String, over connection: ClientConnection) {
+        let target = node.options.probes.target(
+            advertised: advertised, source: connection.remoteAddress, isSecure: connection.isSecure)
+        setAddress(target?.address, of: broker)
+        node.detect(.broker(.firstHand(broker), .connected(target)))
+    }
+
+    /// Notes where a broker is probed, and reports who shares an address.
+    func setAddress(_ address: Address?, of broker: ReplicaToken) {
+        let old = addresses[broker]
+        guard address != old else { return }
+        addresses[broker] = address
+        if let old {
+            brokers[old]?.remove(broker)
+            if brokers[old]?.count == 1, let last = brokers[old]?.first { report(last, isShared: false) }
+            if brokers[old]?.isEmpty == true { brokers[old] = nil }
+        }
+        guard let address else { return }
+        if brokers[address]?.count == 1, let other = brokers[address]?.first { report(other, isShared: true) }
+        report(broker, isShared: brokers[address] != nil)
+        brokers[address, default: []].insert(broker)
+    }
+
+    private func report(_ broker: ReplicaToken, isShared: Bool) {
+        node.detect(.broker(.firstHand(broker), .targetShared(isShared)))
+    }
+
+    // MARK: Connections
+
+    func carryOut(_ command: ProbeCommand) {
+        switch command {
+        case .dial(let id, let target): dial(id, target)
+        case .send(let id): connections[id]?.send()
+        case .close(let id): connections.removeValue(forKey: id)?.abandon()
+        }
+    }
+
+    private func dial(_ id: ProbeID, _ target: ProbeTarget) {
+        let context = target.isSecure ? node.tls?.contextForProbe() : nil
+        guard !isStopped, connections.count < node.options.probes.connectionLimit, context != nil || !target.isSecure
+        else {
+            return node.detect(.broker(id.broker, .probeEnded(serial: id.serial, .failed)))
+        }
+        let connection = ProbeConnection(id, prober: self)
+        let timeout = node.hot.pointee.core.detector.timeouts.dial
+        connections[id] = connection
+        connection.stream =
+            if let context {
+                SecureStream.connect(
+                    on: node.platform, to: target.address, timeout: timeout, context: context, handler: connection)
+            } else {
+                node.platform.connect(to: target.address, timeout: timeout, options: .init(), handler: connection)
+            }
+    }
+
+    fileprivate func report(_ event: BrokerEvent, on id: ProbeID) {
+        if case .probeEnded = event { connections[id] = nil }
+        _ = node.noticeStandstill()
+        node.detect(.broker(id.broker, event))
+        node.carryOut()
+        node.scheduleRemovals()
+    }
+}
+
+/// One connection to a listen port.
+private final class ProbeConnection: StreamHandler {
+    /// Bytes of a response. The longest that a broker sends has a stack trace of about 1 KB in its remark.
+    private static let frameLimit = 64 << 10
+    private static let accessDenied = "org.apache.rocketmq.acl.common.AclException"
+
+    var stream: (any ByteStream)?
+    private let id: ProbeID
+    /// Nil once the detector has given the connection up.
+    private weak var prober: Prober?
+
+    init(_ id: ProbeID, prober: Prober) { (self.id, self.prober) = (id, prober) }
+
+    func send() { Prober.request.withUnsafeBytes { stream?.write($0) } }
+
+    func abandon() {
+        prober = nil
+        stream?.close()
+    }
+
+    func streamOpened(_ stream: any ByteStream) {
+        send()
+        prober?.report(.probeOpened(serial: id.serial), on: id)
+    }
+
+    func stream(
+        _ stream: any ByteStream, received bytes: UnsafeRawBufferPointer, output: inout ByteWriter
+    ) -> Consumption {
+        do {
+            return try Consumption.frames(in: bytes, limit: Self.frameLimit) { frame throws(RemotingError) in
+                let command = try RemotingCommand(decoding: frame)
+                guard command.isResponse else { return true }
+                let isDenied = command.remark?.hasPrefix(Self.accessDenied) == true
+                prober?.report(.probeAnswered(serial: id.serial, isAccessDenied: isDenied), on: id)
+                return prober != nil
+            }
+        } catch {
+            // Something else than a broker listens there, which counts as a port that closes without an answer.
+            stream.close()
+            return Consumption(consumed: bytes.count)
+        }
+    }
+
+    func streamClosed(_ stream: any ByteStream, reason: CloseReason) {
+        self.stream = nil
+        prober?.report(.probeEnded(serial: id.serial, end(by: reason)), on: id)
+    }
+
+    private func end(by reason: CloseReason) -> ProbeEnd {
+        switch reason {
+        case .system(let error) where error.name == "ECONNREFUSED": .refused
+        case .system(let error): ["ECONNRESET", "EPIPE"].contains(error.name) ? .closed : .failed
+        case .connectTimeout, .secure(.handshakeTimeout), .slowPeer, .idle: .failed
+        case .local, .endOfStream, .secure: .closed
+        }
+    }
+}

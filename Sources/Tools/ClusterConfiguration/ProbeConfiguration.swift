@@ -1,0 +1,23 @@
+import Basics
+
+/// Section `probes`: whether and where nodes dial brokers to find out whether they are alive.
+public struct ProbeConfiguration: Hashable, Sendable {
+    /// Whether nodes dial brokers at all. Default true.
+    public var enabled = true
+    /// Brokers that advertise an address in these networks are probed there, and not at the address that their registration came
+    /// from. At most 64 blocks, default none.
+    public var advertisedNetworks: [AddressBlock] = []
+
+    /// The defaults above.
+    public init() {}
+
+    enum Key: String, SectionKey {
+        case enabled, advertisedNetworks
+        static let section = "probes"
+    }
+
+    init(_ reader: MappingReader<Key>) {
+        enabled = reader.boolean(.enabled, default: enabled)
+        advertisedNetworks = reader.addressBlocks(.advertisedNetworks, limit: 64)
+    }
+}

@@ -1,0 +1,41 @@
+import TerminalText
+
+/// Why a node cannot probe a broker, in words (docs/failure-detection.md).
+enum ProbeWords {
+    /// Nil for a broker that is probed, and for a value that this version does not know.
+    static func obstacle(_ probe: String?) -> String? {
+        switch probe {
+        case "noAnswer": "its listen port does not answer at the address that it registers from"
+        case "sharedAddress": "another broker registers from the same address with the same port"
+        case "accessControl": "ACL 1.0 logs each probe, so it is probed only when in doubt or overdue"
+        case "closesConnection": "it closes probe connections without an answer"
+        case "disabled": "probes are turned off"
+        default: nil
+        }
+    }
+
+    /// One line for each reason why brokers are not probed, with the first of those brokers.
+    static func lines(_ model: ClusterModel) -> [String] {
+        var brokers: [String: Set<ReplicaKey>] = [:]
+        for (key, probe) in model.nodes.flatMap(\.reading.probes) {
+            if let obstacle = obstacle(probe) { brokers[obstacle, default: []].insert(key) }
+        }
+        return brokers.sorted { $0.key < $1.key }.map { obstacle, keys in
+            let names = keys.sorted().prefix(namesShown).map { printable("\($0)") }.joined(separator: ", ")
+            let more = keys.count > namesShown ? " and \(keys.count - namesShown) more" : ""
+            return "not probed: \(names)\(more) (\(obstacle))"
+        }
+    }
+
+    private static let namesShown = 3
+}
+
+extension NodeReading {
+    /// `NodeStatus.Broker.probe` of each broker that has one.
+    var probes: [ReplicaKey: String] {
+        let pairs = status?.brokers.compactMap { broker in
+            broker.probe.map { (ReplicaKey(name: broker.name, id: broker.id), $0) }
+        }
+        return Dictionary(pairs ?? []) { first, _ in first }
+    }
+}

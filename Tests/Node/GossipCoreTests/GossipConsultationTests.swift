@@ -1,0 +1,68 @@
+import Basics
+import Testing
+
+@testable import GossipCore
+
+/// Gossip carries the failure detector's doubts and the answers to probes.
+@Suite struct GossipConsultationTests {
+    private let broker = CoreCluster.identity(1)
+
+    private func cluster(_ change: (CoreCluster) -> Void = { _ in }) -> CoreCluster {
+        let cluster = CoreCluster(["a", "b"], mode: .protect)
+        change(cluster)
+        for node in cluster.nodes { cluster.register(1, at: node) }
+        cluster.run(.seconds(10))
+        return cluster
+    }
+
+    private func consult(_ cluster: CoreCluster, _ doubt: Doubt?) {
+        cluster.input(cluster["a"]) { $0.consult(about: broker, doubt: doubt, now: cluster.clock(cluster["a"])) }
+    }
+
+    @Test func nothingIsSentUnlessTheDetectorAsks() {
+        let cluster = cluster()
+        #expect([22, 23, 24].allSatisfy { cluster.framesByKind[$0] == nil })
+    }
+
+    @Test(arguments: Doubt.allCases) func aDoubtArrivesAtOnce(_ doubt: Doubt) {
+        let cluster = cluster()
+        consult(cluster, doubt)
+        cluster.run(.milliseconds(2))
+        #expect(cluster["b"].evidence.map(\.evidence) == [.doubt(doubt)])
+    }
+
+    @Test(arguments: [1, 300]) func anAnswerIsOlderByTheRoundTripAtMost(latency: Int) throws {
+        let cluster = cluster { $0.latency = .milliseconds(latency) }
+        let (a, b) = (cluster["a"], cluster["b"])
+        b.tables.rows[1]?.hearing.lastSign = cluster.clock(b)
+        b.tables.rows[1]?.hearing.portAnswer = cluster.clock(b) + .seconds(-2)
+        let answeredAt = cluster.clock(a)
+        consult(cluster, nil)
+        cluster.run(.seconds(1))
+        guard case .sign(let sign, let port?)? = a.evidence.first?.evidence else {
+            return #expect(Bool(false), "\(a.evidence)")
+        }
+        let allowed = Duration.zero ... .milliseconds(2 * latency + 10)
+        #expect(allowed.contains(answeredAt - sign) && allowed.contains(answeredAt - port - .seconds(2)))
+    }
+
+    /// A peer of protocol 2 gets no new kind of frame, and is asked for its last heartbeat before the broker is late.
+    @Test func anOlderPeerIsAskedForHeartbeats() {
+        let cluster = cluster { $0.withoutSigns = ["b"] }
+        cluster.register(1, at: cluster["b"])
+        consult(cluster, .closed)
+        cluster.run(.seconds(3))
+        #expect(cluster["a"].held[1] != nil && cluster["a"].core.doubtingPeers == 0)
+    }
+
+    @Test func moreBrokersThanFitAFrameAreAllAskedAbout() {
+        let cluster = cluster()
+        let a = cluster["a"]
+        for broker in 2...2_500 {
+            for node in cluster.nodes { cluster.register(broker, at: node) }
+            a.core.consult(about: CoreCluster.identity(broker), doubt: .closed, now: cluster.clock(a))
+        }
+        cluster.run(.milliseconds(10))
+        #expect(cluster.nodes.map(\.evidence.count) == [2_499, 2_499])
+    }
+}
