@@ -68,6 +68,7 @@ import Testing
         cluster.link(Self.broker, node.name).cut()
         try node.kill()
         try node.start()
+        try cluster.wait("the node is ready") { try node.gossip().state == "ready" }
         try waitForRoute(["broker-a", "broker-b"], at: [node], in: cluster)
         let watch = RouteWatch(node, "orders")
         // Longer than the warm-up and the 5 s after which a broker is unreachable.

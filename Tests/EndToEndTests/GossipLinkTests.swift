@@ -147,10 +147,9 @@ import Testing
     @Test(arguments: modes) func aNodeIsSoSlowThatBrokersHangUp(_ modes: [String]) throws {
         let stage = try Stage(modes, Rhythm(heartbeat: 300, scan: 200, expiry: 2_000, routePoll: 300))
         for link in stage.links { link.delay(by: .milliseconds(2_800)) }
-        for (node, outcome, _) in stage.victims {
-            let kind = outcome.keeps ? "closing" : "connectionClosed"
+        for (node, _, _) in stage.victims {
             try stage.cluster.wait("\(node.name): the broker hangs up") {
-                try node.view().events(kind, of: Self.broker).count >= 3
+                try node.view().events("reregistered", of: Self.broker).count >= 3
             }
         }
         for link in stage.links { link.heal() }

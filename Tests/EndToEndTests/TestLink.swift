@@ -39,13 +39,14 @@ final class TestLink: Sendable {
 
     /// Comes back when it is done.
     private func change(_ body: @escaping @Sendable (LinkProxy) -> Void) {
+        // First, or a reset would also hit the probe that it has caused.
+        probes?.change(body)
         let done = DispatchSemaphore(value: 0)
         changes.send {
             body($0)
             done.signal()
         }
         done.wait()
-        probes?.change(body)
     }
 
     private func set(_ directions: [LinkProxy.Direction], _ conditions: ProxyConditions) {

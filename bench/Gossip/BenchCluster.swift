@@ -141,7 +141,8 @@ final class BenchCluster {
     /// From nothing to a cluster in which everybody is ready.
     func start() {
         for node in nodes { wake(node) }
-        run(interval * 2)
+        // A cluster that starts waits for the slowest brokers: 65 s at RocketMQ's timings.
+        run(interval * 5 / 2)
         for node in nodes { precondition(node.core.state == .ready, "\(node.name) is \(node.core.state)") }
         resetCounts()
     }

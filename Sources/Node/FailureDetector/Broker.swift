@@ -19,6 +19,8 @@ struct Broker {
     /// The last heartbeat or answer at a peer.
     private var peerSign = Instant.never
     private var peerPortAnswer = Instant.never
+    /// When a peer last reported that it probes the broker.
+    private var peerProbedAt = Instant.never
     /// The last heartbeat plus the pauses of this node that the broker answered after.
     private var excusedHeartbeat = Instant.never
 
@@ -60,7 +62,7 @@ struct Broker {
     /// The last heartbeat or answer at this node.
     var ownSign: Instant { max(heartbeat, answer) }
     /// The last heartbeat or answer at any node.
-    var lastSign: Instant { max(ownSign, peerSign, peerHeartbeat) }
+    var lastSign: Instant { planted(.lifeIsNoVeto) ? ownSign : max(ownSign, peerSign, peerHeartbeat) }
     /// The last instant at which it has not expired.
     var expiry: Instant {
         if id.isLearned { return .distantFuture }
@@ -151,7 +153,7 @@ struct Broker {
             peerHeartbeat = instant ?? .never
             settleDoubt(bySignAt: peerHeartbeat, &step)
         case .sign(let instant, let portAnswer):
-            if planted(.lifeIsNoVeto) { return }
+            if portAnswer != nil { peerProbedAt = step.now }
             peerSign = max(peerSign, instant)
             peerPortAnswer = max(peerPortAnswer, portAnswer ?? .never)
             if accepts { settleDoubt(bySignAt: instant, &step) }
@@ -240,7 +242,7 @@ struct Broker {
         probeAndConsult(&step, &next)
         if mayJudge, !hasExpired { updateLease(&step) }
 
-        let silentSince = step.policy.isWatching ? silentSince(step.timeouts) : .distantFuture
+        let silentSince = step.policy.isWatching ? silentSince(step) : .distantFuture
         let suspectAt = silentSince + step.timeouts.suspect
         let unreachableAt = silentSince + (planted(.excludesEarly) ? step.timeouts.suspect : step.timeouts.unreachable)
         isSilent = now >= suspectAt && (mayJudge || isSilent)
@@ -259,9 +261,11 @@ struct Broker {
     }
 
     /// From when on the broker has been asked in vain; `.distantFuture` if no node can probe it.
-    private func silentSince(_ timeouts: DetectorTimeouts) -> Instant {
+    private func silentSince(_ step: Step) -> Instant {
         if port.isSparing, isProbeable { return overdueAt }
-        let portAnswer = max(port.answeredAt, peerPortAnswer)
+        let timeouts = step.timeouts
+        // A peer that has restarted or is gone probes no longer, and could not report that the broker is back.
+        let portAnswer = max(port.answeredAt, step.now <= peerProbedAt + timeouts.suspect ? peerPortAnswer : .never)
         return portAnswer != .never && lastSign < portAnswer + timeouts.suspect ? lastSign : .distantFuture
     }
 
@@ -293,7 +297,7 @@ struct Broker {
         let isInDoubt = doubt?.deadline != nil && step.policy == .protect
         let interval = isInDoubt ? timeouts.doubtInterval : timeouts.probeInterval
         // A broker that only a peer can probe may become unreachable before its heartbeat is overdue here.
-        let overdueHere = min(ownSign.advanced(byNanoseconds: overdueAfter), silentSince(timeouts))
+        let overdueHere = min(ownSign.advanced(byNanoseconds: overdueAfter), silentSince(step))
         let from = isInDoubt ? .never : max(overdueHere, lastSign + timeouts.consultAfter)
         if now >= max(from, consultedAt + interval) {
             consultedAt = now

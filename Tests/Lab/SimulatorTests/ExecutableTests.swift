@@ -34,7 +34,7 @@ import Testing
     }
 
     /// Seeds, and how many of them are odd.
-    @Test(arguments: [("1", 0), ("20", 1)])
+    @Test(arguments: [("1", 0), ("20", 4)])
     func oddWorldsAreChosen(seeds: String, odd: Int) throws {
         let sweep = try simulate("--seed", "2", "--seeds", seeds, "--odd", "--duration", "10s")
         #expect(sweep.lines.last?.hasPrefix("\(odd) odd of \(seeds) seeds from 2, 0 failed") == true, "\(sweep.lines)")

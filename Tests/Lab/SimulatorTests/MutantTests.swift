@@ -2,6 +2,7 @@
 import Basics
 import GossipCore
 import NameServerNode
+import Remoting
 import Simulator
 import Testing
 
@@ -54,6 +55,8 @@ struct MutantTests {
             case .provisionalForEver, .learnedForEver: cluster.brokersListen = false
             // Without probes, modes off and observe answer byte for byte alike.
             case .observeHolds: cluster.traits = [.noProbes]
+            // The shadow would show it first (39).
+            case .forgetFloor: (cluster.brokersListen, cluster.hasShadows) = (false, false)
             case .zoneUntold: cluster.traits = [.zones]
             case .smallestUntold: cluster.traits = [.notifyMinBrokerIdChanged]
             case .gateStaysOpen: (cluster.traits, cluster.nomads) = ([.gateUnknownTopics], 1)
@@ -82,89 +85,87 @@ struct MutantTests {
 
     static let catches: [Catch] = [
         // Ages
-        Catch(.dropRoundTrip, 1, .protect, 2, 300, 56),
-        Catch(.foreignClock, 1, .protect, 1, 300, 60),
-        Catch(.noDriftWidening, 1, .protect, 2, 300, 61),
-        Catch(.newestChargedToo, 2, .protect, 7, 300, 164),
-        Catch(.relayHearsay, 7, .protect, 34, 300, 89),
-        Catch(.adoptUnasked, 13, .protect, 250, 300, 209),
-        Catch(.adoptTwice, 12, .protect, 1, 300, 62),
-        Catch(.adoptBeforeContact, 13, .protect, 1, 300, 60),
+        Catch(.dropRoundTrip, 1, .protect, 3, 300, 155),
+        Catch(.foreignClock, 1, .protect, 1, 300, 100),
+        Catch(.noDriftWidening, 1, .protect, 1, 300, 100),
+        Catch(.newestChargedToo, 2, .protect, 3, 300, 155),
+        Catch(.relayHearsay, 7, .protect, 19, 300, 159),
+        Catch(.adoptUnasked, 13, .protect, 34, 300, 102),
+        Catch(.adoptTwice, 12, .protect, 1, 300, 100),
+        Catch(.adoptBeforeContact, 13, .protect, 5, 300, 286),
         Catch(.ignorePeerStalls, 15, .protect, written: WrittenRuns.peerStandsStill, stopAt: 260),
-        Catch(.ignoreOwnStalls, 15, .protect, 15, 300, 281),
-        Catch(.ignoreBacklog, 3, .replicate, written: WrittenRuns.nodeWakesToDeadBroker, stopAt: 460),
-        Catch(.agesStandStill, 14, .protect, 1, 300, 257),
+        Catch(.ignoreOwnStalls, 15, .protect, 141, 300, 136),
+        Catch(.ignoreBacklog, 3, .replicate, written: WrittenRuns.nodeWakesToDeadBroker, stopAt: 330),
+        Catch(.agesStandStill, 14, .protect, 4, 300, 174),
         // Failure detection
         Catch(.excludesEarly, 29, .protect, written: WrittenRuns.brokerDies, stopAt: 110),
-        Catch(.lastRouteExcluded, 35, .protect, written: WrittenRuns.brokerDies, stopAt: 125),
         Catch(.doubtNeverKills, 39, .protect, written: WrittenRuns.brokerIsKilled, stopAt: 90),
-        Catch(.doubtsUnreported, 30, .protect, written: WrittenRuns.brokerIsKilledDuringCut, stopAt: 120),
         Catch(.lifeIsNoVeto, 29, .protect, written: WrittenRuns.heardByOneNode, stopAt: 160),
-        Catch(.asideForEver, 29, .protect, written: WrittenRuns.heardAgainElsewhere, stopAt: 220),
-        Catch(.observePutsAside, 39, .observe, written: WrittenRuns.brokerDies, stopAt: 160),
+        Catch(.asideForEver, 39, .protect, written: WrittenRuns.heardAgainElsewhere, stopAt: 140),
+        Catch(.observePutsAside, 29, .observe, written: WrittenRuns.brokerDies, stopAt: 110),
         Catch(.noMassGuard, 31, .protect, written: WrittenRuns.manyDieTogether, stopAt: 160),
         // Departures
-        Catch(.forgetFloor, 10, .replicate, 4, 600, 38),
-        Catch(.forgetTombstones, 8, .protect, 5, 300, 10),
-        Catch(.shortRetention, 8, .protect, 53, 600, 351),
-        Catch(.flipTombstone, 9, .protect, 167, 300, 225),
+        Catch(.forgetFloor, 10, .replicate, written: WrittenRuns.closeAtOneNode, stopAt: 130),
+        Catch(.forgetTombstones, 8, .protect, 1, 300, 240),
+        Catch(.shortRetention, 8, .protect, 1, 600, 393),
+        Catch(.flipTombstone, 9, .protect, written: WrittenRuns.unregistrationDuringLease, stopAt: 190),
         Catch(.noHeartbeatSlack, 8, .replicate, written: WrittenRuns.goodbyeOvertakesHeartbeat, stopAt: 160),
-        Catch(.goodbyeReleasesNothing, 9, .protect, 218, 300, 91),
-        Catch(.goodbyesUntold, 8, .protect, written: WrittenRuns.goodbyeToOneNode, stopAt: 90),
-        Catch(.tombstonesForEver, 23, .protect, 29, 600, 492),
+        Catch(.goodbyeReleasesNothing, 9, .protect, written: WrittenRuns.unregistrationDuringLease, stopAt: 190),
+        Catch(.goodbyesUntold, 8, .protect, written: WrittenRuns.goodbyeToOneNode, stopAt: 125),
+        Catch(.tombstonesForEver, 23, .protect, 2, 600, 491),
         // Warm-up
         Catch(.readyAtOnce, 11, .protect, 1, 300, 5),
         Catch(.snapshotWhileWarming, 11, .protect, 1, 300, 5),
         Catch(.answerWhileWarming, 11, .protect, 15, 300, 130),
         Catch(.provisionalForEver, 3, .protect, written: WrittenRuns.deadBrokerInSnapshot, stopAt: 200),
-        Catch(.snapshotAtOnce, 27, .protect, written: WrittenRuns.largeSnapshot, stopAt: 50),
+        Catch(.snapshotAtOnce, 27, .protect, written: WrittenRuns.largeSnapshot, stopAt: 69),
         Catch(.emptyIsComplete, 11, .protect, written: WrittenRuns.restartInTurn, stopAt: 75),
         Catch(.handoverRenews, 28, .protect, written: WrittenRuns.restartInTurn, stopAt: 75),
         Catch(.handoverNeverEnds, 11, .protect, written: WrittenRuns.nodeRestarts, stopAt: 155),
         Catch(.handoverSkips, 11, .protect, written: WrittenRuns.nodeRestarts, stopAt: 135),
         // Protection
-        Catch(.observeHolds, 5, .observe, 87, 300, 192),
-        Catch(.holdRefreshes, 6, .protect, 4, 300, 50),
+        Catch(.observeHolds, 5, .observe, 10, 300, 258),
+        Catch(.holdRefreshes, 6, .protect, 10, 300, 174),
         Catch(.oneWitness, 4, .protect, written: WrittenRuns.heardByOneNodeForLong, stopAt: 170),
-        Catch(.scanForgetsHold, 19, .protect, 108, 300, 283),
-        Catch(.closeIsDeath, 34, .protect, written: WrittenRuns.troubleAfterCalm, stopAt: 200),
+        Catch(.scanForgetsHold, 19, .protect, 76, 300, 183),
+        Catch(.closeIsDeath, 34, .protect, written: WrittenRuns.troubleAfterCalm, stopAt: 250),
         // Learning
-        Catch(.learnedInDigest, 7, .protect, 1, 300, 60),
-        Catch(.learnedAnswersQuery, 25, .protect, 1, 300, 60),
-        Catch(.learnedBesideFirstHand, 20, .protect, 19, 300, 37),
-        Catch(.learnedForEver, 4, .replicate, written: WrittenRuns.learnedBrokerDies, stopAt: 230),
-        Catch(.slavesUnlearned, 34, .replicate, written: WrittenRuns.nodeHearsNobody, stopAt: 180),
-        Catch(.learnedOnOneWord, 4, .replicate, written: WrittenRuns.witnessLosesBroker, stopAt: 130),
+        Catch(.learnedInDigest, 7, .protect, 5, 300, 287),
+        Catch(.learnedAnswersQuery, 25, .protect, 5, 300, 287),
+        Catch(.learnedBesideFirstHand, 20, .protect, 38, 300, 69),
+        Catch(.learnedForEver, 3, .replicate, written: WrittenRuns.learnedBrokerDies, stopAt: 230),
+        Catch(.slavesUnlearned, 34, .replicate, written: WrittenRuns.nodeHearsNobody, stopAt: 365),
+        Catch(.learnedOnOneWord, 4, .replicate, written: WrittenRuns.witnessLosesBroker, stopAt: 245),
         Catch(.learnedOnce, 34, .replicate, written: WrittenRuns.nodeHearsNobody, stopAt: 130),
         Catch(.learnedInTurn, 34, .replicate, written: WrittenRuns.peersDiffer, stopAt: 130),
         // Comparing
-        Catch(.sketchKeepsOld, 7, .protect, 1, 300, 11),
+        Catch(.sketchKeepsOld, 7, .protect, 1, 300, 109),
         Catch(.compareEquals, 17, .protect, 1, 300, 2),
         Catch(.decodeUnchecked, 16, .protect, written: WrittenRuns.twoNodesLackOthers, stopAt: 40),
         Catch(.residueInImage, 21, .protect, written: WrittenRuns.droppedTopic, stopAt: 280),
-        Catch(.divergenceForEver, 18, .protect, 4, 300, nil),
-        Catch(.permissionUntold, 33, .observe, written: WrittenRuns.permissionWipedAtOneNode, stopAt: 80),
+        Catch(.divergenceForEver, 18, .protect, 6, 300, nil),
+        Catch(.permissionUntold, 33, .observe, written: WrittenRuns.permissionWipedAtOneNode, stopAt: 95),
         Catch(.zoneUntold, 21, .observe, written: { _ in }, stopAt: 140),
-        Catch(.contentUntold, 33, .observe, written: WrittenRuns.changeIsMissed, stopAt: 90),
+        Catch(.contentUntold, 33, .observe, written: WrittenRuns.changeIsMissed, stopAt: 95),
         // Operators' writes
-        Catch(.replicateUnasked, 24, .replicate, 3, 300, 112),
-        Catch(.lastArrivalWins, 24, .replicate, 3, 300, 182),
+        Catch(.replicateUnasked, 24, .replicate, 28, 300, 93),
+        Catch(.lastArrivalWins, 24, .replicate, 49, 300, 171),
         Catch(.deletionsUndone, 24, .replicate, written: WrittenRuns.writesAtOneNode, stopAt: 90),
         Catch(.permissionsUnapplied, 24, .replicate, written: WrittenRuns.writesAtOneNode, stopAt: 90),
         Catch(.editsGiveWay, 24, .replicate, written: WrittenRuns.writtenThenEdited, stopAt: 70),
         // Links
         Catch(.anyKeyFits, 22, .observe, written: { $0.at(5, .oddity(.visit(.otherKey), node: 0)) }, stopAt: 10),
         Catch(.timingsUntold, 33, .observe, written: WrittenRuns.otherTimings, stopAt: 90),
-        Catch(.lateDigestCounts, 22, .protect, 21, 300, 124),
-        Catch(.oldLinkSpeaks, 12, .protect, written: WrittenRuns.twoLives, seed: 2, stopAt: 200),
+        Catch(.lateDigestCounts, 22, .protect, 16, 300, 26),
+        Catch(.oldLinkSpeaks, 12, .protect, written: WrittenRuns.twoLives, seed: 3, stopAt: 74),
         Catch(.deadLinkKept, 36, .observe, written: WrittenRuns.linkGoesDead, stopAt: 130),
         Catch(.trustDuplicates, 12, .protect, written: WrittenRuns.twoOfOneName, stopAt: 100),
         // Answers
         Catch(.wrongQueueCount, 32, .off, 1, 300, 20),
         Catch(.missingSlave, 32, .off, 1, 300, 20),
         Catch(.stalePermission, 32, .off, written: WrittenRuns.permissionWiped, stopAt: 130),
-        Catch(.staleOrder, 32, .off, 49, 300, 102),
-        Catch(.foreignTopics, 32, .off, 2, 300, 300),
+        Catch(.staleOrder, 32, .off, written: WrittenRuns.orderChanges, stopAt: 110),
+        Catch(.foreignTopics, 32, .off, 1, 300, 37),
         Catch(.changesMissed, 32, .off, written: WrittenRuns.permissionWiped, stopAt: 260),
         Catch(.usualTimeoutShown, 32, .off, 1, 300, 300),
         Catch(.smallestUntold, 32, .off, written: WrittenRuns.masterRestarts, stopAt: 40),
@@ -176,7 +177,35 @@ struct MutantTests {
         Catch(.returnUntold, 38, .protect, written: WrittenRuns.heardAgainElsewhere, stopAt: 140),
     ]
 
-    @Test func noneIsMissing() { #expect(Set(Self.catches.map(\.bug)) == Set(PlantedBug.allCases)) }
+    @Test func noneIsMissing() {
+        // These have tests of their own below.
+        #expect(Set(Self.catches.map(\.bug) + [.lastRouteExcluded, .doubtsUnreported]) == Set(PlantedBug.allCases))
+    }
+
+    /// What node 1 answers at a true time for the topic that only the group of broker 1 has.
+    private func answer(at time: Double, with bug: PlantedBug?, _ script: @escaping (Simulation) -> Void) -> Int? {
+        var options = Catch(.doubtsUnreported, 0, .protect, 1, 200, Int(time) + 1).options
+        var code: Int?
+        options.script = { run in
+            script(run)
+            let request = RemotingCommand(request: RequestCode.getRouteInfoByTopic, fields: ["topic": "only-broker-1"])
+            run.at(time) { [unowned run] in
+                run.cluster.administrator.send(request, to: 0) { code = (try? $0.get()).map { Int($0.code) } }
+            }
+        }
+        _ = PlantedBug.$active.withValue(bug) { Simulation(options).run() }
+        return code
+    }
+
+    @Test func anExcludedBrokerStaysInTheRouteOfItsOwnTopic() {
+        #expect(answer(at: 110, with: nil, WrittenRuns.brokerDies) == 0)
+        #expect(answer(at: 110, with: .lastRouteExcluded, WrittenRuns.brokerDies) == 17)
+    }
+
+    @Test func aNodeThatIsCutOffLearnsOfAKillFromItsPeers() {
+        #expect(answer(at: 82, with: nil, WrittenRuns.brokerIsKilledDuringCut) == 17)
+        #expect(answer(at: 82, with: .doubtsUnreported, WrittenRuns.brokerIsKilledDuringCut) == 0)
+    }
 
     @Test(arguments: catches)
     func isCaught(_ row: Catch) {

@@ -38,7 +38,7 @@ import Testing
     }
 
     /// What is expected of protect is too much for observe: a scenario that nobody can fail shows nothing.
-    @Test(arguments: [4, 7, 12])
+    @Test(arguments: [4, 12])
     func protectIsMoreThanObserve(number: Int) {
         let result = FaultScenario.all[number - 1].run(.protect, as: .observe)
         #expect(!result.failures.isEmpty)

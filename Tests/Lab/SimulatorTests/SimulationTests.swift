@@ -62,6 +62,8 @@ import Testing
             options.cluster.adjustNode = plant.adjust
             // Only without probes must a node answer exactly as its shadow does.
             options.cluster.traits = [.noProbes]
+            // The oracle would find late scans first.
+            options.checksAnswers = false
             let result = Simulation(options).run()
             guard let violation = result.violation else { continue }
             #expect(violation.number == plant.invariant, "seed \(seed): \(violation)")

@@ -78,13 +78,13 @@ import Testing
             {
                 run.at(1, .nomad(0, .become(guise)))
             }
-            run.at(2, .nomad(0, .bring(crowd: 150, apart: 45)))
-            run.at(40, .restart(node: 1, after: 1_000_000_000))
-            run.at(59) {
+            run.at(34, .nomad(0, .bring(crowd: 150, apart: 45)))
+            run.at(72, .restart(node: 1, after: 1_000_000_000))
+            run.at(91) {
                 #expect(run.cluster.nodes.allSatisfy { $0.node?.inspectTables { $0.served.count } ?? 0 >= 135 })
             }
         }
-        options.stopAt = .seconds(60)
+        options.stopAt = .seconds(92)
         #expect(Simulation(options).run().violation == nil)
     }
 

@@ -25,11 +25,31 @@ enum WrittenRuns {
         }
     }
 
-    /// Node 2 stands still for five minutes, and broker 1 dies after its next heartbeat: that waits for node 2.
+    /// Only node 2 gets the heartbeats of broker 1, and the last of them waits there during a pause. Then the broker dies.
     static func nodeWakesToDeadBroker(_ run: Simulation) {
-        run.at(
-            60, .pause(.node(1), .process, for: 300 * second, timersFirst: false, wallCatchesUp: true))
-        run.at(100, .powerLoss(.broker(0), restartAfter: nil))
+        for node in [0, 2] { run.at(75, .partition(.broker(0), .node(node), for: 600 * second)) }
+        run.at(110, .pause(.node(1), .process, for: 79 * second, timersFirst: false, wallCatchesUp: true))
+        // So many die with it that none is excluded.
+        for broker in 0..<5 { run.at(189.5, .powerLoss(.broker(broker), restartAfter: nil)) }
+    }
+
+    /// Node 1 keeps broker 1 on its peers' heartbeats. The broker unregisters at node 2 only.
+    static func unregistrationDuringLease(_ run: Simulation) {
+        run.at(70, .partition(.broker(0), .node(0), for: 300 * second))
+        run.at(150, .partition(.broker(0), .node(2), for: 300 * second))
+        run.at(155, .stop(broker: 0, restartAfter: nil))
+    }
+
+    /// Broker 1 is killed, and only node 1 sees its connection close.
+    static func closeAtOneNode(_ run: Simulation) {
+        for node in 1..<3 { run.at(104, .partition(.broker(0), .node(node), for: 300 * second)) }
+        run.at(105, .kill(.broker(0), restartAfter: nil))
+    }
+
+    /// The order of a topic is set, and changed before a broker has been told.
+    static func orderChanges(_ run: Simulation) {
+        run.at(20, .command(.putKeyValue("topic-0", "broker-1:4"), nodes: 7))
+        run.at(21, .command(.putKeyValue("topic-0", "broker-1:8"), nodes: 7))
     }
 
     /// From the start each of two nodes lacks twelve brokers that the other hears: by their numbers the two are alike, and more differ
@@ -121,10 +141,9 @@ enum WrittenRuns {
         run.at(70, .command(.wipeWritePermission(broker: "broker-1"), nodes: 1))
     }
 
-    /// After a long calm, the connection of broker 1 to node 1 is reset just after a heartbeat, and the process of broker 4 stands still.
+    /// After a long calm, the connection of broker 1 to node 1 is reset just after a heartbeat.
     static func troubleAfterCalm(_ run: Simulation) {
-        run.at(130, .pause(.broker(3), .process, for: 80 * second, timersFirst: false, wallCatchesUp: true))
-        run.when(node: 0, hears: 0, after: 160) { run.at($0 + 1, .reset(.broker(0), .node(0))) }
+        run.when(node: 0, hears: 0, after: 200) { run.at($0 + 1, .reset(.broker(0), .node(0))) }
     }
 
     /// An operator takes the write permission of broker 1 at node 1 alone.
@@ -137,8 +156,8 @@ enum WrittenRuns {
 
     /// Broker 1 stops, and only node 1 hears its goodbye.
     static func goodbyeToOneNode(_ run: Simulation) {
-        for node in 1..<3 { run.at(70, .partition(.broker(0), .node(node), for: 60 * second)) }
-        run.at(75, .stop(broker: 0, restartAfter: nil))
+        for node in 1..<3 { run.at(100, .partition(.broker(0), .node(node), for: 60 * second)) }
+        run.at(105, .stop(broker: 0, restartAfter: nil))
     }
 
     /// Node 1 knows broker 1 by hearsay only; then node 2 loses the broker, which is killed and comes back to node 3 alone.

@@ -129,8 +129,8 @@ struct GossipHandoverTests {
         #expect(cluster["a"].learned.count == 50)
         // Both restart, and know nothing yet: the node waits for its brokers as if nobody was there.
         for name in ["b", "c"] { cluster.restart(cluster[name], incarnation: 91, ready: true) }
-        let wait = restart("a", in: cluster, within: .seconds(50))
-        #expect(wait >= .seconds(35))
+        let wait = restart("a", in: cluster, within: .seconds(70))
+        #expect(wait >= .seconds(65))
     }
 
     @Test("a long image of a peer of the former protocol: not ready until its broker has come")

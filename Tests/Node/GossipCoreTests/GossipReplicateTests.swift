@@ -147,7 +147,7 @@ struct GossipReplicateTests {
         for broker in 1...10 { cluster.register(broker, at: cluster["b"]) }
         cluster.run(.seconds(20))
         #expect(cluster.nodes.allSatisfy { $0.core.state == .warming && $0.learned.isEmpty })
-        cluster.run(.seconds(26))
+        cluster.run(.seconds(46))
         #expect(cluster.nodes.allSatisfy { $0.core.state == .ready })
     }
 

@@ -233,7 +233,7 @@ struct GossipReviewTests {
         let cluster = CoreCluster(["a"], mode: .protect, ready: false) { $0.acceptsUnlistedPeers = true }
         cluster.run(.seconds(5))
         #expect(cluster["a"].core.state == .warming)
-        cluster.run(.seconds(45))
+        cluster.run(.seconds(61))
         #expect(cluster["a"].core.state == .ready)
     }
 

@@ -62,7 +62,7 @@ private struct RandomRun {
 
     /// Does one thing to both; says what.
     mutating func act() -> String {
-        node.pass(.milliseconds(1 + any(120)))
+        pass(.milliseconds(1 + any(120)))
         switch any(100) {
         case 0..<25: return register(fresh())
         case 25..<40 where !recent.isEmpty: return register(recent[any(recent.count)])
@@ -126,7 +126,7 @@ private struct RandomRun {
     }
 
     private mutating func scan() -> String {
-        if chance(30) { node.pass(.milliseconds(1_000)) }
+        if chance(30) { pass(.milliseconds(1_000)) }
         _ = node.takeDirectives()
         node.scan()
         let (closed, expected) = (node.closed, model.scan(now: node.now))
@@ -152,6 +152,15 @@ private struct RandomRun {
         _ = node.call(code, key.fields, body: "{}")
         model.heartbeat(key, now: node.now)
         return "heartbeat of \(key)"
+    }
+
+    /// A broker stays excluded only while a peer goes on reporting that it probes it.
+    private func pass(_ time: Duration) {
+        node.pass(time)
+        for key in model.aside {
+            let replica = ReplicaIdentity(cluster: key.cluster, name: key.name, id: 0, address: key.address)
+            if let token = node.core.live(of: replica) { node.exclude(.firstHand(token)) }
+        }
     }
 
     private mutating func putAsideOrBack() -> String {

@@ -66,10 +66,11 @@ import Testing
         #expect(node.topicList() == #"{"topicList":[]}"#)
     }
 
-    /// 1 and 2 register over connections of theirs, -1 and -2 end them: 1 is the one the broker has given up for 2.
+    /// 1 and 2 register over connections of theirs, -1 and -2 end them: 1 is the one the broker has given up for 2. If the last
+    /// registration came over 1, its close raises a doubt as any other does, and a probe decides.
     @Test(
-        "A connection that the broker has given up takes nothing with it, whatever still came over it",
-        arguments: [[1, 2, -1], [1, 2, 1, -1], [1, 2, 1, 2, -1], [1, 2, 1, 2, 1, -1]])
+        "A connection that the broker has given up takes nothing with it",
+        arguments: [[1, 2, -1], [1, 2, 1, 2, -1]])
     func outlivesOldConnection(_ story: [Int]) {
         let node = CoreNode()
         for step in story {

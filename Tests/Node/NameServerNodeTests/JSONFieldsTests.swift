@@ -91,6 +91,7 @@ extension HTTPSimulatedTests {
         look(at: "readyz", "/readyz", of: 0)
         world.run(for: .seconds(180))
         world.cut(from: cluster.brokers[0].host, to: cluster.nodes[0].host, true)
+        for node in cluster.nodes { world.cut(from: cluster.brokers[5].host, to: node.host, true) }
         cluster.brokers[3].kill()
         cluster.nodes[2].kill()
         for _ in 0..<3 {

@@ -26,6 +26,9 @@ final class NotExcludedEarly: Invariant {
             let isAnswering = node == nil && lasts(broker, cluster)
             for node in node.map({ [$0] }) ?? cluster.nodes where node.runs {
                 guard let hearing = watch.hearing(of: broker.index, at: node), hearing.aside != nil else { continue }
+                if node.startedWith?.gossip?.settings.mode == .observe {
+                    return "\(node.host.name) excludes \(broker.replica.label) in mode observe"
+                }
                 let silence = (node.host.now - hearing.lastSign).wholeNanoseconds
                 if silence < unreachable(cluster) {
                     return

@@ -3,14 +3,22 @@ import Platform
 import Remoting
 import RemotingTransport
 
-/// The listen port of a simulated broker: it answers every request as a real broker answers a probe.
+/// The listen port of a simulated broker: it answers every request of a node as a real broker answers a probe.
 final class ProbeResponder: ListenerHandler, StreamHandler {
     /// Probes all have the same opaque number, so one encoded answer serves for all.
     private static let answer = RemotingCommand.response(
         to: RemotingCommand(request: RequestCode.checkClientConfig), code: ResponseCode.success
     ).encoded(as: .json)
 
-    func accept(_ stream: any ByteStream) -> (any StreamHandler)? { self }
+    private let nodes: Set<String>
+
+    init(nodes: [Address]) { self.nodes = Set(nodes.map(\.host)) }
+
+    /// A slave that asks its master is turned away. It would wait in vain for an answer, and register late.
+    func accept(_ stream: any ByteStream) -> (any StreamHandler)? {
+        nodes.contains(stream.remoteAddress.host) ? self : nil
+    }
+
     func streamOpened(_ stream: any ByteStream) {}
     func streamClosed(_ stream: any ByteStream, reason: CloseReason) {}
 

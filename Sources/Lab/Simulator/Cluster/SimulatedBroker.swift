@@ -72,7 +72,8 @@ public final class SimulatedBroker: SimulatedMachine {
     public override func launch(on platform: SimulatedPlatform, seed: UInt64) {
         (downSince, startedAt) = (nil, host.world.time)
         if listens {
-            _ = try? platform.listen(at: identity.address, options: StreamOptions(), handler: ProbeResponder())
+            let responder = ProbeResponder(nodes: nameServers)
+            _ = try? platform.listen(at: identity.address, options: StreamOptions(), handler: responder)
         }
         let agent = RegistrationAgent(
             platform: platform, identity: guise ?? identity, nameServers: nameServers, timings: timings,

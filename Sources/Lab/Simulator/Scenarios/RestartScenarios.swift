@@ -154,7 +154,7 @@ extension FaultScenario {
             stage.run(until: 400)
             run.expect(learned == 0, "learned from a node that was not ready")
             for node in 0..<3 {
-                judgeReadiness(run, stage, nodes: [node], startedAt: node == 0 ? 101 : 101 + lead, within: 45.1)
+                judgeReadiness(run, stage, nodes: [node], startedAt: node == 0 ? 101 : 101 + lead, within: 65.1)
             }
             run.expectAgreement(stage)
             run.add(stage.finish(healed: 101 + lead))

@@ -117,7 +117,8 @@ extension NameServer {
     /// `removeDue` must be called right after this instant; nil for never. Under Apache's rule everything waits for `scan`.
     public var nextDeadline: Instant? {
         guard detector.policy != .apache else { return nil }
-        let (timer, learned) = (detector.nextTimer?.advanced(byNanoseconds: -1), hearsay.nextExpiry?.due)
+        let timer = detector.nextTimer?.advanced(byNanoseconds: -1)
+        let learned = planted(.learnedForEver) ? nil : hearsay.nextExpiry?.due
         guard let timer, let learned else { return timer ?? learned }
         return min(timer, learned)
     }
