@@ -7,7 +7,8 @@ import Testing
     private static let broker = "broker-a:0"
 
     /// No test here lasts as long as the heartbeat timeout, so every removal is the detector's.
-    private static func cluster(_ modes: [String], groups: [String] = ["broker-a", "broker-b"]) throws -> GossipCluster {
+    private static func cluster(_ modes: [String], groups: [String] = ["broker-a", "broker-b"]) throws -> GossipCluster
+    {
         var plan = GossipCluster.Plan(modes: modes, groups: groups)
         plan.rhythm = Rhythm(heartbeat: 1_000, scan: 200, expiry: 120_000, routePoll: 300)
         return try GossipCluster.started(plan)

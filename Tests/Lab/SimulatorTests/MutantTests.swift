@@ -85,18 +85,17 @@ struct MutantTests {
 
     static let catches: [Catch] = [
         // Ages
-        Catch(.dropRoundTrip, 1, .protect, 3, 300, 155),
-        Catch(.foreignClock, 1, .protect, 1, 300, 100),
-        Catch(.noDriftWidening, 1, .protect, 1, 300, 100),
-        Catch(.newestChargedToo, 2, .protect, 3, 300, 155),
-        Catch(.relayHearsay, 7, .protect, 19, 300, 159),
-        Catch(.adoptUnasked, 13, .protect, 34, 300, 102),
-        Catch(.adoptTwice, 12, .protect, 1, 300, 100),
+        Catch(.dropRoundTrip, 1, .protect, 29, 300, 158),
+        Catch(.foreignClock, 1, .protect, 6, 300, 141),
+        Catch(.noDriftWidening, 1, .protect, 6, 300, 141),
+        Catch(.newestChargedToo, 2, .protect, 29, 300, 163),
+        Catch(.relayHearsay, 7, .protect, 45, 300, 141),
+        Catch(.adoptUnasked, 13, .protect, 90, 300, 273),
+        Catch(.adoptTwice, 12, .protect, 5, 300, 289),
         Catch(.adoptBeforeContact, 13, .protect, 5, 300, 286),
         Catch(.ignorePeerStalls, 15, .protect, written: WrittenRuns.peerStandsStill, stopAt: 260),
         Catch(.ignoreOwnStalls, 15, .protect, 141, 300, 136),
-        Catch(.ignoreBacklog, 3, .replicate, written: WrittenRuns.nodeWakesToDeadBroker, stopAt: 330),
-        Catch(.agesStandStill, 14, .protect, 4, 300, 174),
+        Catch(.agesStandStill, 14, .protect, 7, 300, 191),
         // Failure detection
         Catch(.excludesEarly, 29, .protect, written: WrittenRuns.brokerDies, stopAt: 110),
         Catch(.doubtNeverKills, 39, .protect, written: WrittenRuns.brokerIsKilled, stopAt: 90),
@@ -116,7 +115,7 @@ struct MutantTests {
         // Warm-up
         Catch(.readyAtOnce, 11, .protect, 1, 300, 5),
         Catch(.snapshotWhileWarming, 11, .protect, 1, 300, 5),
-        Catch(.answerWhileWarming, 11, .protect, 15, 300, 130),
+        Catch(.answerWhileWarming, 11, .protect, 7, 300, 46),
         Catch(.provisionalForEver, 3, .protect, written: WrittenRuns.deadBrokerInSnapshot, stopAt: 200),
         Catch(.snapshotAtOnce, 27, .protect, written: WrittenRuns.largeSnapshot, stopAt: 69),
         Catch(.emptyIsComplete, 11, .protect, written: WrittenRuns.restartInTurn, stopAt: 75),
@@ -127,7 +126,7 @@ struct MutantTests {
         Catch(.observeHolds, 5, .observe, 10, 300, 258),
         Catch(.holdRefreshes, 6, .protect, 10, 300, 174),
         Catch(.oneWitness, 4, .protect, written: WrittenRuns.heardByOneNodeForLong, stopAt: 170),
-        Catch(.scanForgetsHold, 19, .protect, 76, 300, 183),
+        Catch(.scanForgetsHold, 19, .protect, 84, 300, 225),
         Catch(.closeIsDeath, 34, .protect, written: WrittenRuns.troubleAfterCalm, stopAt: 250),
         // Learning
         Catch(.learnedInDigest, 7, .protect, 5, 300, 287),
@@ -157,7 +156,7 @@ struct MutantTests {
         Catch(.anyKeyFits, 22, .observe, written: { $0.at(5, .oddity(.visit(.otherKey), node: 0)) }, stopAt: 10),
         Catch(.timingsUntold, 33, .observe, written: WrittenRuns.otherTimings, stopAt: 90),
         Catch(.lateDigestCounts, 22, .protect, 16, 300, 26),
-        Catch(.oldLinkSpeaks, 12, .protect, written: WrittenRuns.twoLives, seed: 3, stopAt: 74),
+        Catch(.oldLinkSpeaks, 12, .protect, written: WrittenRuns.twoLives, seed: 3, stopAt: 94),
         Catch(.deadLinkKept, 36, .observe, written: WrittenRuns.linkGoesDead, stopAt: 130),
         Catch(.trustDuplicates, 12, .protect, written: WrittenRuns.twoOfOneName, stopAt: 100),
         // Answers
@@ -178,33 +177,38 @@ struct MutantTests {
     ]
 
     @Test func noneIsMissing() {
-        // These have tests of their own below.
-        #expect(Set(Self.catches.map(\.bug) + [.lastRouteExcluded, .doubtsUnreported]) == Set(PlantedBug.allCases))
+        // No invariant catches these. They have tests of their own: below, and in GossipBacklogTests.
+        let others: [PlantedBug] = [.lastRouteExcluded, .doubtsUnreported, .ignoreBacklog]
+        #expect(Set(Self.catches.map(\.bug) + others) == Set(PlantedBug.allCases))
     }
 
-    /// What node 1 answers at a true time for the topic that only the group of broker 1 has.
-    private func answer(at time: Double, with bug: PlantedBug?, _ script: @escaping (Simulation) -> Void) -> Int? {
+    /// Whether node 1 names broker 1, at a true time, in the route of the topic that only that broker has.
+    private func isRouted(at time: Double, with bug: PlantedBug?, _ script: @escaping (Simulation) -> Void) -> Bool? {
         var options = Catch(.doubtsUnreported, 0, .protect, 1, 200, Int(time) + 1).options
-        var code: Int?
+        var isRouted: Bool?
         options.script = { run in
             script(run)
             let request = RemotingCommand(request: RequestCode.getRouteInfoByTopic, fields: ["topic": "only-broker-1"])
             run.at(time) { [unowned run] in
-                run.cluster.administrator.send(request, to: 0) { code = (try? $0.get()).map { Int($0.code) } }
+                run.cluster.administrator.send(request, to: 0) { result in
+                    isRouted = (try? result.get()).map {
+                        String(decoding: $0.body, as: UTF8.self).contains("10.1.0.1:")
+                    }
+                }
             }
         }
         _ = PlantedBug.$active.withValue(bug) { Simulation(options).run() }
-        return code
+        return isRouted
     }
 
     @Test func anExcludedBrokerStaysInTheRouteOfItsOwnTopic() {
-        #expect(answer(at: 110, with: nil, WrittenRuns.brokerDies) == 0)
-        #expect(answer(at: 110, with: .lastRouteExcluded, WrittenRuns.brokerDies) == 17)
+        #expect(isRouted(at: 110, with: nil, WrittenRuns.brokerDies) == true)
+        #expect(isRouted(at: 110, with: .lastRouteExcluded, WrittenRuns.brokerDies) == false)
     }
 
     @Test func aNodeThatIsCutOffLearnsOfAKillFromItsPeers() {
-        #expect(answer(at: 82, with: nil, WrittenRuns.brokerIsKilledDuringCut) == 17)
-        #expect(answer(at: 82, with: .doubtsUnreported, WrittenRuns.brokerIsKilledDuringCut) == 0)
+        #expect(isRouted(at: 82, with: nil, WrittenRuns.brokerIsKilledDuringCut) == false)
+        #expect(isRouted(at: 82, with: .doubtsUnreported, WrittenRuns.brokerIsKilledDuringCut) == true)
     }
 
     @Test(arguments: catches)

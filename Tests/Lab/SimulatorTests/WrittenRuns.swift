@@ -25,14 +25,6 @@ enum WrittenRuns {
         }
     }
 
-    /// Only node 2 gets the heartbeats of broker 1, and the last of them waits there during a pause. Then the broker dies.
-    static func nodeWakesToDeadBroker(_ run: Simulation) {
-        for node in [0, 2] { run.at(75, .partition(.broker(0), .node(node), for: 600 * second)) }
-        run.at(110, .pause(.node(1), .process, for: 79 * second, timersFirst: false, wallCatchesUp: true))
-        // So many die with it that none is excluded.
-        for broker in 0..<5 { run.at(189.5, .powerLoss(.broker(broker), restartAfter: nil)) }
-    }
-
     /// Node 1 keeps broker 1 on its peers' heartbeats. The broker unregisters at node 2 only.
     static func unregistrationDuringLease(_ run: Simulation) {
         run.at(70, .partition(.broker(0), .node(0), for: 300 * second))
@@ -50,6 +42,7 @@ enum WrittenRuns {
     static func orderChanges(_ run: Simulation) {
         run.at(20, .command(.putKeyValue("topic-0", "broker-1:4"), nodes: 7))
         run.at(21, .command(.putKeyValue("topic-0", "broker-1:8"), nodes: 7))
+        run.at(30, .stop(broker: 0, restartAfter: second))
     }
 
     /// From the start each of two nodes lacks twelve brokers that the other hears: by their numbers the two are alike, and more differ

@@ -19,7 +19,9 @@ final class Bench {
     init(_ policy: DetectorPolicy, timeouts: DetectorTimeouts = .init(), otherHosts: UInt32 = 2) {
         detector = FailureDetector(policy: policy, timeouts: timeouts)
         handle(.connectedPeers(policy.isWatching ? 1 : 0))
-        for number in 0..<otherHosts { add(number + 100, host: "other-\(number)", timeout: .seconds(100_000), port: nil) }
+        for number in 0..<otherHosts {
+            add(number + 100, host: "other-\(number)", timeout: .seconds(100_000), port: nil)
+        }
         add(0, host: "10.0.0.1")
     }
 

@@ -21,7 +21,9 @@ import Testing
         #expect(bench.effects.count == 301, "the peers are not asked, and the state never changes")
     }
 
-    @Test(arguments: [DetectorPolicy.off, .apache]) func withoutGossipAHealthyBrokerIsLeftAlone(_ policy: DetectorPolicy) {
+    @Test(arguments: [DetectorPolicy.off, .apache]) func withoutGossipAHealthyBrokerIsLeftAlone(
+        _ policy: DetectorPolicy
+    ) {
         let bench = Bench(policy)
         run(bench) { bench.answer() }
         #expect(bench.effects.isEmpty)

@@ -19,7 +19,9 @@ import Testing
         let text = try! String(contentsOf: page, encoding: .utf8)
         let table = text.components(separatedBy: "| mode | from | events | to |")[1].components(separatedBy: "\n\n")[0]
         return table.split(separator: "\n").dropFirst(2).flatMap { line in
-            let cells = line.replacing("`", with: "").split(separator: "|").map { $0.trimmingCharacters(in: .whitespaces) }
+            let cells = line.replacing("`", with: "").split(separator: "|").map {
+                $0.trimmingCharacters(in: .whitespaces)
+            }
             return cells[0].components(separatedBy: ", ").map { mode in
                 Row(
                     policy: DetectorPolicy.allCases.first { "\($0)" == mode }!, from: BrokerState(rawValue: cells[1])!,

@@ -42,7 +42,10 @@ struct RandomMessages {
         case .signsRequest: .signsRequest(.init(nonce: word(), replicas: words(8)))
         case .signs: .signs(.init(echo: word(), clock: clock(), reports: (0..<number(5)).map { _ in signs() }))
         case .doubts:
-            .doubts(.init(reports: (0..<number(5)).map { _ in DoubtReport(replica: word(), doubt: Doubt.allCases[number(2)]) }))
+            .doubts(
+                .init(
+                    reports: (0..<number(5)).map { _ in DoubtReport(replica: word(), doubt: Doubt.allCases[number(2)]) }
+                ))
         }
     }
 

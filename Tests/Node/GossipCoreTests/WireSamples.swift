@@ -147,7 +147,9 @@ enum WireSamples {
                         signs: ReportedSigns(machineAge: .seconds(1 << 40), processAge: .seconds(1 << 40))),
                 ])),
         .doubts(
-            GossipMessage.Doubts(reports: [DoubtReport(replica: 0x77, doubt: .closed), DoubtReport(replica: 1, doubt: .refused)])),
+            GossipMessage.Doubts(reports: [
+                DoubtReport(replica: 0x77, doubt: .closed), DoubtReport(replica: 1, doubt: .refused),
+            ])),
     ]
 
     /// In the order of `WireVectors.frames`.

@@ -25,7 +25,8 @@ final class CoreNode {
         detector: consuming FailureDetector = FailureDetector()
     ) {
         core = NameServer(
-            name: "ns-1", software: "hearsay test", properties: properties, limits: limits, kv: kv, detector: detector, startedAt: now)
+            name: "ns-1", software: "hearsay test", properties: properties, limits: limits, kv: kv, detector: detector,
+            startedAt: now)
         if let hash { core.trackFirstHand(hash: hash) }
     }
 

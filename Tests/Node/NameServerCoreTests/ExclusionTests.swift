@@ -152,7 +152,9 @@ extension CoreNode {
         detect(.broker(id, .peer(.sign(.never, portAnswer: lastSign(of: id) + .nanoseconds(1)))))
     }
 
-    func include(_ id: BrokerID) { detect(.broker(id, .peer(.sign(lastSign(of: id) + .nanoseconds(1), portAnswer: nil)))) }
+    func include(_ id: BrokerID) {
+        detect(.broker(id, .peer(.sign(lastSign(of: id) + .nanoseconds(1), portAnswer: nil))))
+    }
 
     func exclude(_ registration: Registration) { exclude(.firstHand(token(of: registration)!)) }
     func include(_ registration: Registration) { include(.firstHand(token(of: registration)!)) }
