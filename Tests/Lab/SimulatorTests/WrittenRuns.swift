@@ -38,10 +38,10 @@ enum WrittenRuns {
         run.at(105, .kill(.broker(0), restartAfter: nil))
     }
 
-    /// The order of a topic is set, and changed before a broker has been told.
+    /// The orders of two topics are set, and a broker registers.
     static func orderChanges(_ run: Simulation) {
         run.at(20, .command(.putKeyValue("topic-0", "broker-1:4"), nodes: 7))
-        run.at(21, .command(.putKeyValue("topic-0", "broker-1:8"), nodes: 7))
+        run.at(21, .command(.putKeyValue("topic-1", "broker-1:8"), nodes: 7))
         run.at(30, .stop(broker: 0, restartAfter: second))
     }
 
