@@ -16,7 +16,8 @@ import Testing
 
     static let rows: [Row] = {
         let page = URL(filePath: #filePath).appending(path: "../../../../docs/failure-detection.md").standardized
-        let text = try! String(contentsOf: page, encoding: .utf8)
+        // Without rows, `everyStateIsReached` fails.
+        guard let text = try? String(contentsOf: page, encoding: .utf8) else { return [] }
         let table = text.components(separatedBy: "| mode | from | events | to |")[1].components(separatedBy: "\n\n")[0]
         return table.split(separator: "\n").dropFirst(2).flatMap { line in
             let cells = line.replacing("`", with: "").split(separator: "|").map {
