@@ -60,6 +60,25 @@ private func table(_ entries: String) -> String {
         #expect(fifo.order && !body.topics[0].order && body.topics[0].isUnderItsName)
     }
 
+    @Test(arguments: [
+        (#"{"message.type":"FIFO"}"#, true), (#"{"a":"FF","message.type":"FIFO","z":"F"}"#, true),
+        (#"{ "message.type" : "FIFO" }"#, true), (#"{"message.type":"NORMAL"}"#, false), ("{}", false),
+        (#"{"FIFOS":"NOT FIFO"}"#, false), (#"{"a":"F"}"#, false), ("null", false),
+    ])
+    func everyFormCarriesTheMessageType(attributes: String, isFIFO: Bool) throws {
+        let rest =
+            #""order":false,"perm":6,"readQueueNums":8,"topicFilterType":"SINGLE_TAG","topicName":"FIFO","#
+            + #""topicSysFlag":0,"writeQueueNums":8"#
+        // The fast reader needs some text behind the topic.
+        let padding = String(repeating: " ", count: 200)
+        let bodies = [
+            try registration(table(#""FIFO":{"attributes":\#(attributes),\#(rest)}\#(padding)"#)),
+            try registration(table(#""FIFO":{\#(rest),"attributes":\#(attributes)}"#)),
+            try registration(deflated(entries: ["FIFO 8 8 6 SINGLE_TAG \(attributes)"]), compressed: true),
+        ]
+        #expect(bodies.map { $0.topics.map(\.isFIFO) } == [[isFIFO], [isFIFO], [isFIFO]])
+    }
+
     @Test func encodedJSON() throws {
         let encoded = RegistrationBody.encode(
             topics: Sample.topics, dataVersion: Sample.version,

@@ -108,7 +108,7 @@ extension RegistrationBody {
     }
 }
 
-/// `TopicTest 8 8 6 SINGLE_TAG {"a":"b"}`: at least five fields with one space between them; the sixth is not needed.
+/// `TopicTest 8 8 6 SINGLE_TAG {"a":"b"}`: at least five fields with one space between them; the sixth has the attributes.
 private struct TopicEntry {
     private let text: UnsafeRawBufferPointer
     private var position = 0
@@ -133,6 +133,9 @@ private struct TopicEntry {
         topic.readQueueNums = read
         topic.writeQueueNums = write
         topic.perm = perm
+        if text.count - fields.position > 2 {
+            topic.readAttributes(UnsafeRawBufferPointer(rebasing: text[fields.position...]))
+        }
         return (topic, name)
     }
 

@@ -27,9 +27,22 @@ public struct PackedTopic: Hashable, Sendable {
     public var topicSysFlag: Int32 = 0
     /// Whether messages keep their order across broker failures.
     public var order = false
+    /// Whether its attribute `message.type` is `FIFO`.
+    public var isFIFO = false
 
+    /// Whether it was declared as ordered, in the way of 4.x or of 5.x.
+    public var isOrderedOrFIFO: Bool { order || isFIFO }
     /// Whether the key in the broker's table is the topic's name, as it should be.
     public var isUnderItsName: Bool { keyStart == nameStart }
+
+    /// Sets `isFIFO` from the JSON of the attributes. No other attribute has this value, so the JSON need not be parsed.
+    mutating func readAttributes(_ json: UnsafeRawBufferPointer) {
+        var place = json.place(of: UInt8(ascii: "F"), from: 0)
+        while place + 5 <= json.count, !isFIFO {
+            isFIFO = place > 0 && UnsafeRawBufferPointer(rebasing: json[place - 1..<place + 5]) == "\"FIFO\""
+            place = json.place(of: UInt8(ascii: "F"), from: place + 1)
+        }
+    }
 }
 
 /// A registration's body (protocol.md 2.4, 3.7), decoded.
@@ -83,7 +96,7 @@ public struct RegistrationBody: Hashable, Sendable {
         withNames { String(decoding: $0.part(topic.keyStart, topic.keyLength), as: UTF8.self) }
     }
 
-    /// The topics as owning values. Filter type and attributes are not kept and come out at their defaults.
+    /// The topics as owning values. The filter type is not kept, and of the attributes only the message type FIFO.
     public var topicConfigs: [TopicConfig] {
         topics.map { topic in
             var config = TopicConfig(
@@ -91,6 +104,7 @@ public struct RegistrationBody: Hashable, Sendable {
                 writeQueueNums: topic.writeQueueNums, perm: topic.perm)
             config.topicSysFlag = topic.topicSysFlag
             config.order = topic.order
+            if topic.isFIFO { config.attributes = ["message.type": "FIFO"] }
             return config
         }
     }

@@ -221,7 +221,10 @@ struct RegistrationJSON: ~Copyable {
         _ member: JSONText, _ topic: inout PackedTopic, _ name: inout JSONText?, _ reader: inout JSONReader
     ) throws(RemotingError) -> Bool {
         switch member {
-        case "attributes": try reader.skipValue()
+        case "attributes":
+            let start = reader.cursor
+            try reader.skipValue()
+            topic.readAttributes(UnsafeRawBufferPointer(start: start, count: reader.cursor - start))
         case "order": topic.order = try reader.readBoolean() ?? topic.order
         case "perm": topic.perm = try reader.readInt32() ?? topic.perm
         case "readQueueNums": topic.readQueueNums = try reader.readInt32() ?? topic.readQueueNums

@@ -69,6 +69,7 @@ struct UsualTopic {
     @inline(__always)
     private mutating func skipAttributes(before limit: UnsafePointer<UInt8>) -> Bool {
         if end.pointee != UInt8(ascii: "}") {
+            let start = end
             repeat {
                 guard skipString(before: limit), end.pointee == UInt8(ascii: ":") else { return false }
                 end += 1
@@ -76,6 +77,7 @@ struct UsualTopic {
                 end += 1
             } while end[-1] == UInt8(ascii: ",")
             end -= 1
+            topic.readAttributes(UnsafeRawBufferPointer(start: start, count: end - start))
         }
         guard end.pointee == UInt8(ascii: "}") else { return false }
         end += 1
