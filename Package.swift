@@ -285,7 +285,7 @@ let package = Package(
             resources: [.copy("Captures")]),
         tests(
             "EndToEndTests", ["Basics", "Remoting", "EventLoop", "LocalCluster", "TestSupport", "hearsay"],
-            exclude: ["cpp_client.py", "behind_nat.sh"]),
+            exclude: ["cpp_client.py", "behind_nat.sh", "probed_broker.py"]),
     ],
     swiftLanguageModes: [.v6]
 )

@@ -8,6 +8,8 @@ struct NodeView {
         var timeout: Int64
         var topics: Int64
         var isConnected: Bool
+        /// Whether its port is probed; nil where the node does not probe regularly.
+        var probe: String?
     }
 
     struct Event {
@@ -57,7 +59,7 @@ struct NodeView {
             brokers[name] = Broker(
                 address: broker["address"]?.text ?? "", age: try number("ageMillis", in: broker),
                 timeout: try number("timeoutMillis", in: broker), topics: try number("topics", in: broker),
-                isConnected: broker["connected"] == .boolean(true))
+                isConnected: broker["connected"] == .boolean(true), probe: broker["probe"]?.text)
         }
         events = try (json["events"]?.elements ?? []).map { event in
             Event(

@@ -8,7 +8,10 @@ struct Broker {
     private(set) var state = BrokerState.alive
     /// Whether it could be probed and has been silent for `DetectorTimeouts.suspect`.
     private(set) var isSilent = false
+    /// The same for `DetectorTimeouts.drain`.
+    private(set) var isDrainDue = false
     var excludedAt: Instant?
+    var isDrained = false
     var port: ListenPort
 
     /// The last heartbeat at this node.
@@ -244,14 +247,18 @@ struct Broker {
 
         let silentSince = step.policy.isWatching ? silentSince(step) : .distantFuture
         let suspectAt = silentSince + step.timeouts.suspect
-        let unreachableAt = silentSince + (planted(.excludesEarly) ? step.timeouts.suspect : step.timeouts.unreachable)
+        let drainAt = step.timeouts.drain.map { silentSince + $0 } ?? .distantFuture
+        var unreachableAt = planted(.excludesEarly) ? suspectAt : silentSince + step.timeouts.unreachable
+        if planted(.excludesLate) { unreachableAt = unreachableAt + .seconds(3) }
         isSilent = now >= suspectAt && (mayJudge || isSilent)
+        isDrainDue = now >= drainAt && (mayJudge || isDrainDue)
         if now >= unreachableAt, mayJudge || state == .unreachable {
             state = .unreachable
         } else {
             state = doubt?.deadline != nil ? .inDoubt : isSilent ? .suspect : .alive
         }
         next.add(suspectAt)
+        next.add(drainAt)
         next.add(unreachableAt)
         next.add(doubt?.deadline ?? .distantFuture)
         next.add(step.pause.graceEnd)

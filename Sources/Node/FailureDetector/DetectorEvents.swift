@@ -101,6 +101,8 @@ public enum DetectorEffect: Hashable, Sendable {
     case exclude(BrokerID)
     /// `FailureDetector.isExcluded` has become false.
     case include(BrokerID)
+    /// `FailureDetector.isDrained` has become true, or false again.
+    case drain(BrokerID, isOver: Bool)
     /// Its registration connection closed, and it stays.
     case survivedClose(BrokerID)
     /// Its timeout has passed at this node and it stays, or such a lease has ended with a heartbeat.

@@ -58,6 +58,9 @@ extension FailureDetector {
         excludedCount > 0 && brokers.contains(id) && brokers[id].isExcluded
     }
 
+    /// Whether the broker has been silent for `DetectorTimeouts.drain`, so that producers should send to other brokers.
+    public func isDrained(_ id: BrokerID) -> Bool { drainedCount > 0 && brokers.contains(id) && brokers[id].isDrained }
+
     /// Whether so many hosts are silent that nobody is excluded.
     public var isOutage: Bool { hosts.isOutage }
 

@@ -21,6 +21,9 @@ public struct DetectorTimeouts: Hashable, Sendable {
     /// How long a broker has to answer after a close or a refusal. Default 1 s. With 0, a broker is dead as soon as its
     /// registration connection closes.
     public var closeGrace: Duration = .seconds(1)
+    /// Silence after which a broker is drained until its next sign. At least 5 s, more than two probe intervals. Default nil:
+    /// never. It needs a policy that probes regularly.
+    public var drain: Duration?
 
     /// The least value of `unreachable`.
     public static let shortestUnreachable = Duration.seconds(5)
@@ -31,7 +34,7 @@ public struct DetectorTimeouts: Hashable, Sendable {
     /// Between two probes of one broker. 2 s, and less where `unreachable` would allow fewer than five probes.
     public var probeInterval: Duration { min(.seconds(2), unreachable / 5) }
     /// Silence after which a broker is suspect, and by which its port may lag behind its heartbeats. 10 s at most.
-    public var suspect: Duration { min(.seconds(10), unreachable / 2) }
+    public var suspect: Duration { min(.seconds(10), unreachable / 2, drain ?? unreachable) }
     /// How long a probe connection may take to open.
     public var dial: Duration { .seconds(10) }
 

@@ -18,6 +18,8 @@ public struct FailureDetector: ~Copyable {
     public private(set) var counters = DetectorCounters()
     /// How many brokers are excluded from routes now.
     public private(set) var excludedCount = 0
+    /// How many brokers are drained because they are silent.
+    public private(set) var drainedCount = 0
 
     var brokers = BrokerTable()
     var hosts: HostCensus
@@ -97,19 +99,33 @@ public struct FailureDetector: ~Copyable {
         if new == .expired, !brokers[id].isExcluded { counters.recordRemoval(after: step.now - brokers[id].lastSign) }
         if new == .dead || new == .expired { return remove(id, &step) }
         queue.setNoLater(ReplicaToken(number: id.number), due: due)
-        updateExclusion(id, &step)
+        updateRouting(id, &step)
     }
 
     private mutating func remove(_ id: BrokerID, _ step: inout Step) {
         brokers[id].port.closeAll(&step)
         if brokers[id].isSilent { hosts.setSilent(false, on: brokers[id].host) }
         if brokers[id].isExcluded { excludedCount -= 1 }
+        if brokers[id].isDrained { drainedCount -= 1 }
         hosts.remove(brokers[id].host)
         queue.remove(ReplicaToken(number: id.number))
         brokers.remove(id)
     }
 
-    // MARK: Exclusion
+    // MARK: Drain and exclusion
+
+    private mutating func updateRouting(_ id: BrokerID, _ step: inout Step) {
+        updateDrain(id, &step)
+        updateExclusion(id, &step)
+    }
+
+    private mutating func updateDrain(_ id: BrokerID, _ step: inout Step) {
+        let isWanted = brokers[id].isDrainDue && !hosts.isOutage
+        guard isWanted != brokers[id].isDrained else { return }
+        brokers[id].isDrained = isWanted
+        drainedCount += isWanted ? 1 : -1
+        step.effects.append(.drain(id, isOver: !isWanted))
+    }
 
     private mutating func updateExclusion(_ id: BrokerID, _ step: inout Step) {
         let isUnreachable = brokers[id].state == .unreachable
@@ -128,15 +144,15 @@ public struct FailureDetector: ~Copyable {
         step.effects.append(isWanted ? .exclude(id) : .include(id))
     }
 
-    /// While most hosts are silent the fault is more likely in the network than in the hosts, so nobody is excluded.
+    /// While most hosts are silent the fault is more likely in the network than in the hosts, so nobody is drained or excluded.
     private mutating func judgeOutage(_ step: inout Step) {
         guard let change = hosts.judge(now: step.now, grace: timeouts.resumeGrace) else { return }
         if change != .ending {
             step.effects.append(.outage(isOver: change == .ended, silentHosts: hosts.silentCount, hosts: hosts.count))
         }
-        for id in brokers.ids where brokers[id].state == .unreachable {
+        for id in brokers.ids where brokers[id].state == .unreachable || brokers[id].isDrainDue {
             // The other hosts may be back as well, and only not probed yet.
-            if change == .ending { brokers[id].ask(&step) } else { updateExclusion(id, &step) }
+            if change == .ending { brokers[id].ask(&step) } else { updateRouting(id, &step) }
         }
     }
 }

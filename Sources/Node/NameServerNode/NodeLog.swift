@@ -151,10 +151,11 @@ final class NodeLog {
     /// What an operator should look at is a warning; the rest is the cluster's ordinary life.
     private static func level(of kind: TableEvent.Kind) -> LogLevel {
         switch kind {
-        case .refused, .conflict, .contested, .expired, .connectionClosed, .closing, .held, .lateUnregister, .putAside:
+        case .refused, .conflict, .contested, .expired, .connectionClosed, .closing, .held, .lateUnregister, .putAside,
+            .autoDrained:
             .warning
         case .registered, .reregistered, .uncontested, .unregistered, .writePermissionWiped, .writePermissionAdded,
-            .topicDeleted,
+            .topicDeleted, .autoUndrained,
             .topicRegistered, .keyValueChanged, .propertiesChanged, .released, .broughtBack, .learned, .learnedDropped:
             .info
         }

@@ -41,6 +41,8 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     case noMassGuard
     /// A suspect broker is excluded.
     case excludesEarly
+    /// A silent broker is excluded a few seconds too late.
+    case excludesLate
     /// Exclusion leaves a topic without a route.
     case lastRouteExcluded
     /// A close or a refusal never ends a broker.

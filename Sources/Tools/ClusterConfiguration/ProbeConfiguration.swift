@@ -7,17 +7,22 @@ public struct ProbeConfiguration: Hashable, Sendable {
     /// Brokers that advertise an address in these networks are probed there, and not at the address that their registration came
     /// from. At most 64 blocks, default none.
     public var advertisedNetworks: [AddressBlock] = []
+    /// Silence after which a broker is drained until it answers again. 5 s to 1 h. Default nil: never.
+    public var drainAfter: Duration?
 
     /// The defaults above.
     public init() {}
 
     enum Key: String, SectionKey {
-        case enabled, advertisedNetworks
+        case enabled, advertisedNetworks, drainAfter
         static let section = "probes"
     }
 
     init(_ reader: MappingReader<Key>) {
         enabled = reader.boolean(.enabled, default: enabled)
         advertisedNetworks = reader.addressBlocks(.advertisedNetworks, limit: 64)
+        guard reader.isGiven(.drainAfter) else { return }
+        drainAfter = reader.duration(.drainAfter, in: .seconds(5) ... .seconds(3_600), default: .seconds(8))
+        if !enabled { reader.report(.drainAfter, "needs probes, but probes.enabled is false; remove one of the two") }
     }
 }

@@ -109,6 +109,7 @@ package struct Setting: Sendable {
         Setting("probes.advertisedNetworks", .afterRestart, .list) { cluster, _ in
             list(cluster.probes.advertisedNetworks) { "\($0)" }
         },
+        Setting("probes.drainAfter", .afterRestart) { cluster, _ in text(cluster.probes.drainAfter?.text) },
     ]
 
     private static let httpRows: [Setting] = [

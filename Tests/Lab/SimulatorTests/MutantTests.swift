@@ -98,6 +98,7 @@ struct MutantTests {
         Catch(.agesStandStill, 14, .protect, 7, 300, 191),
         // Failure detection
         Catch(.excludesEarly, 29, .protect, written: WrittenRuns.brokerDies, stopAt: 110),
+        Catch(.excludesLate, 30, .protect, written: WrittenRuns.brokerDies, stopAt: 110),
         Catch(.doubtNeverKills, 39, .protect, written: WrittenRuns.brokerIsKilled, stopAt: 90),
         Catch(.lifeIsNoVeto, 29, .protect, written: WrittenRuns.heardByOneNode, stopAt: 160),
         Catch(.asideForEver, 39, .protect, written: WrittenRuns.heardAgainElsewhere, stopAt: 140),

@@ -57,6 +57,7 @@ import Testing
         "gossip.gateUnknownTopics": ("gateUnknownTopics: false", "gateUnknownTopics: true"),
         "gossip.unreachableAfter": ("outageShare: 50", "outageShare: 50, unreachableAfter: 20s"),
         "probes.enabled": ("enabled: true", "enabled: false"), "probes.advertisedNetworks": ("[13.0.0.0/8]", "[]"),
+        "probes.drainAfter": ("[13.0.0.0/8]", "[13.0.0.0/8], drainAfter: 8s"),
         "http.connections": ("connections: 256", "connections: 255"),
         "http.eventStreams": ("eventStreams: 64", "eventStreams: 63"),
         "http.requestsPerSecond": ("requestsPerSecond: 50", "requestsPerSecond: 51"),

@@ -43,6 +43,12 @@ struct WrongGossipTests {
         .init(
             "more than all", pair + "  outageShare: 101\n",
             "c.yaml:6: gossip.outageShare: 101 is out of range; 0 to 100"),
+        .init(
+            "a drain after two probes", pair + "probes: {drainAfter: 4s}\n",
+            "c.yaml:6: probes.drainAfter: 4s is out of range; 5s to 1h"),
+        .init(
+            "a drain without probes", pair + "probes: {drainAfter: 8s, enabled: false}\n",
+            "c.yaml:6: probes.drainAfter: needs probes, but probes.enabled is false; remove one of the two"),
         .init("no witness", pair + "  witnesses: 0\n", "c.yaml:6: gossip.witnesses: 0 is out of range; 1 to 16"),
         .init("17 witnesses", pair + "  witnesses: 17\n", "c.yaml:6: gossip.witnesses: 17 is out of range; 1 to 16"),
         .init(

@@ -83,13 +83,14 @@ extension NameServer {
             directives.append(
                 .observed(identity(of: id), silence: new == .unreachable ? silence(of: id, arrival.now) : nil))
         case .exclude(let id):
-            exclusionChanged(id)
+            routingChanged(id)
             log(.putAside, id, "is excluded from routes: \(silence(of: id, arrival.now))", arrival, &directives)
         case .include(let id):
-            exclusionChanged(id)
+            routingChanged(id)
             if planted(.returnUntold) { return }
             let cause = detector.isOutage ? "too many hosts are silent to exclude it" : "it can be reached again"
             log(.broughtBack, id, "is back in the routes: \(cause)", arrival, &directives)
+        case .drain(let id, let isOver): drainChanged(id, isOver: isOver, arrival, &directives)
         case .survivedClose(let id):
             log(.closing, id, "stays although its connection closed: its process still runs", arrival, &directives)
         case .lease(let id, isOver: false):
@@ -118,8 +119,22 @@ extension NameServer {
         return report.silence == .processHung ? text + ", although its host accepts connections" : text
     }
 
+    private mutating func drainChanged(
+        _ id: BrokerID, isOver: Bool, _ arrival: Arrival, _ directives: inout [Directive]
+    ) {
+        // Nobody sends to a slave.
+        guard identity(of: id).id == 0 else { return }
+        routingChanged(id)
+        if isOver {
+            let cause = detector.isOutage ? "too many hosts are silent" : "it answers again"
+            log(.autoUndrained, id, "is no longer drained: \(cause)", arrival, &directives)
+        } else {
+            log(.autoDrained, id, "is drained automatically: \(silence(of: id, arrival.now))", arrival, &directives)
+        }
+    }
+
     /// Encoded routes of the broker's group are out of date. Routes with learned brokers are never cached.
-    private mutating func exclusionChanged(_ id: BrokerID) {
+    private mutating func routingChanged(_ id: BrokerID) {
         let tick = tables.tick()
         if id.isLearned || planted(.asideStaysInRoute) { return }
         tables.groups[tables.live[id.entry.index].group.index].changedAt = tick

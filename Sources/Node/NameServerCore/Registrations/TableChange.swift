@@ -127,6 +127,7 @@ extension TableChange.Former {
             readQueues: topic.readQueueNums, writeQueues: topic.writeQueueNums, permission: topic.perm,
             systemFlag: topic.topicSysFlag)
         guard topics.haveEntered, tables.entry(of: group, in: id)?.settings == said else { return false }
+        if topic.isOrderedOrFIFO, !tables.orderedTopics.contains(id) { return false }
         return image?.holds(ImageTopic(topic), of: id, version: version) ?? true
     }
 }

@@ -223,6 +223,7 @@ extension NameServer {
                     step.difference.count(change)
                     step.topics.append(id)
                 }
+                if topic.isOrderedOrFIFO { tables.markOrdered(step.topics[index], at: tick) }
             }
         }
         if step.difference.touchesTopics {

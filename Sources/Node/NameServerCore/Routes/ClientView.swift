@@ -1,10 +1,11 @@
 // The one step between the tables and what a client is told: address views and drained brokers.
 //
-//   queues ──▶ omit brokers without an outer address ──▶ clear the write bit of drained brokers ──▶ answer
+//   queues ──▶ omit brokers without an outer address ──▶ clear the write bit of silent, then of drained brokers ──▶ answer
 //
 // It only reads. Tables and gossip never hold an outer address, and a drained broker's entries stay as it registered them.
 
 import Basics
+import FailureDetector
 import Remoting
 
 /// A position in `NameServer.views`, or `mainPort`.
@@ -28,6 +29,7 @@ extension NameServer {
     func clientQueues(of topic: ShownTopic, zone: String?, view: ViewIndex) -> ContiguousArray<ShownQueue> {
         var queues = shownQueues(of: topic, zone: zone)
         if view != .mainPort { queues.removeAll { clientSlots(of: $0.group, view: view).isEmpty } }
+        if detector.drainedCount > 0, !mayBeOrdered(topic) { drainSilentBrokers(&queues) }
         if !drains.isEmpty { drain(&queues, by: drains) }
         return queues
     }
@@ -69,6 +71,37 @@ extension NameServer {
             if takesSends, !mark.isForced, last.map({ $0.since <= mark.since }) ?? true { last = (index, mark.since) }
         }
         if !hasOther, let last { queues[last.index].permission |= PermissionBits.write }
+    }
+
+    /// Clears the write bit of brokers whose master is silent, if another broker takes sends. One that an operator has drained
+    /// without force counts as such, because it gets the bit back.
+    private func drainSilentBrokers(_ queues: inout ContiguousArray<ShownQueue>) {
+        let hasOther = queues.contains {
+            $0.isWritable && hasMaster($0.group) && !isAutoDrained($0.group)
+                && drains[text(of: $0.group)]?.isForced != true
+        }
+        guard hasOther else { return }
+        for index in queues.indices where isAutoDrained(queues[index].group) {
+            queues[index].permission &= ~PermissionBits.write
+        }
+    }
+
+    /// Whether the failure detector has drained the group's master.
+    func isAutoDrained(_ group: ShownGroup) -> Bool {
+        if let id = group.firstHand, let slot = tables.groups[id.index].slot(0) {
+            return tables.live(cluster: slot.cluster, address: slot.address, group: id)
+                .map { detector.isDrained(.firstHand($0)) } ?? false
+        }
+        return group.learned.flatMap { hearsay.groups[$0.index].slot(0) }
+            .map { detector.isDrained(.learned($0.replica)) } ?? false
+    }
+
+    /// Whether moving sends to other queues could break an order that was promised. Gossip does not carry the message type, so a
+    /// topic that is only learned counts as ordered.
+    private func mayBeOrdered(_ topic: ShownTopic) -> Bool {
+        guard let id = topic.firstHand, tables.isTopic(id) else { return true }
+        return tables.orderedTopics.contains(id)
+            || keyValues[KeyValueStore.orderTopicNamespace, tables.topicNames.text(of: id)] != nil
     }
 
     /// The broker name as text.

@@ -5,6 +5,7 @@
 //     sinceUptime   also list the callers that have not asked again since this node was so many milliseconds old
 
 import Basics
+import FailureDetector
 import Remoting
 
 extension NameServer {
@@ -98,7 +99,12 @@ extension NameServer {
     /// How many brokers are marked as drained.
     public var drainedCount: Int { drains.count }
 
-    /// Adds the members `drained` and `wiped`, each if there is any.
+    /// The brokers that are drained because their master is silent, by name.
+    public var autoDrainedBrokers: [String] {
+        detector.drainedCount == 0 ? [] : sortedShownGroups().filter { isAutoDrained($0) }.map { text(of: $0) }
+    }
+
+    /// Adds the members `drained`, `autoDrained` and `wiped`, each if there is any.
     func encodeDrains(at wallTime: WallTime, to json: inout JSONWriter) {
         if !drains.isEmpty {
             json.member("drained", drains.sorted { $0.key < $1.key }.prefix(limits.brokers)) { json, drain in
@@ -110,7 +116,8 @@ extension NameServer {
                 }
             }
         }
-        let wiped = wipedBrokers
+        let (silent, wiped) = (autoDrainedBrokers, wipedBrokers)
+        if !silent.isEmpty { json.member("autoDrained", silent) }
         if !wiped.isEmpty { json.member("wiped", wiped) }
     }
 }

@@ -41,6 +41,8 @@ struct RouteTables: ~Copyable {
     var silence: SilenceOrder?
 
     var mappings: [TopicID: ContiguousArray<TopicMapping>] = [:]
+    /// The topics that any broker has registered as ordered or FIFO. A topic stays here until it loses its last broker.
+    var orderedTopics: Set<TopicID> = []
 
     /// Topic names in byte order as of the last listing, and new ones at its end.
     var topicDirectory = TopicDirectory<TopicKind>()

@@ -34,6 +34,10 @@ public struct TableEvent: Hashable, Sendable {
         case putAside
         /// They name it again.
         case broughtBack
+        /// A master has been silent for `probes.drainAfter`, and routes no longer offer it to producers.
+        case autoDrained
+        /// They offer it again.
+        case autoUndrained
         /// 205, or replicated.
         case writePermissionWiped
         /// 327, or replicated.

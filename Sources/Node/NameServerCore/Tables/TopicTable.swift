@@ -119,6 +119,11 @@ extension RouteTables {
         return .added
     }
 
+    /// Notes that a broker has registered the topic as ordered or FIFO.
+    mutating func markOrdered(_ id: TopicID, at tick: UInt64) {
+        if isTopic(id), orderedTopics.insert(id).inserted { topics[id.index].changedAt = tick }
+    }
+
     private mutating func topicAppeared(_ id: TopicID) {
         topicNames.retain(id)
         topicCount += 1
@@ -138,6 +143,7 @@ extension RouteTables {
             // An array that was emptied still holds its memory.
             topics[id.index].entries = []
             topicCount -= 1
+            orderedTopics.remove(id)
             topicDirectory.removed()
             topicNames.release(id)
         }

@@ -9,6 +9,8 @@ public struct ProbeOptions: Hashable, Sendable {
     /// A broker that advertises an address in one of these networks is probed there. Default none: a broker is probed at the
     /// address that its registration came from, so that a registration cannot make the node dial a third party.
     public var advertisedNetworks: [AddressBlock] = []
+    /// Silence after which a broker is drained until it answers again, in every gossip mode. At least 5 s. Default nil: never.
+    public var drainAfter: Duration?
     /// Probe connections open at the same time. Default 12,000: one for each of 10,000 brokers, and a second one for a fifth.
     public var connectionLimit = 12_000
 
@@ -34,14 +36,17 @@ extension FailureDetector {
         let gossip = options.gossip?.settings
         let mode = gossip?.mode ?? .off
         var timeouts = DetectorTimeouts()
+        timeouts.drain = options.probes.drainAfter
         if let gossip {
             let scaled = min(timeouts.unreachable, gossip.heartbeat * 34 / 30)
             timeouts.unreachable = max(DetectorTimeouts.shortestUnreachable, gossip.unreachableAfter ?? scaled)
             // Mode observe routes exactly as mode off does.
             if mode >= .protect { timeouts.closeGrace = gossip.closeGrace }
         }
+        // Without gossip a node probes regularly only if it is to drain silent brokers.
+        let isWatching = mode == .observe || timeouts.drain != nil
         let policy: DetectorPolicy =
-            options.removesAsStock ? .apache : mode == .off ? .off : mode == .observe ? .observe : .protect
+            options.removesAsStock ? .apache : mode >= .protect ? .protect : isWatching ? .observe : .off
         self.init(policy: policy, timeouts: timeouts, outageShare: gossip?.massShare ?? 50)
     }
 }

@@ -47,6 +47,7 @@ extension NodeOptions {
         views = cluster.views.map { $0.view(at: node) }
         probes.isEnabled = cluster.probes.enabled
         probes.advertisedNetworks = cluster.probes.advertisedNetworks
+        probes.drainAfter = cluster.probes.drainAfter
     }
 
     /// Listens there instead; the address list for clients says so, too.

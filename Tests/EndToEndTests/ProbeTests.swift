@@ -1,0 +1,88 @@
+// Where and how a node probes, over real TCP and against another program's TLS.
+
+import Glibc
+import TestSupport
+import Testing
+
+@Suite(.ownThread) struct ProbeTests {
+    private let directory = TemporaryDirectory()
+    private let ports: [PortReservation]
+
+    init() throws { ports = try (0..<3).map { _ in try PortReservation() } }
+
+    private func node(_ settings: String = "gossip: {mode: observe}", flags: [String] = []) throws -> ClusterMember {
+        let addresses = "listen: '\(ports[0].address)', http: '\(ports[1].address)', gossip: '\(ports[2].address)'"
+        try directory.write("nodes: [{name: a, \(addresses), dataDirectory: data}]\n\(settings)\n", to: "c.yaml")
+        let node = ClusterMember(
+            name: "a", reservation: ports[0],
+            arguments: ["serve", "--config", directory.file("c.yaml"), "--node", "a"] + flags,
+            greeting: "The Name Server boot success.")
+        try node.start()
+        return node
+    }
+
+    private func broker(_ name: String = "broker-a", _ options: String...) throws -> NodeProcess {
+        let script = Repository.path("Tests/EndToEndTests/probed_broker.py")
+        return try NodeProcess(
+            Repository.path(".build-python/bin/python3"), arguments: [script, "\(ports[0].port)", name] + options)
+    }
+
+    private func count(_ line: String, from broker: NodeProcess) -> Int { broker.outputLines.count { $0 == line } }
+
+    /// Waits until the broker has registered for longer than two probe intervals, and returns the node's `probe` field.
+    private func probeStatus(of broker: NodeProcess, at node: ClusterMember) throws -> String? {
+        try #require(poll(within: .seconds(90)) { count("registered 0", from: broker) > 25 }, "\(broker.errorText)")
+        return try node.view().brokers["broker-a:0"]?.probe
+    }
+
+    @Test func aBrokerThatRegistersOverTLSIsProbedOverOneTLSConnection() throws {
+        try TestAuthority("authority").issue("broker", into: directory)
+        let node = try node()
+        let broker = try broker("broker-a", "--tls", directory.file("broker.pem"), directory.file("broker.key"))
+        #expect(poll(within: .seconds(90)) { count("probe 46 {}", from: broker) >= 3 }, "\(broker.errorText)")
+        #expect(try node.view().brokers["broker-a:0"]?.probe == "probed")
+        #expect(count("connection", from: broker) == 1)
+    }
+
+    @Test func aBrokerThatLogsEveryProbeIsProbedOnce() throws {
+        let node = try node()
+        let broker = try broker("broker-a", "--acl")
+        #expect(try probeStatus(of: broker, at: node) == "accessControl")
+        #expect(count("probe 46 {}", from: broker) == 1)
+    }
+
+    @Test(arguments: [("[]", "noAnswer", 0), ("[127.0.0.2/32]", "probed", 1)])
+    func anAdvertisedAddressIsDialledOnlyInTheListedNetworks(networks: String, status: String, dials: Int) throws {
+        let node = try node("gossip: {mode: observe}\nprobes: {advertisedNetworks: \(networks)}")
+        let broker = try broker("broker-a", "--host", "127.0.0.2")
+        #expect(try probeStatus(of: broker, at: node) == status)
+        #expect(count("connection", from: broker) == dials)
+    }
+
+    @Test func noProbesDialsNobody() throws {
+        let node = try node(flags: ["--no-probes"])
+        let broker = try broker()
+        #expect(try probeStatus(of: broker, at: node) == "disabled")
+        #expect(count("connection", from: broker) == 0)
+    }
+
+    @Test(arguments: ["off", "protect"]) func aHungBrokerIsDrainedUntilItAnswers(mode: String) throws {
+        let node = try node("gossip: {mode: \(mode)}\nprobes: {drainAfter: 5s, advertisedNetworks: [127.0.0.0/8]}")
+        let brokers = [try broker(), try broker("broker-b", "--host", "127.0.0.2")]
+        func waitFor(_ expected: [Int64?]) throws -> Bool {
+            try poll(within: .seconds(90)) {
+                let answer = try node.connect().route("orders")
+                let queues = answer.code == 0 ? RouteQueue.byBroker(try answer.json()) : [:]
+                return ["broker-a", "broker-b"].map { queues[$0]?.perm } == expected
+            }
+        }
+        try #require(try waitFor([6, 6]))
+        try #require(try poll(within: .seconds(90)) { try node.view().brokers["broker-a:0"]?.probe == "probed" })
+        brokers[0].signal(SIGSTOP)
+        #expect(try waitFor([4, 6]))
+        brokers[0].signal(SIGCONT)
+        #expect(try waitFor([6, 6]))
+        let kinds = try node.view().events.filter { $0.broker == "broker-a:0" }.map(\.kind)
+        #expect(kinds.prefix(3) == ["registered", "autoDrained", "autoUndrained"])
+    }
+}

@@ -1,0 +1,73 @@
+"""A broker that registers every 200 ms and prints a line for each connection and probe at its listen port.
+
+usage: probed_broker.py NODE_PORT NAME [--host HOST] [--tls CERTIFICATE KEY] [--acl]
+
+It registers from 127.0.0.1 and listens at HOST. With --tls it speaks only TLS. With --acl it answers as ACL 1.0 does.
+"""
+
+import argparse
+import asyncio
+import json
+import socket
+import ssl
+import struct
+
+parser = argparse.ArgumentParser()
+parser.add_argument("node", type=int)
+parser.add_argument("name")
+parser.add_argument("--host", default="127.0.0.1")
+parser.add_argument("--tls", nargs=2)
+parser.add_argument("--acl", action="store_true")
+options = parser.parse_args()
+
+
+def frame(header, body=b""):
+    text = json.dumps({"language": "JAVA", "version": 479, **header}).encode()
+    return struct.pack(">II", 4 + len(text) + len(body), len(text)) + text + body
+
+
+async def receive(reader):
+    length, header = struct.unpack(">II", await reader.readexactly(8))
+    rest = await reader.readexactly(length - 4)
+    return json.loads(rest[:header]), rest[header:].decode()
+
+
+async def serve(reader, writer):
+    print("connection", flush=True)
+    denial = {"code": 1, "remark": "org.apache.rocketmq.acl.common.AclException: No accessKey is configured"}
+    while not reader.at_eof():
+        try:
+            header, body = await receive(reader)
+        except (asyncio.IncompleteReadError, ConnectionError):
+            break
+        print("probe", header["code"], body, flush=True)
+        writer.write(frame({"flag": 1, "opaque": header["opaque"], **(denial if options.acl else {"code": 0})}))
+    writer.close()
+
+
+async def main():
+    server = client = None
+    if options.tls:
+        server, client = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER), ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        server.load_cert_chain(*options.tls)
+        client.check_hostname, client.verify_mode = False, ssl.CERT_NONE
+    # The node may dial this port at 127.0.0.1, where no other test must get it.
+    reservation = socket.socket()
+    if options.host != "127.0.0.1":
+        reservation.bind(("127.0.0.1", 0))
+    listener = await asyncio.start_server(serve, options.host, reservation.getsockname()[1], ssl=server)
+    address = "{}:{}".format(*listener.sockets[0].getsockname())
+    fields = {"clusterName": "C", "brokerName": options.name, "brokerId": "0", "brokerAddr": address}
+    fields |= {"haServerAddr": address, "compressed": "false"}
+    topics = {name: {"topicName": name} for name in ["orders", "invoices"]}
+    table = {"dataVersion": {"counter": 1, "timestamp": 1}, "topicConfigTable": topics}
+    body = json.dumps({"topicConfigSerializeWrapper": table}).encode()
+    reader, writer = await asyncio.open_connection("127.0.0.1", options.node, ssl=client)
+    while True:
+        writer.write(frame({"code": 103, "flag": 0, "opaque": 1, "extFields": fields}, body))
+        header, _ = await receive(reader)
+        print("registered", header["code"], flush=True)
+        await asyncio.sleep(0.2)
+
+
+asyncio.run(main())
