@@ -37,13 +37,13 @@ import class Foundation.FileManager
         #expect(try comparison(source, docs).0 == .exit(0))
         let page = try #require(text(of: "\(docs)/comparison.md"))
         for part in [
-            "### Measured on 2027-01-02", "| storm | 4,321 | 1,234 |", "Other 7 2", "### Measured on 2026-12-18",
+            "### Commit `unknown`", "| storm | 4,321 (1.50) | 1,234 (5.50) |", "Other 7 2", "### Commit `542e848`",
         ] {
             #expect(page.contains(part), "\(part)")
         }
         #expect(try comparison("--check", source, docs).0 == .exit(0))
-        try directory.write("", to: "docs/comparison/speed-2027-01-02-shared.svg")
+        try directory.write("", to: "docs/comparison/speed-unknown-shared.svg")
         let (ending, said) = try comparison("--check", source, docs)
-        #expect(ending == .exit(1) && said.contains("speed-2027-01-02-shared.svg is not what"), "\(said)")
+        #expect(ending == .exit(1) && said.contains("speed-unknown-shared.svg is out of date"), "\(said)")
     }
 }
