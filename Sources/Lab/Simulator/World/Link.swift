@@ -32,11 +32,14 @@ final class Link {
     var disturbedAt: Int64 = 0
     /// When the line is free for the next byte.
     private(set) var busyUntil: Int64 = 0
+    /// Bytes that were sent over it, as `arrival` was given them.
+    private(set) var sentBytes = 0
 
     init(_ conditions: LinkConditions) { self.conditions = conditions }
 
     /// When `bytes` sent now arrive.
     func arrival(of bytes: Int, now: Int64, random: inout SeededGenerator) -> Int64 {
+        sentBytes += bytes
         let start = max(now, busyUntil)
         busyUntil = start + Int64(bytes) * 1_000_000_000 / conditions.bandwidth
         var arrival = busyUntil + conditions.latency

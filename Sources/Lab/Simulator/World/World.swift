@@ -129,6 +129,9 @@ public final class World {
         link(from: from, to: to).disturbedAt = time
     }
 
+    /// Bytes that one host has sent to another, including 60 bytes of headers for each write.
+    public func sentBytes(from: Host, to: Host) -> Int { link(from: from, to: to).sentBytes }
+
     /// Cuts one direction, or takes one cut back; packets already on the way are lost, too.
     public func cut(from: Host, to: Host, _ isCut: Bool) {
         link(from: from, to: to).cuts += isCut ? 1 : -1
