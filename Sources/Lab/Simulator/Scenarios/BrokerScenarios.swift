@@ -6,27 +6,29 @@ import GossipCore
 extension FaultScenario {
     static let brokerScenarios = [
         FaultScenario(
-            number: 2, name: "broker-killed", title: "kill -9 of a broker: its kernel ends every connection",
+            number: 2, name: "broker-killed", title: "a broker is killed, and its kernel closes its connections",
             limits: nil, script: brokerKilled),
         FaultScenario(
-            number: 3, name: "broker-power-loss", title: "a broker loses power: no node is told", limits: nil,
+            number: 3, name: "broker-power-loss", title: "a broker loses power, and its connections stay open",
+            limits: nil,
             script: brokerPowerLoss),
         FaultScenario(
-            number: 4, name: "cut-link", title: "the way from a broker to one node is cut for ever", limits: nil,
+            number: 4, name: "cut-link", title: "the link from a broker to one node is cut permanently", limits: nil,
             script: cutLink),
         FaultScenario(
-            number: 5, name: "healed-link", title: "the same, healed after 30, 90 and 300 s", limits: nil,
+            number: 5, name: "healed-link", title: "the link from a broker to one node is cut for 30, 90 and 300 s",
+            limits: nil,
             script: healedLink),
         FaultScenario(
             number: 6, name: "late-heartbeats",
-            title: "heartbeats to one node come 40 to 110 s late, over a link that loses 30 %", limits: nil,
+            title: "heartbeats to one node arrive 40 to 110 s late, with 30 % packet loss", limits: nil,
             script: lateHeartbeats),
         FaultScenario(
             number: 7, name: "reset-connection",
-            title: "a middlebox resets a connection; a node so slow that brokers hang up", limits: nil,
+            title: "a middlebox resets a connection; a node is so slow that brokers disconnect", limits: nil,
             script: resetConnection),
         FaultScenario(
-            number: 21, name: "flapping-link", title: "a link goes and comes, 5 to 60 s each, for 20 minutes",
+            number: 21, name: "flapping-link", title: "a link flaps for 20 minutes, in phases of 5 to 60 s",
             limits: nil, script: flappingLink),
     ]
 
@@ -40,9 +42,9 @@ extension FaultScenario {
             run.expect(changes.map(\.isServed) == [false], "node \(node + 1) saw \(changes)")
             slowest = max(slowest, (changes.first?.time ?? 999) - 100)
         }
-        run.note("gone everywhere after \(oneDecimal(slowest * 1_000)) ms")
-        run.expect(slowest < (run.protects ? 1.1 : 0.01), "gone after \(slowest) s only")
-        run.expect(stage.alarms().isEmpty, "\(stage.alarms().count) alarms about a death that all saw")
+        run.note("removed at all nodes after \(oneDecimal(slowest * 1_000)) ms")
+        run.expect(slowest < (run.protects ? 1.1 : 0.01), "removed only after \(slowest) s")
+        run.expect(stage.alarms().isEmpty, "\(stage.alarms().count) alarms about a failure that all nodes saw")
         run.add(stage.finish())
     }
 
@@ -58,10 +60,10 @@ extension FaultScenario {
             let expected: ClosedRange<Double> = run.protects ? 32...36 : 119.9...131.1
             run.expect(changes.count == 1 && expected.contains(after), "node \(node + 1) evicts after \(after) s")
             run.note(
-                "node \(node + 1) leaves it out \(oneDecimal(after)) s after its \(run.protects ? "power loss" : "last heartbeat")"
+                "node \(node + 1) stops serving the broker \(oneDecimal(after)) s after its \(run.protects ? "power loss" : "last heartbeat")"
             )
         }
-        run.expect(stage.alarms().isEmpty, "\(stage.alarms().count) alarms about a death that all saw")
+        run.expect(stage.alarms().isEmpty, "\(stage.alarms().count) alarms about a failure that all nodes saw")
         run.add(stage.finish())
     }
 
@@ -103,7 +105,7 @@ extension FaultScenario {
             run.expect(stage.alarms().isEmpty, "alarms without gossip")
         }
         if run.protects {
-            run.expect(changes.isEmpty, "evicted though two peers hear it: \(changes)")
+            run.expect(changes.isEmpty, "evicted although two peers receive its heartbeats: \(changes)")
         } else {
             let after = (changes.first?.time ?? 999) - heard
             run.expect(
@@ -111,7 +113,7 @@ extension FaultScenario {
                 "evicted \(after) s after its last heartbeat there")
             run.note("evicted \(oneDecimal(after)) s after the last heartbeat")
         }
-        for node in [0, 2] { run.expect(stage.changes(node, 0).isEmpty, "node \(node + 1) is not concerned") }
+        for node in [0, 2] { run.expect(stage.changes(node, 0).isEmpty, "node \(node + 1) should be unaffected") }
         run.add(measures)
     }
 
@@ -126,7 +128,7 @@ extension FaultScenario {
                 if run.protects {
                     run.expect(changes.isEmpty, "a gap: \(changes)")
                 } else {
-                    run.expect(changes.last?.isServed ?? true, "it does not come back: \(changes)")
+                    run.expect(changes.last?.isServed ?? true, "the broker does not return: \(changes)")
                     if length > 130 { run.expect(!changes.isEmpty, "kept beyond the timeout") }
                     run.note(changes.isEmpty ? "no gap" : "a gap of \(oneDecimal(measures.routeGap)) s")
                 }
@@ -189,7 +191,7 @@ extension FaultScenario {
         if run.protects {
             run.expect(changes.isEmpty, "the route flaps: \(changes)")
         } else {
-            run.note("the route goes \(changes.count { !$0.isServed }) times")
+            run.note("the broker leaves the routes \(changes.count { !$0.isServed }) times")
         }
         // One alarm in five minutes about one thing: what differs, between which two nodes, about which broker.
         let subjects = Dictionary(grouping: stage.alarms()) { line in

@@ -10,19 +10,21 @@ extension FaultScenario {
     static let contentScenarios = [
         FaultScenario(
             number: 18, name: "topic-churn",
-            title: "topics change all the time; registrations are lost; a topic is deleted",
-            limits: "5 changes a second instead of 100; residue is no kind of divergence of its own", script: topicChurn
+            title: "topics change continuously; registrations are lost; a topic is deleted",
+            limits: "5 changes per second; leftover topics are not reported as a separate divergence",
+            script: topicChurn
         ),
         FaultScenario(
             number: 19, name: "half-done-commands",
-            title: "WIPE_WRITE_PERM at 2 of 3 nodes; a key-value put at 1 of 3",
-            limits: "replicate: [kv, perm] and the quarantine of a node that was away for 8 days are not played",
+            title: "WIPE_WRITE_PERM reaches 2 of 3 nodes; a key-value write reaches 1 of 3",
+            limits: "does not cover replicate: [kv, perm], or a node that returns after 8 days",
             script: halfDoneCommands),
         FaultScenario(
             number: 20, name: "new-master",
-            title: "a broker is reinstalled (lower counter); its slave goes; 30 s and acting-master timings",
+            title:
+                "a broker is reinstalled with a lower DataVersion and its slave leaves, with normal and acting-master timings",
             limits:
-                "stateVersion is the broker controller's and is not played", script: newMaster),
+                "does not cover the broker controller's stateVersion", script: newMaster),
     ]
 
     private static func topicChurn(_ run: ScenarioRun) {
@@ -36,7 +38,7 @@ extension FaultScenario {
         let seen = stage.alarms(.content, after: 115).first.map { Double($0.time) / 1e9 - 115 }
         if run.gossips {
             run.expect(seen.map { $0 < 10 } ?? false, "content alarm after \(seen ?? 999) s")
-            run.note("the difference is told \(oneDecimal(seen ?? 999)) s after the cut")
+            run.note("the divergence is reported \(oneDecimal(seen ?? 999)) s after the cut")
         }
         stage.run(until: 200)
         let agreed = stage.agreedSince
@@ -58,7 +60,8 @@ extension FaultScenario {
             codes.sorted() == [ResponseCode.success, ResponseCode.topicNotExist], "the deleted topic: codes \(codes)")
         if run.gossips {
             run.expect(
-                !stage.alarms(.permission, after: 200).isEmpty, "nobody tells that the topic was deleted at one node")
+                !stage.alarms(.permission, after: 200).isEmpty, "no node reports that the topic was deleted at one node"
+            )
         }
         run.add(before)
     }
@@ -70,8 +73,8 @@ extension FaultScenario {
         stage.run(until: 200)
         for (kind, time) in [(DivergenceKind.permission, 100.0), (.keyValue, 120)] where run.gossips {
             let seen = stage.alarms(kind, after: time).first.map { Double($0.time) / 1e9 - time } ?? 999
-            run.note("\(kind.name) told after \(oneDecimal(seen)) s")
-            run.expect(seen <= 7.5, "\(kind.name) told after \(seen) s")
+            run.note("\(kind.name) reported after \(oneDecimal(seen)) s")
+            run.expect(seen <= 7.5, "\(kind.name) reported after \(seen) s")
         }
         // Nobody but the operator changes anything, in any mode, unless it is asked for.
         var values: [Int: String?] = [:]

@@ -6,17 +6,20 @@ import GossipCore
 extension FaultScenario {
     static let departureScenarios = [
         FaultScenario(
-            number: 8, name: "split-brain", title: "nodes split into {1} and {2, 3} for 300 s, brokers seen by halves",
+            number: 8, name: "split-brain",
+            title: "the nodes are partitioned into {1} and {2, 3} for 300 s, with brokers on both sides",
             limits: nil, script: splitBrain),
         FaultScenario(
-            number: 9, name: "isolated-node", title: "one node is cut off from everybody for 300 s", limits: nil,
+            number: 9, name: "isolated-node", title: "one node is cut off from all nodes and brokers for 300 s",
+            limits: nil,
             script: isolatedNode),
         FaultScenario(
             number: 10, name: "lost-goodbye", title: "UNREGISTER_BROKER reaches one node only",
-            limits: "applyUnregister is not there: the other two keep their own entries to their end",
+            limits: "without applyUnregister: the other two nodes keep their entries until these expire",
             script: lostGoodbye),
         FaultScenario(
-            number: 11, name: "racing-goodbye", title: "a goodbye races heartbeats; a broker restarts at once",
+            number: 11, name: "racing-goodbye",
+            title: "an unregistration races with heartbeats; a broker restarts at once",
             limits: nil, script: racingGoodbye),
     ]
 
@@ -36,7 +39,7 @@ extension FaultScenario {
         }
         stage.run(until: 700)
         let back = stage.cluster.truth.changes.filter { $0.isServed }.map { Double($0.time) / 1e9 }.max() ?? 0
-        run.note("all served everywhere \(oneDecimal(back - 400)) s after the end of the split")
+        run.note("all nodes serve all brokers \(oneDecimal(back - 400)) s after the end of the partition")
         run.expect(back < 440, "back at \(back)")
         let learned = (0..<3).map { stage.count(\.learned, of: $0) }
         if run.mode == .replicate { run.note("learned from peers: \(learned)") }
@@ -53,17 +56,21 @@ extension FaultScenario {
             let gone = stage.changes(1, broker).first
             run.expect(
                 gone.map { !$0.isServed && $0.time < 232 } ?? false, "b-\(broker + 1): \(stage.changes(1, broker))")
-            for node in [0, 2] { run.expect(stage.changes(node, broker).isEmpty, "node \(node + 1) is not concerned") }
+            for node in [0, 2] {
+                run.expect(stage.changes(node, broker).isEmpty, "node \(node + 1) should be unaffected")
+            }
         }
         let states = stage.warnings.filter { $0.metadata["event"] == "state" && $0.text.contains("isolated") }
         if run.gossips {
-            run.expect(!states.isEmpty, "the node does not say that it is isolated")
+            run.expect(!states.isEmpty, "the node does not report that it is isolated")
             if let first = states.first {
-                run.note("isolated, it says after \(oneDecimal(Double(first.time) / 1e9 - 100)) s")
+                run.note("the node reports its isolation after \(oneDecimal(Double(first.time) / 1e9 - 100)) s")
             }
         }
         stage.run(until: 600)
-        for broker in 0..<3 { run.expect(stage.cluster.truth.views[1][broker].isServed, "b-\(broker + 1) stays away") }
+        for broker in 0..<3 {
+            run.expect(stage.cluster.truth.views[1][broker].isServed, "b-\(broker + 1) does not return")
+        }
         run.expectAgreement(stage)
         run.add(stage.finish(healed: 400))
     }
@@ -74,14 +81,16 @@ extension FaultScenario {
         stage.at(101, .stop(broker: 0, restartAfter: nil))
         stage.run(until: 600)
         let first = stage.changes(0, 0)
-        run.expect(first.count == 1 && first[0].time < 101.1, "node 1, which was told, saw \(first)")
+        run.expect(first.count == 1 && first[0].time < 101.1, "node 1, which received the unregistration, saw \(first)")
         for node in [1, 2] {
             let changes = stage.changes(node, 0)
             let heard = 100.0
             run.expect(
                 changes.count == 1 && changes[0].time < heard + 131.1,
-                "node \(node + 1), which was not told, saw \(changes)")
-            run.note("node \(node + 1) drops it \(oneDecimal((changes.first?.time ?? 999) - 101)) s after the goodbye")
+                "node \(node + 1), which missed the unregistration, saw \(changes)")
+            run.note(
+                "node \(node + 1) removes the broker \(oneDecimal((changes.first?.time ?? 999) - 101)) s after the unregistration"
+            )
         }
         let kept = run.gossips ? stage.alarms(.missingHere, .missingThere).count : 1
         run.expect(kept > 0, "no alarm about the entries that stay")
@@ -106,7 +115,7 @@ extension FaultScenario {
             restart.run(until: 300)
             for node in 0..<3 {
                 let changes = restart.changes(node, 0)
-                run.expect(changes.last?.isServed ?? true, "node \(node + 1): it does not come back: \(changes)")
+                run.expect(changes.last?.isServed ?? true, "node \(node + 1): the broker does not return: \(changes)")
                 let back = changes.last?.time ?? 100
                 run.expect(back < 100 + pause + 3, "node \(node + 1): back at \(back)")
                 let early = changes.contains { $0.isServed && $0.time < 100 + pause }

@@ -2,11 +2,11 @@ import Basics
 import GossipCore
 import NameServerNode
 
-// The scenarios of gossip.md section 4: each is a script in virtual time, with what is expected of each mode.
+// The scenarios of simulator.md: each is a script in virtual time, with what is expected of each mode.
 
 /// One scenario: what goes wrong, and what must come of it in each mode.
 public struct FaultScenario: Sendable {
-    /// Its number in gossip.md section 4.
+    /// Its number in simulator.md.
     public let number: Int
     /// A word for the command line.
     public let name: String

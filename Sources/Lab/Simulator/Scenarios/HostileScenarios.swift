@@ -9,13 +9,14 @@ extension FaultScenario {
     static let hostileScenarios = [
         FaultScenario(
             number: 22, name: "hostile-peers",
-            title: "wrong key, other label, replayed and damaged frames, two nodes of one name, a liar with the key",
+            title:
+                "wrong key or label, replayed and damaged frames, duplicate node names, a lying peer that has the key",
             limits:
-                "another key shows as another salt: TLS is tested with real sockets; 10 million frames are the fuzzer's",
+                "a wrong key is modelled as a wrong salt; TLS and fuzzing have their own tests",
             script: hostilePeers),
         FaultScenario(
             number: 25, name: "mixed-versions",
-            title: "nodes change from off to this mode one after the other; a peer speaks a later version, too",
+            title: "nodes switch from off to this mode one by one; a peer uses a newer protocol version",
             limits: nil, script: mixedVersions),
     ]
 
@@ -51,13 +52,15 @@ extension FaultScenario {
             stage.at(100, .partition(.broker(1), .node(1), for: ns(500)))
             stage.run(until: 400)
             for node in 0..<3 where run.gossips {
-                run.expect(stage.count(\.refusedLinks, of: node) > 0, "node \(node + 1) refuses nobody")
+                run.expect(stage.count(\.refusedLinks, of: node) > 0, "node \(node + 1) refuses no connection")
                 let told = stage.alarms(.configuration, at: node, after: 0)
-                run.expect(!told.isEmpty, "node \(node + 1) does not say what does not fit")
+                run.expect(!told.isEmpty, "node \(node + 1) does not report the mismatch")
             }
             // What only the stranger hears is proven to nobody; what a true peer hears is.
-            for node in [0, 1] { run.expect(!stage.cluster.truth.views[node][1].isServed, "a stranger was believed") }
-            if run.protects { run.expect(stage.cluster.truth.views[1][0].isServed, "the true peer was not believed") }
+            for node in [0, 1] {
+                run.expect(!stage.cluster.truth.views[node][1].isServed, "an unauthorized peer was trusted")
+            }
+            if run.protects { run.expect(stage.cluster.truth.views[1][0].isServed, "the real peer was not trusted") }
             run.add(stage.finish())
         }
     }
@@ -102,7 +105,7 @@ extension FaultScenario {
         stage.run(until: 100)
         let end = refused()
         let counted = end.0 + end.1 - start.0 - start.1
-        run.note("\(counted) of \(attempts.count) forged beginnings refused and counted")
+        run.note("\(counted) of \(attempts.count) forged handshakes refused and counted")
         run.expect(counted >= attempts.count - 1, "only \(counted) of \(attempts.count) were counted")
         for node in 0..<3 {
             let after = cluster.nodes[node].node?.inspectTables { $0.served } ?? []
@@ -116,7 +119,7 @@ extension FaultScenario {
     private static func twins(_ run: ScenarioRun) {
         guard run.gossips else { return }
         let stage = run.stage(
-            "two of one name", settled: 60, change: { $0.nodes = 4 },
+            "duplicate name", settled: 60, change: { $0.nodes = 4 },
             prepare: { cluster in
                 cluster.nodes[3].adjust = { options in
                     options.gossip?.settings.node = "ns-2"
@@ -128,8 +131,8 @@ extension FaultScenario {
         stage.at(100, .partition(.broker(0), .node(2), for: ns(600)))
         stage.run(until: 400)
         let told = stage.alarms(.duplicateID, after: 0)
-        run.expect(!told.isEmpty, "nobody says that two nodes have one name")
-        run.note("two nodes of one name told \(told.count) times")
+        run.expect(!told.isEmpty, "no node reports the duplicate name")
+        run.note("the duplicate name is reported \(told.count) times")
         run.add(stage.finish())
     }
 
@@ -157,12 +160,14 @@ extension FaultScenario {
         stage.run(until: 500)
         let kept = (0..<4).filter { stage.cluster.truth.views[$0][0].isServed }
         if witnesses == 1 {
-            run.note("one liar keeps a dead broker at \(kept.count) of 4 nodes when one witness is enough")
+            run.note("one lying peer keeps a dead broker at \(kept.count) of 4 nodes when one witness is enough")
             let told = stage.alarms(.lateHere).count
-            run.expect(told > 0, "nobody tells that only one peer hears it")
+            run.expect(told > 0, "no node reports that only one peer reaches the broker")
             return
         }
-        run.expect(kept.isEmpty, "one liar keeps a dead broker at \(kept.count) nodes though two witnesses are wanted")
+        run.expect(
+            kept.isEmpty,
+            "one lying peer keeps a dead broker at \(kept.count) nodes although two witnesses are required")
         run.add(stage.finish(detectedFrom: 100))
     }
 
@@ -247,9 +252,10 @@ extension FaultScenario {
         for node in 0..<3 {
             let peer = stage.status(of: node)?.peers.first { $0.name == "ns-4" }
             run.expect(
-                peer?.isConnected == true && peer?.exchanges ?? 0 > 60, "node \(node + 1) does not take part with it")
+                peer?.isConnected == true && peer?.exchanges ?? 0 > 60,
+                "node \(node + 1) does not gossip with the newer peer")
             run.expect(
-                stage.count(\.malformedFrames, of: node) == 0, "node \(node + 1) takes later frames for malformed")
+                stage.count(\.malformedFrames, of: node) == 0, "node \(node + 1) treats newer frames as malformed")
         }
         run.expect(stage.alarms(after: 0).isEmpty, "alarms: \(stage.alarms(after: 0).map(\.text))")
     }

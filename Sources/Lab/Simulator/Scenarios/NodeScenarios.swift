@@ -8,16 +8,18 @@ extension FaultScenario {
         FaultScenario(
             number: 15, name: "paused-machine",
             title:
-                "a node's machine stands still for 10 minutes, its clock with it or not; another node restarts meanwhile",
+                "a node's host pauses for 10 minutes, with or without its clock; another node restarts meanwhile",
             limits: "after a suspend with a running clock all connections are dead until the brokers reconnect",
             script: pausedMachine),
         FaultScenario(
             number: 16, name: "wrong-clocks",
-            title: "wall clock steps of an hour, drift of 500 ppm, and 5,000 ppm, beyond what is assumed", limits: nil,
+            title:
+                "wall clocks jump by an hour; clocks drift by 500 ppm, and by 5,000 ppm, which exceeds the assumed bound",
+            limits: nil,
             script: wrongClocks),
         FaultScenario(
             number: 17, name: "bad-gossip-links",
-            title: "between nodes: stalls up to 60 s, doubled and overtaking frames, half-open connections",
+            title: "gossip links stall for up to 60 s, duplicate and reorder frames, and become half-open",
             limits: nil,
             script: badGossipLinks),
     ]
@@ -45,13 +47,13 @@ extension FaultScenario {
             let evicted = [1, 2].filter { broker in stage.changes(1, broker).contains { !$0.isServed && $0.time >= 700 }
             }
             if run.protects {
-                run.expect(evicted.isEmpty, "the resumed node evicts \(evicted.count) living brokers")
+                run.expect(evicted.isEmpty, "the resumed node evicts \(evicted.count) live brokers")
             } else {
-                run.note("the resumed node evicts \(evicted.count) of 2 living brokers")
+                run.note("the resumed node evicts \(evicted.count) of 2 live brokers")
             }
             let own = stage.changes(1, 0).last { !$0.isServed }?.time
             run.note(
-                "the resumed node drops the dead broker \(own.map { oneDecimal($0 - 700) } ?? "-") s after it went on")
+                "the resumed node drops the dead broker \(own.map { oneDecimal($0 - 700) } ?? "-") s after resuming")
             // With a clock that stood still, a timeout and a scan. Otherwise as soon as it has left a probe unanswered.
             let limit = pause == .machine(clockRuns: false) ? 132.0 : 1.1
             run.expect((own ?? 9_999) < 700 + limit, "the resumed node keeps the dead broker")
@@ -114,7 +116,7 @@ extension FaultScenario {
                 let last = stage.changes(node, broker).last
                 run.expect(
                     last.map { !$0.isServed && $0.time < heard + 131.1 } ?? false,
-                    "node \(node + 1): b-\(broker + 1), last heard at \(heard): \(stage.changes(node, broker))")
+                    "node \(node + 1): b-\(broker + 1), last heartbeat at \(heard): \(stage.changes(node, broker))")
             }
         }
         run.expectAgreement(stage)

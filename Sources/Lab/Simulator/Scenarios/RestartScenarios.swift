@@ -9,13 +9,14 @@ extension FaultScenario {
     static let restartScenarios = [
         FaultScenario(
             number: 12, name: "restarted-node", title: "a node restarts with empty tables; unknown topics are gated",
-            limits: "9 brokers of 5 topics; 10,000 of 80 topics are the benchmark's", script: restartedNode),
+            limits: "9 brokers with 5 topics; the benchmarks cover 10,000 brokers with 80 topics", script: restartedNode
+        ),
         FaultScenario(
             number: 13, name: "rolling-restart",
             title: "nodes restart in turn, every 10 s and every 60 s, with a dead broker in their tables", limits: nil,
             script: rollingRestart),
         FaultScenario(
-            number: 14, name: "all-restart", title: "all nodes restart together; or one of them 20 s earlier",
+            number: 14, name: "all-restart", title: "all nodes restart together, or one of them 20 s earlier",
             limits: nil,
             script: allRestart),
     ]
@@ -38,7 +39,9 @@ extension FaultScenario {
         judgeReadiness(run, stage, nodes: [1], startedAt: 101, within: run.protects ? 2 : 45.1)
         run.expect(measures.routeGap < 31, "a gap of \(measures.routeGap) s")
         for broker in 0..<9 {
-            for node in [0, 2] { run.expect(stage.changes(node, broker).isEmpty, "node \(node + 1) is not concerned") }
+            for node in [0, 2] {
+                run.expect(stage.changes(node, broker).isEmpty, "node \(node + 1) should be unaffected")
+            }
         }
         run.add(measures)
         // The same while no broker can reach it for 44 s: only warm-up knows anything. (In protect it forgets after 60 s.)
@@ -66,9 +69,9 @@ extension FaultScenario {
         }
         let missing = stage.answers.reduce(0) { $0 + $1.topicNotExist }
         if run.protects {
-            run.expect(missing == 0, "\(missing) times \"topic does not exist\" for topics that do")
+            run.expect(missing == 0, "\(missing) times \"topic does not exist\" for existing topics")
         } else {
-            run.note("\(missing) times \"topic does not exist\" for topics that do")
+            run.note("\(missing) times \"topic does not exist\" for existing topics")
         }
     }
 

@@ -8,19 +8,19 @@ import NameServerNode
 extension FaultScenario {
     static let scaleScenarios = [
         FaultScenario(
-            number: 1, name: "quiet", title: "nothing happens but jitter: no alarm, no repair, idle bytes only",
-            limits: "12 brokers for 10 minutes, long 60 brokers for 24 hours; 10,000 brokers are the benchmark's",
+            number: 1, name: "quiet", title: "no fault, only network jitter",
+            limits: "12 brokers for 10 minutes; with --long, 60 brokers for 24 hours",
             script: quiet),
         FaultScenario(
             number: 23, name: "registration-storm",
             title: "all brokers register at once, a node restarts and many registrations differ",
             limits:
-                "60 brokers, long 600; response times under load are the benchmark's: the simulator has no CPU cost",
+                "60 brokers, or 600 with --long; the simulator does not model CPU time",
             script: storm),
         FaultScenario(
             number: 24, name: "overlay",
-            title: "nodes that list 6 peers each; 20 % of gossip frames lost, 10 % of nodes crash",
-            limits: "24 nodes, long 200, without relaying, which is not there: each node compares with those it lists",
+            title: "each node has 6 peers; 20 % of gossip frames are lost, and 10 % of nodes crash",
+            limits: "24 nodes, or 200 with --long; nodes do not relay, so each compares only with its own peers",
             script: overlay),
     ]
 
@@ -37,14 +37,14 @@ extension FaultScenario {
         run.expect(measures.alarms == 0, "\(measures.alarms) alarms: \(stage.alarms().map(\.text).prefix(3))")
         run.expect(
             stage.warnings.allSatisfy { $0.time < 120_000_000_000 }, "warnings: \(stage.warnings.last?.text ?? "")")
-        run.expect(measures.routeGap == 0 && measures.falseEviction == 0, "somebody was not served")
+        run.expect(measures.routeGap == 0 && measures.falseEviction == 0, "a live broker was not served")
         for node in 0..<3 where run.gossips {
             run.expect(
-                stage.count(\.reconciliations, of: node) == repairs[node], "node \(node + 1) worked a difference out")
+                stage.count(\.reconciliations, of: node) == repairs[node], "node \(node + 1) ran a reconciliation")
         }
         let perLink = Double(measures.gossipBytes) / length / 3
-        run.note("\(oneDecimal(perLink)) bytes of frames a second and peer link")
-        run.expect(perLink < 500, "\(perLink) bytes a second and link")
+        run.note("\(oneDecimal(perLink)) bytes of frames per second and peer link")
+        run.expect(perLink < 500, "\(perLink) bytes per second and link")
         run.add(measures)
     }
 
