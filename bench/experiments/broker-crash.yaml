@@ -1,8 +1,9 @@
 name: broker-crash
-title: A broker is killed, and its kernel says so
+title: A master is killed
 question: >
-  The master of broker-a is killed with kill -9 and is back after two minutes. Its connections end with a FIN, so that
-  nodes know at once. Does gossip make them slower to believe it?
+  The master of broker-a is killed with kill -9 and restarts after two minutes. Its kernel closes the connections.
+  Does gossip delay its removal?
+answer: [deadServed, sendsRetried]
 duration: 5m
 
 brokers:
@@ -21,9 +22,9 @@ faults:
 
 checks:
   - zombies: 0
-  # A death that all nodes saw is no difference.
+  # A failure that all nodes see is not a divergence.
   - alarms: 0
-  # Clients find the other broker on their own (S6), with or without gossip.
+  # Clients retry at the other broker, with or without gossip.
   - sendsFailed: 0
-  - falseEvictions: 15s
+  - brokerMissing: 15s
   - timeToConverge: 45s

@@ -1,8 +1,9 @@
 name: broker-power-loss
-title: A broker loses power, and nobody is told
+title: A master loses power
 question: >
-  No FIN, no reset: the master of broker-a just falls silent, for five minutes. RocketMQ drops it two minutes after its last
-  heartbeat. How much earlier do nodes that compare? And does none keep it alive, told by the others that it was heard?
+  The master of broker-a loses power for five minutes, so no connection is closed. How long does it stay in the
+  routes, and how many sends must be retried?
+answer: [deadServed, sendsRetried]
 duration: 8m
 
 brokers:
@@ -20,8 +21,8 @@ faults:
     powerLoss: broker-a:0
 
 checks:
-  # Never later than its timeout and one scan, whatever peers say.
+  # Gossip never keeps a dead broker beyond its timeout.
   - zombies: 0
   - alarms: 0
-  - falseEvictions: 15s
+  - brokerMissing: 15s
   - timeToConverge: 45s

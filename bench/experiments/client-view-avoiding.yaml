@@ -1,8 +1,9 @@
 name: client-view-avoiding
-title: A master loses power, seen by clients with fault avoidance and slave reads
+title: A master loses power; clients use fault avoidance and read from slaves
 question: >
-  Routes name a dead broker for two minutes, or for half a minute where nodes compare, and clients hold them until they pull again. How many sends fail or
-  need another try in that time, and does a consumer get what the dead master had not delivered yet? Compare with client-view-plain.
+  The master of broker-a loses power while the consumer lags behind. How many sends are retried, and how many messages
+  stay unread? Compare with client-view-plain.
+answer: [sendsRetried, unread]
 duration: 4m
 
 brokers:
@@ -14,16 +15,16 @@ clients:
   producers: {count: 4, rate: 5, avoidFaults: true}
   consumers: {count: 1, readFromSlaves: true}
 
-arms: [off, protect]
+arms: [stock, off, protect]
 
 faults:
-  # The consumer falls behind with what broker-a has, and then broker-a's master loses power.
+  # The consumer falls behind on broker-a before the master fails.
   - {at: 50s, for: 15s, cut: consumers <-> broker-a:0}
   - {at: 60s, powerLoss: broker-a:0}
 
 checks:
   - sendsFailed: 0
-  # A failed try teaches a producer to keep away, for a while.
+  # After a failed attempt, a producer avoids the broker for ten seconds.
   - sendsRetried: 300
-  # The slave has the rest.
+  # The consumer reads the rest from the slave.
   - unread: 20

@@ -1,8 +1,9 @@
 name: client-view-plain
-title: A master loses power, seen by clients without fault avoidance and slave reads
+title: A master loses power; clients use neither fault avoidance nor slaves
 question: >
-  Routes name a dead broker for two minutes, or for half a minute where nodes compare, and clients hold them until they pull again. How many sends fail or
-  need another try in that time, and does a consumer get what the dead master had not delivered yet? Compare with client-view-avoiding.
+  The master of broker-a loses power while the consumer lags behind. How many sends are retried, and how many messages
+  stay unread? Compare with client-view-avoiding.
+answer: [sendsRetried, unread]
 duration: 4m
 
 brokers:
@@ -14,19 +15,19 @@ clients:
   producers: {count: 4, rate: 5, avoidFaults: false}
   consumers: {count: 1, readFromSlaves: false}
 
-arms: [off, protect]
+arms: [stock, off, protect]
 
 faults:
-  # The consumer falls behind with what broker-a has, and then broker-a's master loses power.
+  # The consumer falls behind on broker-a before the master fails.
   - {at: 50s, for: 15s, cut: consumers <-> broker-a:0}
   - {at: 60s, powerLoss: broker-a:0}
 
 checks:
   - sendsFailed: 0
-  # The dead broker's share of all sends until it is gone from the routes: two minutes, or half a minute.
+  # Producers keep trying the dead master until it leaves their routes.
   - sendsRetried: at least 600
-    in: [off]
+    in: [stock, off]
   - sendsRetried: at most 600
     in: [protect]
-  # What the master had not delivered stays with it.
+  # Messages that the master had not delivered stay unread.
   - unread: at least 40

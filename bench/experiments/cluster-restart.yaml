@@ -1,8 +1,9 @@
 name: cluster-restart
-title: All nodes restart at the same moment
+title: All nodes restart together
 question: >
-  A power cut: no node remembers anything, and nobody is left to ask. Until the brokers' next heartbeats every route is
-  missing. What are clients told meanwhile, and how do hundreds of them get through it?
+  All nodes lose power for ten seconds, so no peer can supply the tables. How often are clients told that their topic
+  does not exist, and how long are the routes missing?
+answer: [wrongAnswers, routeGap]
 duration: 5m
 
 brokers:
@@ -14,23 +15,23 @@ clients:
   producers: {count: 8, rate: 1}
   consumers: {count: 4}
 gossip:
-  # A node that knows that it does not know yet says "ask again", not "no such topic"; clients keep their routes.
+  # A node that is warming up answers "not ready" instead of "no such topic", so clients keep their routes.
   gateUnknownTopics: true
 
 faults:
   - at: 1m
     for: 10s
     powerLoss: nodes
-  # As late as RocketMQ's brokers, which come back with their next heartbeat; see node-crash.
+  # The cut makes the brokers miss one registration, which gives the longest wait.
   - at: 1m
     for: 35s
     cut: brokers -> nodes
 
 checks:
   - wrongAnswers: at least 1
-    in: [off]
+    in: [stock]
   - wrongAnswers: 0
-    in: [observe, protect, replicate]
+    in: [off, observe, protect, replicate]
   - sendsFailed: 0
   - zombies: 0
   - timeToConverge: 60s

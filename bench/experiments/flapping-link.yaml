@@ -1,8 +1,9 @@
 name: flapping-link
-title: The link between a broker and a node goes and comes
+title: The link between a broker and one node flaps
 question: >
-  Every 45 seconds the link between broker-a and ns-2 breaks for 20, and its connections with it. A NameServer drops a
-  broker whose connection closes. How often does the broker leave the routes of ns-2, and how many alarms is that?
+  Every 45 s the link between broker-a and ns-2 fails for 20 s, and its connections are reset. How long does ns-2 lack
+  the broker, and how many warnings do the nodes log?
+answer: [brokerMissing, alarms]
 duration: 8m
 
 brokers:
@@ -26,11 +27,11 @@ faults:
     reset: broker-a -> ns-2
 
 checks:
-  - falseEvictions: at least 60s
-    in: [off, observe]
-  - falseEvictions: 5s
+  - brokerMissing: at least 60s
+    in: [stock, off, observe]
+  - brokerMissing: 5s
     in: [protect, replicate]
-  # One alarm in five minutes for what keeps happening, not one each time.
+  # A repeating problem is logged once in five minutes.
   - alarms: 4
     in: [protect, replicate]
   - alarms: 6

@@ -1,8 +1,9 @@
 name: kv-partial-write
-title: An operator's KV entry reaches two of three nodes
+title: A key-value write reaches two of three nodes
 question: >
-  RocketMQ's tool writes to one NameServer after the other and stops at the first that does not answer, so that the rest
-  never get the entry. Who notices, and does the third node ever get it?
+  RocketMQ's admin tool writes to the nodes one by one and stops at the first failure. Is the divergence reported, and
+  is it repaired? Nodes without gossip cannot see it, so they count as converged.
+answer: [timeToNotice, timeToConverge]
 duration: 5m
 
 brokers:
@@ -19,11 +20,11 @@ faults:
     reaches: [ns-1, ns-2]
 
 checks:
-  # Without gossip nobody compares: the difference stays, and nobody knows. Replicate mends it before it is worth a word.
+  # Mode replicate repairs the entry before a report is due.
   - timeToNotice: 15s
     in: [observe, protect]
   - timeToConverge: at least 60s
     in: [observe, protect]
   - timeToConverge: 20s
     in: [replicate]
-  - falseEvictions: 0
+  - brokerMissing: 0

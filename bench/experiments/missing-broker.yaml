@@ -1,9 +1,9 @@
 name: missing-broker
-title: A broker comes up while one of three nodes cannot hear it
+title: A broker restarts while it is cut off from one node
 question: >
-  broker-b restarts while its way to ns-2 is cut, so that ns-2 drops it for good reason and then never hears that it is
-  back. Clients of ns-2 do not see a whole broker, and its messages, that the clients of the others use. Who notices,
-  and who fills the gap?
+  broker-b unregisters and restarts while its link to ns-2 is cut, so ns-2 does not receive the new registration. How
+  long does ns-2 lack the broker, and when is that reported?
+answer: [brokerMissing, timeToNotice]
 duration: 8m
 
 brokers:
@@ -24,10 +24,10 @@ faults:
     cut: broker-b -> ns-2
 
 checks:
-  # To keep what one heard is not enough: ns-2 never heard it.
-  - falseEvictions: at least 200s
-    in: [off, observe, protect]
-  - falseEvictions: 15s
+  # Mode protect only keeps existing entries, and ns-2 has none.
+  - brokerMissing: at least 200s
+    in: [stock, off, observe, protect]
+  - brokerMissing: 15s
     in: [replicate]
   - timeToNotice: 45s
   - zombies: 0

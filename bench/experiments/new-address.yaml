@@ -1,8 +1,9 @@
 name: new-address
-title: A master comes back at another address, and its old self says goodbye late
+title: A master moves to another address, and a late unregistration follows
 question: >
-  broker-b moves to another machine. Then an unregistration arrives at one node that somebody sent for it long ago. Do
-  the nodes agree on the new address, and how long is the living broker gone after the stray goodbye?
+  broker-b restarts at another address. Later, a stale unregistration for it reaches ns-2. How long does a node lack
+  the live broker, and when do the nodes agree again?
+answer: [routeGap, timeToConverge]
 duration: 6m
 
 brokers:
@@ -19,7 +20,7 @@ faults:
   - {at: 195s, strayUnregister: broker-b, reaches: ns-2}
 
 checks:
-  # A goodbye is obeyed in every mode; the next heartbeat mends it.
+  # Every mode obeys an unregistration. The next heartbeat restores the broker.
   - routeGap: 40s
   - zombies: 0
   - timeToConverge: 60s

@@ -1,8 +1,9 @@
 name: node-crash
-title: A node is killed and comes back empty
+title: A node is killed and restarts with empty tables
 question: >
-  ns-2 is killed and starts again ten seconds later with empty tables. How long does it send clients away with "no such
-  topic", or with half of the brokers?
+  ns-2 is killed and restarts after ten seconds. How long does it lack brokers, and how often does it give a wrong
+  answer?
+answer: [routeGap, wrongAnswers]
 duration: 4m
 
 brokers:
@@ -18,16 +19,16 @@ faults:
   - at: 1m
     for: 10s
     kill: ns-2
-  # Brokers come back to a node with their next heartbeat, up to 30 s after it is up; this makes all of them late.
+  # The cut makes the brokers miss one registration, which gives the longest wait.
   - at: 1m
     for: 35s
     cut: brokers -> ns-2
 
 checks:
-  - falseEvictions: at least 80s
-    in: [off, observe]
-  # Filled from the other nodes at once.
-  - falseEvictions: 40s
+  - brokerMissing: at least 80s
+    in: [stock, off, observe]
+  # The node loads its tables from its peers.
+  - brokerMissing: 40s
     in: [protect, replicate]
   - sendsFailed: 0
   - zombies: 0

@@ -1,9 +1,9 @@
-# hearsay experiment run one-way-cut; docs/experiment-results.md says what came of it.
 name: one-way-cut
-title: What a broker sends to one of three nodes is lost for five minutes
+title: Traffic from a broker to one node is lost for five minutes
 question: >
-  The link from broker-a to ns-2 is cut one way. The broker lives and two nodes hear it. Does the third drop it, does
-  anybody notice, and how soon is all well after the link is back?
+  The link from the master of broker-a to ns-2 is cut in one direction. The other two nodes still receive its
+  heartbeats. How long does ns-2 lack the broker, and when is the problem reported?
+answer: [brokerMissing, timeToNotice]
 duration: 8m
 
 brokers:
@@ -21,12 +21,12 @@ faults:
     cut: broker-a:0 -> ns-2
 
 checks:
-  # RocketMQ's rule, with or without somebody watching: silent for two minutes is dead.
-  - falseEvictions: at least 60s
-    in: [off, observe]
-  - falseEvictions: 0
+  # These arms remove a broker after two minutes without a heartbeat.
+  - brokerMissing: at least 60s
+    in: [stock, off, observe]
+  - brokerMissing: 0
     in: [protect, replicate]
-  # Long before the two minutes are over.
+  # The report comes long before the timeout.
   - timeToNotice: 45s
   - zombies: 0
   - timeToConverge: 45s

@@ -1,8 +1,9 @@
 name: rolling-restart
-title: All three nodes are restarted, one after the other
+title: The nodes restart one by one
 question: >
-  An upgrade: each node is stopped for five seconds, a minute after the one before. Each comes back with empty tables.
-  How much of the cluster do clients lose on the way?
+  As in an upgrade, each node stops for five seconds, one minute after the previous one. How long do nodes lack
+  brokers, and how often do they give a wrong answer?
+answer: [brokerMissing, wrongAnswers]
 duration: 6m
 
 brokers:
@@ -19,15 +20,15 @@ faults:
     for: 5s
     apart: 1m
     stop: nodes
-  # As late as RocketMQ's brokers, which come back with their next heartbeat; see node-crash.
+  # Each cut makes the brokers miss one registration, which gives the longest wait.
   - {at: 60s, for: 30s, cut: brokers -> ns-1}
   - {at: 120s, for: 30s, cut: brokers -> ns-2}
   - {at: 180s, for: 30s, cut: brokers -> ns-3}
 
 checks:
-  - falseEvictions: at least 200s
-    in: [off, observe]
-  - falseEvictions: 100s
+  - brokerMissing: at least 200s
+    in: [stock, off, observe]
+  - brokerMissing: 100s
     in: [protect, replicate]
   - wrongAnswers: 0
     in: [protect, replicate]

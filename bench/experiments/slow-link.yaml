@@ -1,9 +1,9 @@
 name: slow-link
-title: Everything between brokers and one node takes half a minute
+title: The links between the brokers and one node have 35 s of latency
 question: >
-  The way between brokers and ns-2 is slow, 30 to 40 seconds each way, for four minutes. Registrations arrive late but
-  arrive; the brokers do not wait that long for an answer and hang up, which a NameServer takes for their end. Does a
-  slow node lose brokers that live?
+  For four minutes, packets between the brokers and ns-2 take 30 to 40 s each way. Registrations arrive, but brokers
+  time out and close their connections. How long does ns-2 lack brokers, and how often does it give a wrong answer?
+answer: [brokerMissing, wrongAnswers]
 duration: 8m
 
 brokers:
@@ -23,9 +23,9 @@ faults:
     jitter: 5s
 
 checks:
-  - falseEvictions: at least 60s
-    in: [off, observe]
-  - falseEvictions: 30s
+  - brokerMissing: at least 60s
+    in: [stock, off, observe]
+  - brokerMissing: 30s
     in: [protect, replicate]
   - zombies: 0
   - timeToConverge: 90s

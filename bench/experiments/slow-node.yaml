@@ -1,8 +1,9 @@
 name: slow-node
-title: A node stands still for two and a half minutes, and goes on
+title: A node pauses for 150 s
 question: >
-  ns-2 gets no processor time: its machine swaps, or its hypervisor has better things to do. Brokers hang up on it and
-  heartbeats wait in its buffers. When it goes on, every broker looks long dead to it. Whom does it drop?
+  ns-2 gets no CPU time for longer than the heartbeat timeout, as under heavy swapping. When it resumes, every
+  heartbeat looks overdue. Does it remove live brokers?
+answer: [brokerMissing, wrongAnswers]
 duration: 6m
 
 brokers:
@@ -20,12 +21,11 @@ faults:
     pause: ns-2
 
 checks:
-  # Apache's drops brokers that look dead when it goes on, until they have connected anew. How many these are is chance (often
-  # none), so that nothing can be said of them but how much it is at most.
-  - falseEvictions: 2m
-    in: [off, observe]
-  # It was away itself: it reads what waits in its buffers and asks the others before it drops anybody.
-  - falseEvictions: 5s
+  # How many brokers Apache's rule removes depends on timing, so there is only an upper bound.
+  - brokerMissing: 2m
+    in: [stock, off, observe]
+  # The node reads its sockets and asks its peers before it removes a broker.
+  - brokerMissing: 5s
     in: [protect, replicate]
   - sendsFailed: 0
   - zombies: 0

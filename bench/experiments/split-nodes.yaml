@@ -1,8 +1,9 @@
 name: split-nodes
-title: The network splits in two for five minutes
+title: The network is partitioned for five minutes
 question: >
-  ns-1, broker-a and its clients on one side, ns-2, ns-3, broker-b and theirs on the other: nobody hears anybody beyond.
-  What does each side serve, and how long does it take to agree again?
+  ns-1, broker-a and two clients are on one side. ns-2, ns-3, broker-b and two clients are on the other. How many
+  sends are retried, and how soon do the nodes agree after the partition?
+answer: [sendsRetried, timeToConverge]
 duration: 10m
 
 brokers:
@@ -20,7 +21,7 @@ faults:
     partition: halves
 
 checks:
-  # What no node of one's side heard for two minutes must go, in every mode: no evidence crosses a split.
+  # No evidence crosses a partition, so every arm removes the other side's brokers.
   - falseEvictions: at least 300s
   - zombies: 0
   - timeToConverge: 60s

@@ -1,8 +1,9 @@
 name: stale-connection
-title: A connection dies silently and the broker registers over a new one
+title: A connection dies silently, and the broker reconnects
 question: >
-  A firewall forgets the connection between broker-a and ns-2. The broker notices, connects again and registers. Minutes
-  later the node closes the dead connection: does that unregister the broker, which has long been back?
+  A firewall drops the state of the connection between broker-a and ns-2. The broker registers over a new connection.
+  Does the node remove the broker when it later closes the dead one?
+answer: [brokerMissing, timeToNotice]
 duration: 6m
 
 brokers:
@@ -19,7 +20,7 @@ faults:
     halfOpen: broker-a -> ns-2
 
 checks:
-  - falseEvictions: 0
+  - brokerMissing: 0
   - routeGap: 0
   - wrongAnswers: 0
   - zombies: 0

@@ -23,7 +23,8 @@ public struct ExperimentRun: Hashable, Sendable {
         var random = SeededGenerator(seed: scenario.seed ^ (UInt64(number) &* 0x9E37_79B9_7F4A_7C15))
         // No more digits than every reader of JSON keeps.
         let seed = random.next() >> 32
-        let delay = Int64.random(in: 0..<max(1, scenario.timings.heartbeat.wholeMilliseconds), using: &random)
+        let period = scenario.replicas.map { $0.heartbeat ?? scenario.timings.heartbeat }.max() ?? .zero
+        let delay = Int64.random(in: 0..<max(1, period.wholeMilliseconds), using: &random)
         self.init(number: number, seed: seed, delay: .milliseconds(delay), figures: [:])
     }
 

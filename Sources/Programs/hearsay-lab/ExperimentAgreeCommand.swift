@@ -9,12 +9,11 @@ import TerminalText
 struct ExperimentAgreeCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "agree",
-        abstract: "Hold scenarios in network namespaces against the same in virtual time; needs root.",
+        abstract: "Compare real-network runs with simulated runs. Needs root.",
         discussion: """
-            Each arm runs once on real processes, at a drawn moment and in real time since TCP cannot be hurried, and many \
-            times simulated. Every figure but latencies must lie \(Agreement.bounds). Reports go to DIR/agree. \
-            Exits with 0 when all do, with 1 when one does not, \
-            with 2 when something could not be run.
+            Each arm runs once on real processes in network namespaces, in real time, and many times in the simulator. Every \
+            figure except latencies must be \(Agreement.bounds). Reports go to DIR/agree. Exits with 0 if all figures agree, \
+            with 1 if one does not, and with 2 if a run failed.
 
               hearsay experiment agree
               hearsay experiment agree slow-link --arms off,protect
@@ -22,16 +21,16 @@ struct ExperimentAgreeCommand: ParsableCommand {
 
     @Argument(
         help: ArgumentHelp(
-            "Scenario files, or names of those in --directory. Default: all there.", valueName: "file|name"),
+            "Scenario files, or names of scenarios in --directory. Default: all.", valueName: "file|name"),
         completion: .file)
     var scenarios: [String] = []
     @OptionGroup var directory: ScenarioDirectory
     @OptionGroup var changes: ScenarioChanges
-    @Option(help: "Simulated runs of an arm; they end as soon as all figures agree.") var runs = 60
-    @Option(help: "Clusters of real processes side by side; they mostly wait.") var jobs = 36
-    @Option(help: ArgumentHelp("Where results go.", valueName: "dir"), completion: .directory) var output =
+    @Option(help: "Maximum number of simulated runs per arm. Stops as soon as all figures agree.") var runs = 60
+    @Option(help: "Real clusters to run in parallel. They are mostly idle.") var jobs = 36
+    @Option(help: ArgumentHelp("The directory for results.", valueName: "dir"), completion: .directory) var output =
         "experiment-results"
-    @Flag(help: "No progress lines.") var quiet = false
+    @Flag(help: "Print no progress lines.") var quiet = false
 
     private var folder: String { "\(output)/agree" }
 
@@ -112,7 +111,7 @@ struct ExperimentAgreeCommand: ParsableCommand {
         var all: [Agreement] = []
         for arm in scenario.arms {
             guard let live = try? ResultFiles.read(results(scenario, arm)) else {
-                printLine("\(scenario.name): could not be run; see \(folder)/\(scenario.name)-\(arm.rawValue).log")
+                printLine("\(scenario.name): the run failed; see \(folder)/\(scenario.name)-\(arm.rawValue).log")
                 return 2
             }
             all += try agreements(of: live, scenario)

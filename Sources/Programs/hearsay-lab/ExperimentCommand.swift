@@ -9,9 +9,8 @@ struct ExperimentCommand: ParsableCommand {
         commandName: "experiment",
         abstract: LabAbstract.experiment,
         discussion: """
-            A scenario file says who takes part, what goes wrong when, and what must hold; docs/experiments.md \
-            explains it from the beginning. The shipped ones are found by their names in the repository, and where a \
-            package has installed them.
+            A scenario file describes a cluster, its faults and the checks that must pass; see docs/experiments.md. Shipped \
+            scenarios can be run by name, from the repository or from an installed package.
 
               hearsay experiment list
               hearsay experiment run one-way-cut
@@ -30,9 +29,9 @@ extension DriverKind: ExpressibleByArgument {
     /// What each is.
     public static var allValueDescriptions: [String: String] {
         [
-            "live": "real processes, with proxies between them that the runner controls; needs no rights",
+            "live": "real processes connected through fault-injecting proxies; needs no privileges",
             "netns": "real processes in network namespaces with packet filters; needs root",
-            "simulated": "the same code in virtual time; the seed decides everything, minutes pass in moments",
+            "simulated": "the same code in virtual time; fast and deterministic",
         ]
     }
 }
@@ -44,7 +43,7 @@ struct ScenarioDirectory: ParsableArguments {
     @Option(
         name: .customLong("directory"),
         help:
-            "Where the scenarios are that are called by name. Default: bench/experiments, else those installed with hearsay.",
+            "The directory of named scenarios. Default: bench/experiments, or else the scenarios installed with hearsay.",
         completion: .directory)
     var named: String?
 

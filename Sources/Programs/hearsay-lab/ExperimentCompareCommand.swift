@@ -2,32 +2,69 @@ import Arguments
 import Commands
 import Experiments
 
-/// `hearsay experiment compare`: results side by side.
+/// `hearsay experiment compare`: results, or the arms of one result, side by side.
 struct ExperimentCompareCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "compare",
-        abstract: "Compare results: before and after a change, live and simulated, two settings.",
+        abstract: "Compare the arms of one result, or several results.",
         discussion: """
-            A and B are folders that experiment run wrote (experiment-results/NAME). Prints figures side by side and writes \
-            a page with all; of results with --runs medians, and whether they differ from A by more than chance. \
-            Exits with 0, or with 2 when one of them cannot be read.
+            Arguments are directories that 'experiment run' wrote. With one directory, each arm is compared with the first \
+            arm. With several, each result is compared with the first result, arm by arm. With at least 5 runs on each \
+            side, a difference comes with its 99 % confidence interval. Exits with 0, or with 2 if a result cannot be read.
+
+              hearsay experiment compare experiment-results/one-way-cut --arms off,protect
+              hearsay experiment compare before/one-way-cut after/one-way-cut
             """)
 
-    @Argument(help: ArgumentHelp("A folder of results.", valueName: "a"), completion: .directory) var first: String
-    @Argument(help: ArgumentHelp("Another.", valueName: "b"), completion: .directory) var second: String
-    @Argument(help: ArgumentHelp("Others.", valueName: "more"), completion: .directory) var more: [String] = []
-    @Option(help: ArgumentHelp("The page.", valueName: "file"), completion: .file) var output = "comparison.html"
+    @Argument(help: ArgumentHelp("A result directory.", valueName: "a"), completion: .directory) var first: String
+    @Argument(help: ArgumentHelp("A result to compare with it.", valueName: "b"), completion: .directory)
+    var second: String?
+    @Argument(help: ArgumentHelp("Further results.", valueName: "more"), completion: .directory) var more: [String] = []
+    @Option(parsing: .list, help: "Compare only these arms, separated by commas. Default: all.") var arms: String?
+    @Option(help: ArgumentHelp("The HTML report to write.", valueName: "file"), completion: .file)
+    var output = "comparison.html"
+
+    func validate() throws { _ = try armsListed(in: arms) }
 
     func run() throws {
+        let chosen = try armsListed(in: arms)
         do throws(ExperimentError) {
-            let names = [first, second] + more
+            let names = [first] + (second.map { [$0] } ?? []) + more
             let results = try names.map(ResultFiles.read)
-            try writeFile(output, HTMLReport.comparison(results))
-            for line in ExperimentTable.comparison(results, names: names) { printLine(line) }
-            printLine("")
+            for (name, result) in zip(names, results) {
+                let present = result.arms.map(\.arm)
+                guard let absent = chosen?.first(where: { !present.contains($0) }) else { continue }
+                let list = present.map(\.rawValue).joined(separator: ", ")
+                throw ExperimentError("\(name) has no arm \(absent.rawValue); its arms are \(list)")
+            }
+            if second == nil { try compare(chosen, of: results[0]) } else { try compare(results, names, chosen) }
             printLine("report: \(output)")
         } catch {
             throw failUsage(error)
         }
+    }
+
+    private func compare(_ chosen: [Arm]?, of result: ExperimentResult) throws(ExperimentError) {
+        let arms = chosen ?? result.arms.map(\.arm)
+        guard arms.count > 1 else { throw ExperimentError("a comparison needs two arms or two result directories") }
+        try writeFile(output, HTMLReport.comparison(of: arms, in: result))
+        for arm in arms.dropFirst() { show(ResultComparison(arms[0], arm, of: result), showsArms: false) }
+    }
+
+    private func compare(_ all: [ExperimentResult], _ names: [String], _ chosen: [Arm]?) throws(ExperimentError) {
+        var results = all
+        if let chosen {
+            for index in results.indices {
+                results[index].arms.removeAll { !chosen.contains($0.arm) }
+            }
+        }
+        try writeFile(output, HTMLReport.comparison(results))
+        for index in results.indices.dropFirst() {
+            show(ResultComparison(results[0], results[index], names: (names[0], names[index])), showsArms: true)
+        }
+    }
+
+    private func show(_ comparison: ResultComparison, showsArms: Bool) {
+        for line in ExperimentTable.lines(comparison, showsArms: showsArms) + [""] { printLine(line) }
     }
 }

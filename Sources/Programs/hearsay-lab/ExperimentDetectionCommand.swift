@@ -10,15 +10,13 @@ import TerminalText
 struct ExperimentDetectionCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "detection",
-        abstract: "Measure how long dead brokers stay in routes, and how long living ones are missing from them.",
+        abstract: "Measure how long dead brokers stay in routes, and how often live brokers are removed.",
         discussion: """
-            Plays faults at random moments between two heartbeats: three nodes and six brokers with RocketMQ's timings, \
-            each run a cluster of its own. Every node is asked for a route ten times a second, and its answers are held \
-            against who lives. Living brokers may be missing after 35 s without any link to a running node, and up to 3 s \
-            after that; what is missing besides is 'unexcused'.
+            Each run is a cluster of three nodes and six brokers with RocketMQ's timings. The fault starts at a random time \
+            between two heartbeats, and every node is asked for a route ten times a second. UNEXCUSED is the time for which a \
+            live broker was missing, except from 35 s after it lost contact with all nodes until 3 s after contact returned.
 
-            Exits with 0, or with 2 when a run failed. With --driver netns a run takes minutes: --records keeps what was \
-            measured, and the same command goes on from there.
+            Exits with 0, or with 2 if a run failed. With --driver netns a run takes minutes; use --records to resume later.
 
               hearsay experiment detection --mode off,protect
               hearsay experiment detection --fault power-loss,hung --run 17
@@ -28,38 +26,39 @@ struct ExperimentDetectionCommand: ParsableCommand {
             Faults: \(DetectionFault.allCases.map { "\($0.rawValue) (\($0.title))" }.joined(separator: ", ")).
             """)
 
-    @Option(help: "Where clusters run: simulated or netns.") var driver = DriverKind.simulated
-    @Option(parsing: .list, help: "Only these faults, with commas between. Default: all.") var fault: String?
-    @Option(parsing: .list, help: "How the nodes gossip: off, observe, protect, replicate, with commas between.")
+    @Option(help: "The driver: simulated or netns.") var driver = DriverKind.simulated
+    @Option(parsing: .list, help: "Run only these faults, separated by commas. Default: all.") var fault: String?
+    @Option(parsing: .list, help: "How the nodes run: stock, off, observe, protect or replicate, separated by commas.")
     var mode = "protect"
     @Option(help: "Runs of each fault in each mode. Default: 100, or 10 with netns.") var runs: Int?
-    @Option(name: .customLong("run"), help: "Only the run with this number.") var number: Int?
-    @Option(help: "Decides what chance decides.") var seed: UInt64 = 1
-    @Option(help: "Clusters side by side. Default: one a processor, or 8 with netns.") var jobs: Int?
+    @Option(name: .customLong("run"), help: "Repeat only the run with this number.") var number: Int?
+    @Option(help: "The random seed.") var seed: UInt64 = 1
+    @Option(help: "Clusters to run in parallel. Default: one per CPU, or 8 with netns.") var jobs: Int?
     @Option(
         help: ArgumentHelp(
-            "Keep what came of each run here, a line each; runs that are there already are not run again.",
+            "Append each run to this file as a JSON line, and skip runs that the file already has.",
             valueName: "file"), completion: .file)
     var records: String?
     @Option(
         help: ArgumentHelp(
-            "Write a page with the table and, simulated, a picture: time to detect against false removals, for "
-                + "RocketMQ's timeout from 10 s to 120 s and for these modes.", valueName: "file"), completion: .file)
+            "Write an HTML report, and its raw data as a .csv file beside it. With the simulated driver, also sweep each "
+                + "detector's threshold and compare the detectors at equal false-removal rates.", valueName: "file"),
+        completion: .file)
     var html: String?
     @Option(
-        help: ArgumentHelp("Where files of real processes go while they run.", valueName: "dir"), completion: .directory
+        help: ArgumentHelp("The directory for the files of real processes.", valueName: "dir"), completion: .directory
     )
     var output = "experiment-results"
     @Flag(help: "Print JSON, one object per fault and mode.") var json = false
-    @Flag(help: "No progress lines.") var quiet = false
+    @Flag(help: "Print no progress lines.") var quiet = false
 
     func validate() throws {
         guard driver != .live else {
-            throw ValidationError("--driver live has no packets to lose; take simulated or netns")
+            throw ValidationError("--driver live cannot drop packets; use simulated or netns")
         }
         guard (1...100_000).contains(runs ?? 1) else { throw ValidationError("--runs must be 1 to 100000") }
         guard (1...100_000).contains(number ?? 1) else { throw ValidationError("--run must be 1 to 100000") }
-        guard number == nil || runs == nil else { throw ValidationError("--run and --runs exclude each other") }
+        guard number == nil || runs == nil else { throw ValidationError("--run and --runs cannot be used together") }
         guard (1...100).contains(jobs ?? 1) else { throw ValidationError("--jobs must be 1 to 100") }
         _ = try (faults(), modes())
     }
@@ -75,11 +74,11 @@ struct ExperimentDetectionCommand: ParsableCommand {
         _ list: String, _ option: String, among all: [Choice]
     ) throws -> [Choice] {
         let words = namesListed(in: list)
-        guard !words.isEmpty else { throw ValidationError("\(option) names nothing") }
+        guard !words.isEmpty else { throw ValidationError("\(option) is empty") }
         return try words.map { word in
             guard let choice = all.first(where: { $0.rawValue == word }) else {
                 throw ValidationError(
-                    "\(option) '\(word)' is none of \(all.map(\.rawValue).joined(separator: ", "))")
+                    "\(option) '\(word)' is not one of \(all.map(\.rawValue).joined(separator: ", "))")
             }
             return choice
         }
@@ -89,14 +88,20 @@ struct ExperimentDetectionCommand: ParsableCommand {
         do {
             let log = try RunLog<DetectionRecord>(records)
             let table = try tableJobs()
-            let jobs = try table + pictureJobs().filter { !Set(table).contains($0) }
+            let listed = Set(table)
+            let picture = try pictureJobs()
+            let jobs = table + picture.filter { !listed.contains($0) }
             let known = Dictionary(
-                log.records.filter { $0.driver == driver }.map { (DetectionJob($0), $0) }, uniquingKeysWith: { $1 })
+                log.records.map(\.current).filter { $0.driver == driver }.map { (DetectionJob($0), $0) },
+                uniquingKeysWith: { $1 })
             let due = jobs.filter { known[$0] == nil }
             let fresh = driver == .netns && due.count > 1 ? try runAside(due) : try runHere(due, log)
             let found = known.merging(fresh.map { (DetectionJob($0), $0) }, uniquingKeysWith: { $1 })
             try report(table.compactMap { found[$0] })
-            if let html { try writePage(html, table.compactMap { found[$0] }, all: jobs.compactMap { found[$0] }) }
+            if let html {
+                let drawn = picture.isEmpty ? nil : DetectionPicture(picture.compactMap { found[$0] })
+                try writePage(html, table.compactMap { found[$0] }, drawn, all: jobs.compactMap { found[$0] })
+            }
             if fresh.count < due.count { throw ExitCode(2) }
         } catch let error as ExperimentError {
             throw failUsage(error)
@@ -119,7 +124,7 @@ struct ExperimentDetectionCommand: ParsableCommand {
         }
     }
 
-    /// Every point takes four outages, so half of the runs are as exact as a row of the table.
+    /// Every point takes three kinds of outage, so half as many runs as a row of the table has are enough.
     private func pictureJobs() throws -> [DetectionJob] {
         guard html != nil, driver == .simulated else { return [] }
         let half = numbers.lowerBound...(numbers.lowerBound + (numbers.count - 1) / 2)
@@ -171,20 +176,30 @@ struct ExperimentDetectionCommand: ParsableCommand {
             if !quiet { printError("\(ended) of \(due.count) runs") }
         }
         let wanted = Set(due)
-        return try RunLog<DetectionRecord>(file).records.filter {
+        return try RunLog<DetectionRecord>(file).records.map(\.current).filter {
             $0.driver == driver && wanted.contains(DetectionJob($0))
         }
     }
 
     // MARK: Telling
 
-    private func writePage(_ file: String, _ records: [DetectionRecord], all: [DetectionRecord]) throws {
-        let picture = driver == .simulated ? DetectionPicture(DetectionSummary.of(all)) : nil
+    private func writePage(
+        _ file: String, _ records: [DetectionRecord], _ picture: DetectionPicture?, all: [DetectionRecord]
+    ) throws {
+        let data = (file.hasSuffix(".html") ? String(file.dropLast(".html".count)) : file) + ".csv"
+        func name(_ path: String) -> String { String(path.split(separator: "/").last ?? "") }
+        var words = ["hearsay", "experiment", "detection", "--driver", driver.rawValue, "--mode", mode]
+        words += option("--fault", fault) + option("--runs", runs) + option("--run", number)
+        words += ["--seed", "\(seed)", "--html", name(file)]
         let facts = [
             "driver \(driver.rawValue)", "seed \(seed)", "\(all.count) runs", programDescription, machineDescription(),
         ]
-        try writeFile(file, DetectionPage.page(DetectionSummary.of(records), picture: picture, facts: facts))
-        if !json { printLine("report: \(file)") }
+        let page = DetectionPage.page(
+            DetectionSummary.of(records), picture: picture, facts: facts,
+            command: words.map(shellWord).joined(separator: " "), dataFile: name(data))
+        try writeFile(file, page)
+        try writeFile(data, DetectionPicture.csv(all))
+        if !json { for line in (picture?.lines ?? []) + ["report: \(file)"] { printLine(line) } }
     }
 
     private func report(_ records: [DetectionRecord]) throws {
@@ -196,7 +211,7 @@ struct ExperimentDetectionCommand: ParsableCommand {
         }
         let disturbed = records.filter { !$0.notes.isEmpty }
         if let first = disturbed.first, !quiet {
-            printError("\(disturbed.count) runs were disturbed, the first one so: \(first.notes[0])")
+            printError("\(disturbed.count) runs have warnings; the first is: \(first.notes[0])")
         }
     }
 }
@@ -208,8 +223,8 @@ private enum DetectionTable {
         var table = TextTable(
             [
                 .left("FAULT"), .left("MODE"), .right("RUNS"), .right("DEAD SERVED: MEDIAN"), .right("P95"),
-                .right("WORST"), .right("LIVING MISSING: RUNS"), .right("WORST"), .right("SUM"), .right("UNEXCUSED"),
-            ] + (hasSends ? [.right("SENDS FAILED"), .right("REPEATED")] : []))
+                .right("WORST"), .right("LIVE MISSING: RUNS"), .right("WORST"), .right("SUM"), .right("UNEXCUSED"),
+            ] + (hasSends ? [.right("SENDS FAILED"), .right("RETRIED")] : []))
         for summary in summaries {
             let isQuiet = summary.runsWithMissing == 0
             table.add(

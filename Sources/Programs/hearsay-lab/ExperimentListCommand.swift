@@ -8,11 +8,10 @@ import TerminalText
 /// `hearsay experiment list`: the scenarios of a directory.
 struct ExperimentListCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "list", abstract: "List the scenarios of a directory: name, how long a live run takes, title.",
+        commandName: "list", abstract: "List scenarios with their title and the duration of a live run.",
         discussion: """
-            Looks for .yaml files in --directory; without it in bench/experiments below the current directory, where the \
-            repository has the shipped ones, or else where a package has installed them. Exits with 0, or with 2 when there \
-            is no such directory or a file in it is faulty.
+            Lists the .yaml files in --directory. Exits with 0, or with 2 if the directory does not exist or a file in it is \
+            invalid.
             """)
 
     @OptionGroup var directory: ScenarioDirectory
@@ -30,7 +29,7 @@ struct ExperimentListCommand: ParsableCommand {
     func run() throws {
         guard let files = directory.listing() else {
             throw failUsage(
-                "no directory '\(directory.directory)'; the shipped scenarios are in bench/experiments of the repository, "
+                "directory '\(directory.directory)' does not exist. The shipped scenarios are in bench/experiments of the repository; "
                     + "name it with --directory")
         }
         var table = TextTable([.left("NAME"), .right("LIVE RUN"), .left("TITLE")])
@@ -60,14 +59,14 @@ struct ExperimentListCommand: ParsableCommand {
 /// `hearsay experiment new`: a scenario to change.
 struct ExperimentNewCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "new", abstract: "Write a scenario with a comment on everything it can say, to be changed.",
-        discussion: "Never overwrites. Exits with 0, or with 2 when the file is there already or cannot be written.")
+        commandName: "new", abstract: "Write a scenario template that explains every key.",
+        discussion: "Exits with 0, or with 2 if the file already exists or cannot be written.")
 
     @Argument(help: "Letters, digits and '-'; the file is NAME.yaml.") var name: String
 
     func run() throws {
         guard NameRule.word.allows(name) else {
-            throw failUsage("'\(name)' is no name; write \(NameRule.word.description)")
+            throw failUsage("'\(name)' is not a valid name; use \(NameRule.word.description)")
         }
         let file = "\(name).yaml"
         do throws(ExperimentError) {
@@ -75,7 +74,7 @@ struct ExperimentNewCommand: ParsableCommand {
         } catch {
             throw failUsage(error)
         }
-        printLine("\(file) written; change it, then: hearsay experiment run \(file)")
+        printLine("Wrote \(file). Edit it, then run: hearsay experiment run \(file)")
     }
 }
 
@@ -83,7 +82,7 @@ struct ExperimentNewCommand: ParsableCommand {
 func writeFile(_ path: String, _ text: String, overwrites: Bool = true) throws(ExperimentError) {
     let descriptor = open(path, O_WRONLY | O_CREAT | O_CLOEXEC | (overwrites ? O_TRUNC : O_EXCL), 0o644)
     guard descriptor >= 0 else {
-        throw ExperimentError("\(path): \(errno == EEXIST ? "is there already" : String(cString: strerror(errno)))")
+        throw ExperimentError("\(path): \(errno == EEXIST ? "already exists" : String(cString: strerror(errno)))")
     }
     writeAll(descriptor, text)
     guard close(descriptor) == 0 else { throw ExperimentError("\(path): \(String(cString: strerror(errno)))") }

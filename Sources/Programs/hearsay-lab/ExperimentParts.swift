@@ -6,25 +6,19 @@ import TerminalText
 
 /// What the command line changes of a scenario's file.
 struct ScenarioChanges: ParsableArguments {
-    @Option(help: "Decides what chance decides. Default: the file's.") var seed: UInt64?
-    @Option(parsing: .list, help: "Only these arms, with commas between. Default: the file's.") var arms: String?
+    @Option(help: "The random seed. Default: the scenario's.") var seed: UInt64?
+    @Option(
+        parsing: .list,
+        help:
+            "Run only these arms, separated by commas: stock, off, observe, protect, replicate, apache. Default: the scenario's."
+    ) var arms: String?
     @Option(
         help: ArgumentHelp(
-            "As if the file said so: timeScale=1, faults.2.for=30s. May be given several times.",
+            "Override a value of the file, such as timeScale=1 or faults.2.for=30s. Can be repeated.",
             valueName: "place=value"))
     var set: [Scenario.Setting] = []
 
-    func chosenArms() throws -> [Arm]? {
-        guard let arms else { return nil }
-        guard !namesListed(in: arms).isEmpty else { throw ValidationError("--arms names nothing") }
-        return try namesListed(in: arms).map { word in
-            guard let arm = Arm(rawValue: word) else {
-                throw ValidationError(
-                    "--arms '\(word)' is none of \(Arm.allCases.map(\.rawValue).joined(separator: ", "))")
-            }
-            return arm
-        }
-    }
+    func chosenArms() throws -> [Arm]? { try armsListed(in: arms) }
 
     func load(_ path: String, at point: [Scenario.Setting] = []) throws(ConfigurationErrors) -> Scenario {
         var scenario = try Scenario.load(path: path, with: self.set + point)
@@ -35,6 +29,19 @@ struct ScenarioChanges: ParsableArguments {
 
     /// The same for another command line.
     var words: [String] { option("--seed", seed) + option("--arms", arms) + self.set.flatMap { ["--set", $0.text] } }
+}
+
+/// The arms that `--arms` names; nil if the option was not given.
+func armsListed(in list: String?) throws -> [Arm]? {
+    guard let list else { return nil }
+    guard !namesListed(in: list).isEmpty else { throw ValidationError("--arms is empty") }
+    return try namesListed(in: list).map { word in
+        guard let arm = Arm(rawValue: word) else {
+            throw ValidationError(
+                "--arms '\(word)' is not one of \(Arm.allCases.map(\.rawValue).joined(separator: ", "))")
+        }
+        return arm
+    }
 }
 
 extension Scenario.Setting: ExpressibleByArgument {

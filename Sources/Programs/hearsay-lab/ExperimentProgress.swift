@@ -37,7 +37,7 @@ final class ExperimentProgress {
             write("\(place) \(scenario.faults[fault].text)")
         case .faultEnded(let fault):
             open.removeAll { $0 == fault }
-            write("\(place) over: \(scenario.faults[fault].text)")
+            write("\(place) ended: \(scenario.faults[fault].text)")
         case .note(let text): write("\(place) \(text)")
         default:
             guard clock.now - shownAt >= .seconds(10) else { return }

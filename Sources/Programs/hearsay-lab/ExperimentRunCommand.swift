@@ -9,39 +9,38 @@ struct ExperimentRunCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "run",
         abstract:
-            "Run scenarios, print the figures of every arm and the verdict of every check, and write a report each.",
+            "Run scenarios, check the results and write a report for each.",
         discussion: """
-            Writes report.html, results.json and a history of each arm to DIR/NAME for each scenario. Exits with 0 when \
-            every check held, with 1 when one was violated, with 2 when something could not be run.
+            Writes report.html, results.json and each arm's history to DIR/NAME. Exits with 0 if every check held, with 1 if \
+            one was violated, and with 2 if a scenario could not be run.
 
-            One run shows one moment. With --runs each run has its own seed, and everything goes wrong at its own moment \
-            between two heartbeats; figures are then medians with their span, and checks must hold in every run unless \
-            they name a quantile.
+            Results depend on when a fault starts between two heartbeats. With --runs, each run has its own seed and start \
+            time. Figures are then distributions, and a check must hold in every run unless it names a quantile.
 
               hearsay experiment run node-crash --driver simulated --runs 100
               hearsay experiment run node-crash --driver simulated --run 17
             """)
 
     @Argument(
-        help: ArgumentHelp("Scenario files, or names of those in --directory.", valueName: "file|name"),
+        help: ArgumentHelp("Scenario files, or names of scenarios in --directory.", valueName: "file|name"),
         completion: .file)
     var scenarios: [String]
     @OptionGroup var directory: ScenarioDirectory
-    @Option(help: "Where it runs.") var driver = DriverKind.live
+    @Option(help: "How the cluster is run.") var driver = DriverKind.live
     @OptionGroup var changes: ScenarioChanges
-    @Option(help: "Run each scenario so often, at random moments.") var runs: Int?
-    @Option(name: .customLong("run"), help: "Only the run with this number.") var number: Int?
-    @Option(help: "Simulated runs at once. Default: one a processor.") var jobs: Int?
+    @Option(help: "Run each scenario this many times, with random fault times.") var runs: Int?
+    @Option(name: .customLong("run"), help: "Repeat only the run with this number.") var number: Int?
+    @Option(help: "Simulated runs in parallel. Default: one per CPU.") var jobs: Int?
 
-    @Option(help: ArgumentHelp("Where results go.", valueName: "dir"), completion: .directory)
+    @Option(help: ArgumentHelp("The directory for results.", valueName: "dir"), completion: .directory)
     var output = "experiment-results"
     @Option(
         help: ArgumentHelp(
-            "Starts an Apache NameServer, for the arm apache, which it adds; {port} and {config} are filled in.",
+            "Add the arm apache, and start its NameServers with this command. {port} and {config} are substituted.",
             valueName: "command"))
     var apacheCommand: String?
     @Flag(help: "Print the result as JSON, one object per scenario.") var json = false
-    @Flag(help: "No progress lines.") var quiet = false
+    @Flag(help: "Print no progress lines.") var quiet = false
 
     func validate() throws {
         if scenarios.isEmpty {
@@ -49,7 +48,7 @@ struct ExperimentRunCommand: ParsableCommand {
         }
         guard (1...10_000).contains(runs ?? 1) else { throw ValidationError("--runs must be 1 to 10000") }
         guard (1...10_000).contains(number ?? 1) else { throw ValidationError("--run must be 1 to 10000") }
-        guard number == nil || runs == nil else { throw ValidationError("--run and --runs exclude each other") }
+        guard number == nil || runs == nil else { throw ValidationError("--run and --runs cannot be used together") }
         guard (1...1_000).contains(jobs ?? 1) else { throw ValidationError("--jobs must be 1 to 1000") }
         _ = try changes.chosenArms()
     }
@@ -80,7 +79,7 @@ struct ExperimentRunCommand: ParsableCommand {
                 }
                 if let other = loaded.first(where: { $0.name == scenario.name }) {
                     printError(
-                        "hearsay: \(word) is called \(other.name), as one before it; results would overwrite each other"
+                        "hearsay: \(word) has the name \(other.name), like an earlier scenario; rename one so that their results stay apart"
                     )
                     isFaulty = true
                 }

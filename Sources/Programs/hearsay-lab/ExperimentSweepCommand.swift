@@ -9,12 +9,12 @@ import TerminalText
 struct ExperimentSweepCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "sweep",
-        abstract: "Run a scenario for every combination of some values, and draw curves and heat maps.",
+        abstract: "Run a scenario for every combination of the given values, and draw curves and heat maps.",
         discussion: """
-            An axis is a place in the file, keys with dots between and entries of lists counted from 1, and its values; without \
-            --vary those of the file's section vary. Writes sweep.html and sweep.csv to DIR/NAME-sweep. Each run is kept there as it \
-            ends: the same command goes on where it was stopped, and more values or runs cost only what is new. Checks are not \
-            judged. Exits with 0, or with 2 when something could not be run.
+            An axis is a path in the scenario file and a list of values. Paths use dots, and list entries count from 1. \
+            Without --vary, the file's section vary is used. Writes sweep.html and sweep.csv to DIR/NAME-sweep. Finished runs \
+            are saved there, so the same command resumes an interrupted sweep. Checks are not evaluated. Exits with 0, or \
+            with 2 if a run failed.
 
               hearsay experiment sweep one-way-cut --vary timings.expiry=60s,120s,240s --vary faults.1.for=20s,1m,3m
             """)
@@ -24,15 +24,15 @@ struct ExperimentSweepCommand: ParsableCommand {
         completion: .file)
     var scenario: String
     @OptionGroup var directory: ScenarioDirectory
-    @Option(help: ArgumentHelp("An axis; may be given several times.", valueName: "place=a,b,c")) var vary:
+    @Option(help: ArgumentHelp("An axis of the sweep. Can be repeated.", valueName: "place=a,b,c")) var vary:
         [Variation] = []
-    @Option(help: "Where it runs.") var driver = DriverKind.simulated
+    @Option(help: "How the cluster is run.") var driver = DriverKind.simulated
     @OptionGroup var changes: ScenarioChanges
     @Option(help: "Runs at each point. Default: 10, or 1 on real processes.") var runs: Int?
-    @Option(help: "Simulated runs at once. Default: one a processor.") var jobs: Int?
-    @Option(help: ArgumentHelp("Where results go.", valueName: "dir"), completion: .directory) var output =
+    @Option(help: "Simulated runs in parallel. Default: one per CPU.") var jobs: Int?
+    @Option(help: ArgumentHelp("The directory for results.", valueName: "dir"), completion: .directory) var output =
         "experiment-results"
-    @Flag(help: "No progress lines.") var quiet = false
+    @Flag(help: "Print no progress lines.") var quiet = false
 
     func validate() throws {
         guard (1...10_000).contains(runs ?? 1) else { throw ValidationError("--runs must be 1 to 10000") }

@@ -7,7 +7,7 @@ struct ExperimentTable {
 
     init(_ result: ExperimentResult) {
         let table = result.runs.isEmpty ? ExperimentTable.figures(result) : ExperimentTable.distributions(result)
-        var lines = [result.scenario.title, ""] + table.lines
+        var lines = [result.scenario.title, ""] + ExperimentAnswer(result).sentences + [""] + table.lines
         if !result.verdicts.isEmpty { lines.append("") }
         for verdict in result.verdicts {
             let check = result.scenario.checks[verdict.check]
@@ -42,28 +42,23 @@ struct ExperimentTable {
         return table
     }
 
-    /// Results side by side: a line per figure and arm that all have, and of each whether it differs from the first.
-    static func comparison(_ results: [ExperimentResult], names: [String]) -> [String] {
-        let isJudged = results.indices.map { $0 > 0 && !results[0].runs.isEmpty && !results[$0].runs.isEmpty }
-        var table = TextTable(
-            [.left(""), .left("arm")] + zip(names, isJudged).flatMap { [.right($0)] + ($1 ? [.left("DIFFERS")] : []) })
-        let arms = results[0].arms.map(\.arm).filter { arm in results.allSatisfy { $0.arms.contains { $0.arm == arm } }
+    /// One table for each comparison: both medians, and the difference with its interval.
+    static func lines(_ comparison: ResultComparison, showsArms: Bool) -> [String] {
+        guard !comparison.rows.isEmpty else {
+            return ["\(comparison.firstName) and \(comparison.secondName) have no arm in common."]
         }
-        for figure in Figure.allCases where isShown(figure, in: results.flatMap(\.arms)) {
-            for arm in arms {
-                let runs = results.map { $0.distribution(of: figure, in: arm) }
-                var cells = [figure.title, arm.rawValue]
-                for (own, isJudged) in zip(runs, isJudged) {
-                    cells.append(figure.text(own.median))
-                    if isJudged {
-                        cells.append(
-                            own.differs(from: runs[0]).map { $0 ? "yes" : "no, or by chance" } ?? "too few runs")
-                    }
-                }
-                table.add(cells)
-            }
+        let isJudged = comparison.rows.contains { $0.differs != nil }
+        var columns: [TextTable.Column] = showsArms ? [.left(""), .left("ARM")] : [.left("")]
+        columns += [.right(comparison.firstName), .right(comparison.secondName)]
+        columns += isJudged ? [.left("DIFFERS"), .left("DIFFERENCE (99 % INTERVAL)")] : [.left("DIFFERENCE")]
+        var table = TextTable(columns)
+        for row in comparison.rows {
+            var cells = showsArms ? [row.figure.title, row.arm.rawValue] : [row.figure.title]
+            cells += [row.figure.text(row.first), row.figure.text(row.second)]
+            if isJudged { cells.append(row.differs.map { $0 ? "yes" : "no" } ?? "–") }
+            table.add(cells + [row.difference?.text(row.figure) ?? "–"])
         }
-        return table.lines
+        return table.lines + (isJudged ? [] : ["Confidence intervals need at least 5 runs on each side (--runs)."])
     }
 
     /// Whether a line of it says anything: that nobody ever noticed or agreed does.
@@ -86,6 +81,9 @@ struct ExperimentSummary: Encodable {
     private var seed: UInt64
     private var held: Bool
     private var folder: String
+    /// The answer to the scenario's question, and the figures that it uses.
+    private var answer: [String]
+    private var answerFigures: [Figure]
     private var figures: [String: [String: Double]]
     private var verdicts: [Outcome]
     /// What the driver shows otherwise than real machines do it.
@@ -101,6 +99,8 @@ struct ExperimentSummary: Encodable {
         seed = result.seed
         held = result.held
         self.folder = folder
+        let answer = ExperimentAnswer(result)
+        (self.answer, answerFigures) = (answer.sentences, answer.figures)
         figures = [:]
         for arm in result.arms {
             figures[arm.arm.rawValue] = Dictionary(

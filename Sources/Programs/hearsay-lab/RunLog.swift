@@ -24,7 +24,7 @@ struct RunLog<Record: Codable> {
             do {
                 return try JSONDecoder().decode(Record.self, from: Data(line))
             } catch {
-                throw ExperimentError("\(path), line \(number + 1), is no record of a run")
+                throw ExperimentError("\(path), line \(number + 1), is not a record of a run")
             }
         }
     }

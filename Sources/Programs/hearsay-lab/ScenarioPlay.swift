@@ -36,7 +36,7 @@ struct ScenarioPlay {
     func run(seed: UInt64, asJSON: Bool) throws {
         if !asJSON {
             printLine("scenario \(scenario.number), \(scenario.name): \(scenario.title)")
-            if let limits = scenario.limits { printLine("here: \(limits)") }
+            if let limits = scenario.limits { printLine("limits: \(limits)") }
         }
         var isMet = true
         for mode in modes {

@@ -11,9 +11,9 @@ struct SimulateCommand: ParsableCommand {
         commandName: "simulate",
         abstract: LabAbstract.simulate,
         discussion: """
-            The seed decides everything: the same seed is the same run, on any machine. After --duration of faults \
-            everything heals, and after a quiet time all must be well. Exits with 0 when every check held, with 1 when \
-            one did not (its line reproduces it), with 2 for wrong usage.
+            Runs are deterministic: the same seed gives the same run on any machine. Faults are injected for --duration. Then \
+            all faults end, and the cluster must recover. Exits with 0 if every invariant held, with 1 if one was violated, and \
+            with 2 for wrong usage. A failed run prints the command that reproduces it.
 
               hearsay simulate --seed 7 --trace
               hearsay simulate --seeds 1000 --nodes 5 --duration 10m
@@ -21,31 +21,33 @@ struct SimulateCommand: ParsableCommand {
               hearsay simulate --nodes 1000 --degree 10 --duration 10m
             """)
 
-    @Option(help: "The seed; with --seeds the first one. Default: drawn, or 1 with --seeds.") var seed: UInt64?
+    @Option(help: "The random seed; with --seeds, the first one. Default: random, or 1 with --seeds.") var seed: UInt64?
     @Option(help: "Run this many seeds.") var seeds: Int?
-    @Option(help: "Seeds at once, with --seeds. Default: one a processor.") var jobs: Int?
-    @Flag(help: "With --seeds: only those of them that draw an odd world, one in six.") var odd = false
-    @Option(help: "NameServer nodes.") var nodes = 3
+    @Option(help: "Seeds to run in parallel. Default: one per CPU.") var jobs: Int?
+    @Flag(help: "With --seeds, run only the seeds that generate unusual conditions (one in six).") var odd = false
+    @Option(help: "Number of NameServer nodes.") var nodes = 3
     @Option(
         help:
-            "Brokers; every third one is the slave of the one before. Default: the seed draws a world of 3 to 60, with settings."
+            "Number of brokers; every third one is a slave. Default: 3 to 60 with random settings, chosen by the seed."
     ) var brokers: Int?
-    @Flag(help: "Brokers have timeouts of their own, 10 s to 5 min, and register as often as fits them.")
+    @Flag(help: "Give each broker its own timeout, from 10 s to 5 min, and a matching heartbeat period.")
     var ownTimeouts = false
-    @Option(help: "Clients that pull routes.") var clients = 2
-    @Option(help: "How long things go wrong.") var duration = TimeArgument(.seconds(1_200))
-    @Option(help: "How the nodes gossip. Default: off; observe with --degree; each in turn with --scenario.")
+    @Option(help: "Number of clients that poll routes.") var clients = 2
+    @Option(help: "How long faults are injected.") var duration = TimeArgument(.seconds(1_200))
+    @Option(help: "The gossip mode. Default: off; observe with --degree; all modes with --scenario.")
     var mode: GossipMode?
-    @Option(help: "Peers that each node lists, in a random overlay. Default: all. Without stock shadows.") var degree:
-        Int?
-    @Option(help: "Play one written scenario instead, by number or name, and print its numbers.") var scenario: String?
-    @Flag(help: "List the written scenarios.") var scenarios = false
-    @Flag(help: "Play the scenario as large as it is written down, not as small as a test.") var long = false
-    @Option(parsing: .list, help: "Only these faults of the schedule happen: their numbers, with commas between.")
+    @Option(
+        help:
+            "Number of peers per node, in a random overlay. Disables the comparison with Apache's rule. Default: all nodes."
+    ) var degree: Int?
+    @Option(help: "Run one scripted scenario, by number or name, and print its figures.") var scenario: String?
+    @Flag(help: "List the scripted scenarios.") var scenarios = false
+    @Flag(help: "Run the large version of the scenario, if it has one.") var long = false
+    @Option(parsing: .list, help: "Inject only these faults of the schedule: their numbers, separated by commas.")
     var only: String?
 
-    @Flag(help: "Print everything that is delivered.") var trace = false
-    @Flag(help: "Do not look for a smaller schedule that fails, too.") var noShrinking = false
+    @Flag(help: "Print every delivered message.") var trace = false
+    @Flag(help: "After a failure, do not search for a smaller failing schedule.") var noShrinking = false
     @Flag(help: "Print JSON, one object per seed.") var json = false
     #if PLANTED_BUGS
     /// Runs with a bug, to see which check finds it.
@@ -59,13 +61,13 @@ struct SimulateCommand: ParsableCommand {
         guard duration.duration >= .seconds(10) else { throw ValidationError("--duration must be 10s or more") }
         guard seeds ?? 1 >= 1 else { throw ValidationError("--seeds must be 1 or more") }
         guard (1...1_000).contains(jobs ?? 1) else { throw ValidationError("--jobs must be 1 to 1000") }
-        guard seeds == nil || !trace else { throw ValidationError("--trace is for one seed") }
-        guard !odd || seeds != nil else { throw ValidationError("--odd chooses among --seeds") }
+        guard seeds == nil || !trace else { throw ValidationError("--trace cannot be used with --seeds") }
+        guard !odd || seeds != nil else { throw ValidationError("--odd needs --seeds") }
         guard degree.map({ $0 >= 2 && $0.isMultiple(of: 2) && $0 <= 64 }) ?? true else {
             throw ValidationError("--degree must be an even number, 2 to 64")
         }
         guard scenario == nil || (seeds == nil && only == nil && !trace) else {
-            throw ValidationError("--scenario goes with --mode, --seed, --long and --json only")
+            throw ValidationError("--scenario can be combined only with --mode, --seed, --long and --json")
         }
         _ = try faultNumbers()
     }
@@ -75,7 +77,7 @@ struct SimulateCommand: ParsableCommand {
     private func faultNumbers() throws -> Set<Int>? {
         guard let only else { return nil }
         let numbers = namesListed(in: only).map { Int($0) }
-        guard !numbers.contains(nil) else { throw ValidationError("--only '\(only)' is no list of numbers") }
+        guard !numbers.contains(nil) else { throw ValidationError("--only '\(only)' is not a list of numbers") }
         return Set(numbers.compactMap { $0 })
     }
 
@@ -196,7 +198,7 @@ struct SimulateCommand: ParsableCommand {
         let (needed, smallest) = Simulation.shrink(options, failing: result) {
             printError("shrinking: \($0) faults left")
         }
-        printLine("\(needed.count) of \(result.schedule.count) faults are enough:")
+        printLine("\(needed.count) of \(result.schedule.count) faults reproduce the failure:")
         for fault in smallest.schedule { printLine("  \(fault)") }
         if let violation = smallest.violation { printLine("FAILED: \(violation)") }
         printLine(reproduction(seed, smallest, numbers: needed))
@@ -257,8 +259,9 @@ extension GossipMode: ExpressibleByArgument {
     /// And what each means.
     public static var allValueDescriptions: [String: String] {
         [
-            "off": "RocketMQ's behaviour", "observe": "compare and report",
-            "protect": "keep what a peer still hears", "replicate": "serve what only a peer hears, too",
+            "off": "no gossip", "observe": "compare tables and report divergence",
+            "protect": "also keep brokers that a peer reaches, and exclude brokers that no node reaches",
+            "replicate": "also serve brokers that are registered only at a peer",
         ]
     }
 }

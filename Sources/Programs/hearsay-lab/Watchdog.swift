@@ -59,7 +59,7 @@ final class Watchdog: Sendable {
                 runs[seed]?.stuckSince = since
                 guard used.seconds - since > patience else { continue }
                 onHang(
-                    "seed \(seed): hangs; simulated time stood still for \(patience) s. --seed \(seed) --trace shows where"
+                    "seed \(seed): hangs; simulated time did not advance for \(patience) s. Use --seed \(seed) --trace to see where"
                 )
             }
         }

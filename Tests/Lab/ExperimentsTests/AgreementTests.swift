@@ -28,7 +28,7 @@ import Testing
         #expect(live[0].figures[.deadServed] ?? 0 > 0 && live[1].figures[.routeGap] ?? 0 > 0, "both faults were felt")
         // A run that says that the machine stood still has other faults than the scenario's.
         let isDisturbed = live.flatMap(\.history).contains {
-            if case .note(let text) = $0.kind { text.contains("too busy") } else { false }
+            if case .note(let text) = $0.kind { text.contains("was overloaded") } else { false }
         }
         #expect(run.ending == .exit(0) || isDisturbed && run.ending == .exit(1), "\(run.process.outputLines)")
     }

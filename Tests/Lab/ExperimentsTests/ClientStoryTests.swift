@@ -35,7 +35,7 @@ import Testing
             scenario: try scenario(fault), driver: .simulated, seed: 1, startedAt: "", environment: [],
             arms: [ArmResult(arm: .off, history: history, figures: [:])], verdicts: [])
         let page = HTMLReport.page(result)
-        #expect(page.contains("touched nothing that a client used") != isUsed)
+        #expect(page.contains("affected no client") != isUsed)
         #expect(page.contains("producer-1: asks") && page.contains("ns-1, then ns-2"))
     }
 }

@@ -80,16 +80,19 @@ import Testing
         let file = process.directory.file("my-own.yaml")
         #expect(try Scenario.load(path: file).name == "my-own")
         let wrong = try experiment(["new", "../up"])
-        #expect(wrong.ending == .exit(2) && wrong.process.errorText.contains("is no name"))
+        #expect(wrong.ending == .exit(2) && wrong.process.errorText.contains("is not a valid name"))
     }
 
     @Test(arguments: [
         (["run"], "<file|name>"),
         (["run", "nothing-there"], "bench/experiments/nothing-there.yaml: no such file or directory"),
-        (["run", "x.yaml", "--arms", "off,loud"], "--arms 'loud' is none of off, observe, protect, replicate, apache"),
+        (
+            ["run", "x.yaml", "--arms", "off,loud"],
+            "--arms 'loud' is not one of stock, off, observe, protect, replicate, apache"
+        ),
         (["run", "x.yaml", "--driver", "real"], "'real'"),
         (["compare", "nothing", "here"], "nothing"),
-        (["compare", "one"], "<b>"),
+        (["compare"], "<a>"),
     ])
     func wrongUsageExitsWithTwo(arguments: [String], message: String) throws {
         let (ending, process) = try experiment(arguments)
@@ -105,7 +108,7 @@ import Testing
         #expect(ending == .exit(2))
         #expect(process.errorText.contains("a.yaml:1: brokers is missing"))
         #expect(process.errorText.contains("b.yaml:1: topics is missing"))
-        #expect(process.errorText.contains("is called small, as one before it"))
+        #expect(process.errorText.contains("has the name small, like an earlier scenario"))
         #expect(!FileManager.default.fileExists(atPath: directory.file("out")))
     }
 }

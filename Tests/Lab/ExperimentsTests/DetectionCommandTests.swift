@@ -54,16 +54,16 @@ import Testing
         // A file of something else is left alone.
         let other = try directory.write("name: x\n", to: "other.yaml")
         let wrong = try detection(["--fault", "killed", "--records", other])
-        #expect(wrong.ending == .exit(2) && wrong.process.errorText.contains("other.yaml, line 1, is no record"))
+        #expect(wrong.ending == .exit(2) && wrong.process.errorText.contains("other.yaml, line 1, is not a record"))
         #expect(text(of: other) == "name: x\n")
     }
 
     @Test(arguments: [
-        (["--fault", "fire"], "--fault 'fire' is none of power-loss, killed, "),
-        (["--fault", ","], "--fault names nothing"),
-        (["--mode", "off,apache"], "--mode 'apache' is none of off, observe, protect, replicate"),
-        (["--driver", "live"], "take simulated or netns"), (["--runs", "0"], "--runs must be"),
-        (["--run", "0"], "--run must be"), (["--run", "1", "--runs", "2"], "exclude each other"),
+        (["--fault", "fire"], "--fault 'fire' is not one of power-loss, killed, "),
+        (["--fault", ","], "--fault is empty"),
+        (["--mode", "off,apache"], "--mode 'apache' is not one of stock, off, observe, protect, replicate"),
+        (["--driver", "live"], "use simulated or netns"), (["--runs", "0"], "--runs must be"),
+        (["--run", "0"], "--run must be"), (["--run", "1", "--runs", "2"], "cannot be used together"),
         (["--jobs", "0"], "--jobs must be"),
     ])
     func wrongUsageExitsWithTwo(arguments: [String], message: String) throws {

@@ -83,6 +83,18 @@ import Testing
         #expect(figures[.timeToConverge] == 10)
     }
 
+    /// The broker is missing at three nodes for 190 s, of which 10 s are after the end of the cut.
+    @Test(arguments: [(0, 570.0), (1, 570), (2, 30)])
+    func aBrokerIsMissingWhileAnyClientReachesIt(clientsCutOff: Int, expected: Double) {
+        let others = (0..<3).map(Party.node) + (0..<clientsCutOff).map(Party.client)
+        let lost = (0..<3).map { (180.0, FigureTests.absent($0, 0)) }
+        let back = (0..<3).map { (370.0, FigureTests.seen($0, 0)) }
+        let figures = FigureTests.compute(FigureTests.cut + lost + back) {
+            $0.faults[0].fault = .cut(others.map { Link(from: .broker(0), to: $0) })
+        }
+        #expect(figures[.brokerMissing] == expected && figures[.falseEvictions] == 30)
+    }
+
     /// A node that does not run hears nobody; a node that is paused lists nobody falsely.
     @Test(arguments: [HistoryEvent.ProcessState.down, .paused])
     func onlyRunningNodesCount(state: HistoryEvent.ProcessState) {

@@ -303,7 +303,7 @@ import Testing
             try driver(directory).run(.off, of: scenario) { _ in }
             Issue.record("it ran")
         } catch {
-            #expect(error.description.contains("ended by itself"))
+            #expect(error.description.contains("exited unexpectedly"))
             #expect(error.description.contains("ns-1.log") || error.description.contains("ns-"))
         }
     }

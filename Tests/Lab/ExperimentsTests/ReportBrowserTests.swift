@@ -205,7 +205,7 @@ struct ReportBrowserTests {
                 (
                     truth.count(now) {
                         if case .send(1, let sent) = $0 { sent.broker != nil && sent.attempts == 1 } else { false }
-                    }, "at once"
+                    }, "first attempt"
                 ),
                 (
                     truth.count(now) {
@@ -214,7 +214,7 @@ struct ReportBrowserTests {
                 ),
                 (
                     truth.count(now) { if case .send(1, let sent) = $0 { sent.broker == nil } else { false } },
-                    "given up"
+                    "failed"
                 ),
             ].reversed().filter { $0.0 > 0 }.map { "\($0.0) \($0.1)" }
             #expect(try value(page, arm.arm, "producer-2: messages") == parts.joined(separator: ", "))
@@ -261,7 +261,7 @@ struct ReportBrowserTests {
                 "registered 0 to 546 s (546 s)", "broker down since 430 s", "fault 3: power loss of broker-b:0",
             ])
         #expect(
-            try tip(.observe, "differences reported", at: 300)
+            try tip(.observe, "divergences reported", at: 300)
                 == ["6 (2 ns-1, 2 ns-2, 2 ns-3) since 183 s", "fault 1: cut broker-a:0 → ns-2"])
         #expect(
             try tip(.off, "ns-3", at: 410) == ["down 400.25 to 420.5 s (20.25 s)", "fault 2: kill ns-3"])
@@ -325,7 +325,7 @@ struct ReportBrowserTests {
         #expect(try page.evaluate(order).elements.compactMap(\.text) == before)
         // What the marks say can be read without pointing.
         let said = try texts(page, ".arm[aria-label=observe] .reports dd")
-        #expect(said.first == "ns-1 first sees: broker-a:0 is late at ns-2: heard 61 s ago there, 1 s ago elsewhere")
+        #expect(said.first == "ns-1 reports: broker-a:0 is late at ns-2: heard 61 s ago there, 1 s ago elsewhere")
         #expect(said.count == 7)
         // A lane in which nothing happens in any arm is shown when asked for.
         let heads = try texts(page, "#lanes h4:not(.quiet)")

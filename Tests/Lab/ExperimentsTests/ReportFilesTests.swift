@@ -119,7 +119,7 @@ import Testing
         let result = ReportSample.standard
         try ResultFiles.write(result, into: directory.path)
         let read = try JSONMeaning(try #require(text(of: directory.file("results.json"))))
-        #expect(read["format"]?.integer == 1)
+        #expect(read["format"]?.integer == 2)
         #expect(read["held"] == .boolean(false))
         let arms = read["arms"]?.elements ?? []
         #expect(arms.map { $0["arm"]?.text } == ["off", "observe", "protect", "replicate"])
@@ -202,17 +202,17 @@ import Testing
     }
 
     @Test(arguments: [
-        (#""format": 1"#, #""format": 2"#, "format 2; this program reads format 1"),
+        (#""format": 2"#, #""format": 3"#, "format 3; this program reads formats 1 to 2"),
         (#""held": false"#, #""held": false false"#, "expected a comma"),
-        (#""driver": "live""#, #""driver": "dead""#, "\"dead\" is no driver"),
+        (#""driver": "live""#, #""driver": "dead""#, "\"dead\" is not a valid driver"),
         (#""seed": 7"#, #""seed": -7"#, "a whole number from 0 to 18446744073709551615 should be here"),
         (#""seed": 7"#, #""seed": 7h"#, "expected a comma"),
-        (#""falseEvictions": 182.25"#, #""falseEviction": 182.25"#, "no figure is called \"falseEviction\""),
+        (#""falseEvictions": 182.25"#, #""falseEviction": 182.25"#, "unknown figure \"falseEviction\""),
         (#""falseEvictions": 182.25"#, #""falseEvictions": 1e999"#, "a number should be here"),
         (#""falseEvictions": 182.25"#, #""falseEvictions": "much""#, "a number should be here"),
-        (#"{"from": "broker-a:0""#, #"{"from": "broker-x:0""#, "nobody is called \"broker-x:0\""),
-        (#""kind": "cut""#, #""kind": "cot""#, "no fault is called \"cot\""),
-        ("\"arm\": \"observe\",\n", "\"arm\": \"off\",\n", "the arm off is there twice"),
+        (#"{"from": "broker-a:0""#, #"{"from": "broker-x:0""#, "unknown name \"broker-x:0\""),
+        (#""kind": "cut""#, #""kind": "cot""#, "unknown fault \"cot\""),
+        ("\"arm\": \"observe\",\n", "\"arm\": \"off\",\n", "the arm off appears twice"),
         (#""timeScale": 10"#, #""timeScale": 0"#, "a whole number from 1 to 9223372036854775807 should be here"),
         (#""startedAt""#, #""startedAtt""#, "\"startedAt\" is missing"),
         (#""startedAt""#, #""seed""#, "the key \"seed\" is there twice"),
@@ -230,12 +230,12 @@ import Testing
     }
 
     @Test(arguments: [
-        (#""sight": "absent""#, #""sight": "gone""#, "\"gone\" is no way to see a broker"),
-        (#""fault": "1""#, #""fault": "9""#, "no fault is called \"9\""),
-        (#""node": "ns-2""#, #""node": "producer-1""#, "\"producer-1\" is no node"),
-        (#""client": "producer-2""#, #""client": "ns-1""#, "\"ns-1\" is no client"),
-        (#""event": "route""#, #""event": "root""#, "no event is called \"root\""),
-        (#""answer": "unanswered""#, #""answer": "none""#, "\"none\" is no answer to a route request"),
+        (#""sight": "absent""#, #""sight": "gone""#, "\"gone\" is not a valid broker state"),
+        (#""fault": "1""#, #""fault": "9""#, "unknown fault \"9\""),
+        (#""node": "ns-2""#, #""node": "producer-1""#, "\"producer-1\" is not a node"),
+        (#""client": "producer-2""#, #""client": "ns-1""#, "\"ns-1\" is not a client"),
+        (#""event": "route""#, #""event": "root""#, "unknown event \"root\""),
+        (#""answer": "unanswered""#, #""answer": "none""#, "\"none\" is not a valid route answer"),
         (#""attempts": 2"#, #""attempts": -2"#, "a whole number from 0 to 9223372036854775807 should be here"),
         (#""attempts": 2"#, #""attempts": 2.5"#, "a whole number from \(Int.min) to \(Int.max) should be here"),
         (#"{"time": 60, "#, #"{"time": 60, "time": 61, "#, "the key \"time\" is there twice"),
@@ -263,7 +263,7 @@ import Testing
         #expect(missing?.description == "cannot open \(directory.path)/none/results.json: No such file or directory")
         let file = try directory.write("", to: "file")
         let refused = #expect(throws: ExperimentError.self) { try ResultFiles.write(ReportSample.standard, into: file) }
-        #expect(refused?.description.hasPrefix("cannot make the directory \(file): ") == true)
+        #expect(refused?.description.hasPrefix("cannot create the directory \(file): ") == true)
         try directory.write(String(repeating: " ", count: ResultFiles.maximumResultBytes + 1), to: "results.json")
         let large = #expect(throws: ExperimentError.self) { try ResultFiles.read(directory.path) }
         #expect(large?.description == "\(directory.path)/results.json is larger than 16777216 bytes")

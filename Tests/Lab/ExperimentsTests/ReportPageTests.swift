@@ -97,7 +97,7 @@ import Testing
         result.verdicts = [Verdict(check: 0, arm: .protect, value: nil, held: false)]
         #expect(HTMLReport.page(result).contains(">✗ Violated: 1 of 1 check.</p>"))
         (result.scenario.checks, result.verdicts) = ([], [])
-        #expect(HTMLReport.page(result).contains(">Nothing was to be checked.</p>"))
+        #expect(HTMLReport.page(result).contains(">The scenario has no checks.</p>"))
         #expect(!HTMLReport.page(result).contains("<h2>Checks</h2>"))
     }
 
@@ -123,8 +123,8 @@ import Testing
         let result = ExperimentResult(
             scenario: scenario, driver: .simulated, seed: 1, startedAt: "", environment: [],
             arms: [ArmResult(arm: .off, history: [], figures: [:])], verdicts: [])
-        #expect(HTMLReport.page(result).contains("nothing known"))
-        #expect(HTMLReport.comparison(result, result).contains("No check that both have came out differently."))
+        #expect(HTMLReport.page(result).contains("no data"))
+        #expect(HTMLReport.comparison(result, result).contains("All common checks have the same verdict."))
     }
 
     /// A hundred thousand events, in which everything changes all the time.
@@ -207,6 +207,6 @@ import Testing
         let comparison = ResultComparison(result, result)
         #expect(comparison.verdicts.isEmpty && comparison.settings.isEmpty)
         #expect(comparison.rows.allSatisfy { $0.ratio == 1 && $0.ratioText == "=" })
-        #expect(comparison.lines.last == "No check that both have came out differently.")
+        #expect(comparison.lines.last == "All common checks have the same verdict.")
     }
 }

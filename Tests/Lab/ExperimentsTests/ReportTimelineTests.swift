@@ -112,7 +112,7 @@ import Testing
                     if case .send(client, let outcome) = $0.kind { isWanted(outcome) } else { false }
                 }
             }
-            #expect(categories.map(\.title) == ["at once", "retried", "given up"])
+            #expect(categories.map(\.title) == ["first attempt", "retried", "failed"])
             #expect(
                 categories.map { $0.counts.reduce(0, +) } == [
                     count { $0.broker != nil && $0.attempts == 1 }, count { $0.broker != nil && $0.attempts > 1 },
@@ -178,7 +178,7 @@ import Testing
             HistoryEvent(time: 50, .process(.node(2), .up)),
         ]
         let lanes = ArmLanes.lanes(of: result.arms[1], scenario: result.scenario, span: span)
-        guard let lane = lanes.first(where: { $0.subject.title == "differences reported" }),
+        guard let lane = lanes.first(where: { $0.subject.title == "divergences reported" }),
             case .steps(let steps, _) = lane.content
         else {
             Issue.record("no steps")
@@ -212,7 +212,7 @@ import Testing
             guard case .steps(let steps, _)? = found?.content else { throw TimelineTestError() }
             return steps
         }
-        let differences = try steps("differences reported")
+        let differences = try steps("divergences reported")
         #expect(differences.map(\.from) == [0, 202] && differences.map(\.total) == [3, 0])
         #expect(try steps("ns-1").map(\.total) == [0])
     }

@@ -6,7 +6,7 @@ import Testing
 /// The section `checks`.
 @Suite struct ScenarioCheckTests {
     private static let gossiping: [Arm] = [.observe, .protect, .replicate]
-    private static let all = [.off] + gossiping
+    private static let all = [.stock, .off] + gossiping
 
     @Test(
         arguments: [
@@ -20,7 +20,7 @@ import Testing
                 "Sends failed ≤ 50.00 % of off"
             ),
             ("sendFailureRate: 2.5%", .sendFailureRate, .atMost(2.5), all, "Failure rate ≤ 2.50 %"),
-            ("sendLatencyP99: 1s", .sendLatencyP99, .atMost(1_000), all, "Send latency, 99th percentile ≤ 1000 ms"),
+            ("sendLatencyP99: 1s", .sendLatencyP99, .atMost(1_000), all, "Send latency, p99 ≤ 1000 ms"),
             ("gossipBytes: 1MiB", .gossipBytes, .atMost(1_048_576), all, "Gossip traffic ≤ 1.0 MB"),
             // Without `in`, the arms that have the figure.
             ("timeToNotice: 40s", .timeToNotice, .atMost(40), gossiping, "Time to notice ≤ 40 s"),
@@ -40,18 +40,18 @@ import Testing
 
     @Test(arguments: [
         ("{falseEviction: 0}", "unknown key 'falseEviction' in checks; did you mean 'falseEvictions'?"),
-        ("{in: [off]}", "what is checked is missing; one of timeToNotice, falseEvictions"),
-        ("{zombies: 0, alarms: 0}", "zombies and alarms in one entry; begin another entry (- …)"),
-        ("{zombies: none}", "checks.zombies: 'none' is no bound; write a number of seconds or a duration"),
-        ("{zombies: -1}", "checks.zombies: '-1' is no bound"),
-        ("{sendsFailed: 3s}", "checks.sendsFailed: '3s' is no bound; write a number: 0, 10, at least 1"),
+        ("{in: [off]}", "the check names no figure; use one of timeToNotice, falseEvictions"),
+        ("{zombies: 0, alarms: 0}", "zombies and alarms are in one entry; start a new entry (- …)"),
+        ("{zombies: none}", "checks.zombies: 'none' is not a bound; use a number of seconds or a duration"),
+        ("{zombies: -1}", "checks.zombies: '-1' is not a bound"),
+        ("{sendsFailed: 3s}", "checks.sendsFailed: '3s' is not a bound; use a number: 0, 10, at least 1"),
         ("{sendsFailed: 50% of offf}", "names no arm of this file; did you mean 'off'?"),
-        ("{sendsFailed: 50 of off}", "is no share of another arm; write, as in at most 50% of off"),
-        ("{sendsFailed: at least 50% of off}", "is no share of another arm"),
-        ("{zombies: 0, in: [apache]}", "checks.in: 'apache' is none of this file's arms"),
-        ("{zombies: 0, quantile: p100}", "checks.quantile: 'p100' is no quantile; write median, or p1 to p99"),
-        ("{zombies: 0, quantile: 95}", "checks.quantile: '95' is no quantile"),
-        ("{divergence: 0, in: [off]}", "checks.in: 'off' has no divergence: its nodes do not compare"),
+        ("{sendsFailed: 50 of off}", "is not a share of another arm; for example: at most 50% of off"),
+        ("{sendsFailed: at least 50% of off}", "is not a share of another arm"),
+        ("{zombies: 0, in: [apache]}", "checks.in: 'apache' is not one of this file's arms"),
+        ("{zombies: 0, quantile: p100}", "checks.quantile: 'p100' is not a quantile; use median, or p1 to p99"),
+        ("{zombies: 0, quantile: 95}", "checks.quantile: '95' is not a quantile"),
+        ("{divergence: 0, in: [off]}", "checks.in: 'off' has no divergence: its nodes do not gossip"),
     ])
     func wrongEntries(entry: String, message: String) {
         let faults = ScenarioText.faults(ScenarioText.minimal + "\nchecks:\n  - \(entry)\n")
@@ -59,9 +59,9 @@ import Testing
     }
 
     @Test(arguments: [
-        ("wrongAnswers: 0", "checks.wrongAnswers: is about clients; this file has no clients"),
-        ("sendsFailed: 0", "checks.sendsFailed: is about clients; this file has no clients.producers"),
-        ("unread: 0", "checks.unread: is about clients; this file has no clients.producers and clients.consumers"),
+        ("wrongAnswers: 0", "checks.wrongAnswers: needs clients, but this file has no clients"),
+        ("sendsFailed: 0", "checks.sendsFailed: needs clients, but this file has no clients.producers"),
+        ("unread: 0", "checks.unread: needs clients, but this file has no clients.producers and clients.consumers"),
     ])
     func checksOfClientsThatAreNotThere(entry: String, message: String) {
         let text = "name: a\ntitle: b\nbrokers: [{group: broker-a}]\ntopics: [{name: T}]\nchecks: [{\(entry)}]\n"
@@ -72,6 +72,6 @@ import Testing
         let text = ScenarioText.minimal + "\narms: [off]\nchecks:\n  - alarms: 0\n"
         #expect(
             ScenarioText.faults(text)
-                == ["s.yaml:12: checks.alarms: no arm of this file gossips, and no other has this figure"])
+                == ["s.yaml:12: checks.alarms: needs gossip, but no arm of this file uses gossip"])
     }
 }

@@ -9,7 +9,7 @@ import Testing
     @Test func theTemplateIsAValidScenario() throws {
         let scenario = try ScenarioText.read(ScenarioTemplate.text(name: "mine"))
         #expect(scenario.name == "mine")
-        #expect(scenario.arms == [.off, .observe, .protect, .replicate])
+        #expect(scenario.arms == [.stock, .off, .observe, .protect, .replicate])
         #expect(
             scenario.faults == [
                 PlannedFault(
@@ -52,7 +52,8 @@ import Testing
                     timings: Scenario.Timings(
                         heartbeat: .seconds(30), scan: .seconds(10), expiry: .seconds(120), routePoll: .seconds(30),
                         gossipPeriod: .seconds(1)),
-                    gossipSettings: [], nodeProperties: [], arms: [.off, .observe, .protect, .replicate], faults: [],
+                    gossipSettings: [], nodeProperties: [], arms: [.stock, .off, .observe, .protect, .replicate],
+                    faults: [],
                     checks: []))
     }
 
@@ -116,8 +117,8 @@ import Testing
         ("arms: [protekt]", "did you mean 'protect'?"),
         (
             "timeScale: 20",
-            "s.yaml:1: gossip.period: a live run is 20 times faster (timeScale), and nodes compare every 100ms at most; "
-                + "write 2s or more, or a smaller timeScale"
+            "s.yaml:1: gossip.period: a live run is 20 times faster (timeScale), and the real period must be at least 100ms; "
+                + "use 2s or more, or a smaller timeScale"
         ),
         ("timings: {expiry: 20s}", "timings.expiry: 20s must be longer than timings.heartbeat (30s)"),
         ("gossip: {mode: off}", "unknown key 'mode' in gossip"),
@@ -150,14 +151,14 @@ import Testing
             faults == [
                 "s.yaml:1: name: 'two words' is no name; write 1 to 64 letters, digits or '-', a letter or digit first",
                 "s.yaml:1: title is missing",
-                "s.yaml:2: brokers: group 'nodes' has a name that means something else",
-                "s.yaml:2: brokers: group 'ns-1' has a name that means something else",
+                "s.yaml:2: brokers: group 'nodes' has a reserved name",
+                "s.yaml:2: brokers: group 'ns-1' has a reserved name",
                 "s.yaml:4: unknown key 'replica' in brokers; did you mean 'replicas'?",
                 "s.yaml:5: broker group 'a' is already used on line 3",
-                "s.yaml:9: topics.groups: 'c' is no broker group; did you mean 'a'?",
+                "s.yaml:9: topics.groups: 'c' is not a broker group; did you mean 'a'?",
                 "s.yaml:10: topic 'T' is already used on line 9",
-                "s.yaml:12: clients.producers.rate: 'fast' is no rate; write messages per second, 0.01 to 1000",
-                "s.yaml:12: clients.producers.topic: 'S' is no topic of this file; did you mean 'T'?",
+                "s.yaml:12: clients.producers.rate: 'fast' is not a rate; use messages per second, 0.01 to 1000",
+                "s.yaml:12: clients.producers.topic: 'S' is not a topic of this file; did you mean 'T'?",
             ])
     }
 

@@ -196,11 +196,11 @@ import Testing
         #expect((0..<3).allSatisfy { run.divergences($0).isEmpty })
     }
 
-    /// A connection that is reset takes the broker off the node at once, and the broker comes again with its next registration.
+    /// Under Apache's rule, a connection that is reset takes the broker off the node at once, and the broker comes again with its next registration.
     @Test func aResetIsACloseForTheNode() throws {
-        let run = try Simulated(.quick((10, nil, .reset([Link(from: .broker(2), to: .node(0))]))))
+        let run = try Simulated(.quick((10, nil, .reset([Link(from: .broker(2), to: .node(0))]))), .stock)
         let sights = run.sights(0, 2)
-        #expect(sights.map(\.sight) == [.absent, .registered])
+        try #require(sights.map(\.sight) == [.absent, .registered])
         #expect(sights[0].time < 10 + Simulated.look && sights[1].time < 10 + 5 + Simulated.look)
         #expect(run.sights(1, 2).isEmpty)
     }

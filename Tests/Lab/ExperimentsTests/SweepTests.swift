@@ -42,7 +42,7 @@ func experiment(_ arguments: [String]) throws -> (ending: NodeProcess.Ending, pr
     }
 
     @Test(arguments: [
-        ("timings.expirey=1s", "expiry"), ("faults.0.for=1s", "write 1 to 1"), ("name.first=x", "has no 'first'"),
+        ("timings.expirey=1s", "expiry"), ("faults.0.for=1s", "use 1 to 1"), ("name.first=x", "has no 'first'"),
         ("nodes=many", "with nodes=many"),
     ])
     func wrongPlacesAreNamed(change: String, words: String) {
@@ -98,7 +98,7 @@ func experiment(_ arguments: [String]) throws -> (ending: NodeProcess.Ending, pr
 
         let three = try experiment(
             ["compare"] + (folders + [folders[0]]).map { $0 + "/short" } + ["--output", directory.path + "/c.html"])
-        #expect(three.process.outputLines.first?.ranges(of: "DIFFERS").count == 2)
-        #expect(text(of: directory.path + "/c.html")?.contains("C beside A") == true)
+        #expect(three.process.outputLines.count { $0.hasSuffix("DIFFERENCE") } == 2)
+        #expect(text(of: directory.path + "/c.html")?.contains("C compared with A") == true)
     }
 }

@@ -30,25 +30,43 @@ public enum DetectionFault: String, Hashable, Sendable, CaseIterable, Codable {
     case nodeRestarts = "node-restarts"
     /// All brokers are restarted one after the other.
     case brokerRestarts = "broker-restarts"
+    /// Packets between a broker and one node are lost for 1 to 150 s.
+    case cutFromOne = "cut-one"
+    /// Packets between a broker and all nodes are lost for 1 to 150 s.
+    case cutFromAll = "cut-all"
+    /// A broker's virtual machine is paused for 1 to 150 s.
+    case variedPause = "vm-pause"
 
     /// What happens, in a few words.
     public var title: String {
         switch self {
-        case .powerLoss: "a broker's machine loses power"
-        case .killed: "a broker's process is killed"
+        case .powerLoss: "a broker's host loses power"
+        case .killed: "a broker is killed"
         case .hung: "a broker's process hangs"
-        case .cutFromOne20: "20 s without a link to one node"
-        case .cutFromOne40: "40 s without a link to one node"
-        case .cutFromAll20: "20 s without a link to any node"
-        case .cutFromAll40: "40 s without a link to any node"
-        case .machinePause: "a broker's virtual machine pauses for 25 s"
+        case .cutFromOne20: "a broker is cut off from one node for 20 s"
+        case .cutFromOne40: "a broker is cut off from one node for 40 s"
+        case .cutFromAll20: "a broker is cut off from all nodes for 20 s"
+        case .cutFromAll40: "a broker is cut off from all nodes for 40 s"
+        case .machinePause: "a broker's VM pauses for 25 s"
         case .flappingLink: "a broker's link flaps for 4 minutes"
         case .nodePause: "a node pauses for 45 s"
-        case .nodeAndBroker: "a machine with a node and a broker dies"
-        case .massOutage: "4 of 6 brokers lose their link for 60 s"
+        case .nodeAndBroker: "a node and a broker lose power together"
+        case .massOutage: "4 of 6 brokers are cut off from all nodes for 60 s"
         case .nodeRestarts: "nodes restart one by one"
         case .brokerRestarts: "brokers restart one by one"
+        case .cutFromOne: "a broker is cut off from one node for 1 to 150 s"
+        case .cutFromAll: "a broker is cut off from all nodes for 1 to 150 s"
+        case .variedPause: "a broker's VM pauses for 1 to 150 s"
         }
+    }
+
+    /// The length of the outage in seconds, for the faults whose length varies by run.
+    ///
+    /// Steps of the golden ratio cover the range evenly for any number of runs. All modes get the same lengths.
+    func outageSeconds(_ setting: DetectionSetting, run: Int) -> Int? {
+        guard [.cutFromOne, .cutFromAll, .variedPause].contains(self) else { return nil }
+        let step = Double(setting.seed % 1_000) / 7 + Double(run) * 0.618_033_988_749_895
+        return 1 + Int((step - step.rounded(.down)) * 150)
     }
 
     /// Whether a broker dies of it.
@@ -81,6 +99,7 @@ public struct DetectionJob: Hashable, Sendable {
         var setting = DetectionSetting()
         setting.timeout = .seconds(record.timeout)
         setting.heartbeat = .seconds(record.heartbeat)
+        setting.unreachableAfter = record.unreachableAfter
         setting.seed = record.seed
         self.init(record.fault, in: record.mode, run: record.run, setting: setting)
     }
@@ -98,6 +117,8 @@ public struct DetectionSetting: Hashable, Sendable {
     public var timeout = Duration.seconds(120)
     /// How often brokers register, in whole seconds. Default 30 s, as RocketMQ's.
     public var heartbeat = Duration.seconds(30)
+    /// `gossip.unreachableAfter` in seconds; nil for its default.
+    public var unreachableAfter: Int?
     /// Decides what chance decides, together with the number of the run.
     public var seed: UInt64 = 1
 
@@ -132,7 +153,8 @@ extension DetectionFault {
     func scenario(_ setting: DetectionSetting, run: Int) -> Scenario {
         var random = SeededGenerator(seed: setting.seed(ofRun: run))
         var schedule = DetectionSchedule()
-        plan(into: &schedule, from: Self.calm + setting.heartbeat * Double.random(in: 0..<1, using: &random), &random)
+        let start = Self.calm + setting.heartbeat * Double.random(in: 0..<1, using: &random)
+        plan(into: &schedule, from: start, outage: outageSeconds(setting, run: run), &random)
         let rest = isDeadly ? setting.timeout + Self.scan + .seconds(5) : Self.aftermath
         let groups = Set(Self.replicas.map(\.group)).sorted()
         return Scenario(
@@ -143,7 +165,8 @@ extension DetectionFault {
             timings: Scenario.Timings(
                 heartbeat: setting.heartbeat, scan: Self.scan, expiry: setting.timeout, routePoll: .seconds(30),
                 gossipPeriod: .seconds(1)),
-            gossipSettings: [], nodeProperties: [], arms: [], faults: schedule.faults, checks: [])
+            gossipSettings: setting.unreachableAfter.map { [.init(key: "unreachableAfter", value: "\($0)s")] } ?? [],
+            nodeProperties: [], arms: [], faults: schedule.faults, checks: [])
     }
 
     /// Somebody sends while a broker's machine dies; elsewhere sends would only cost time.
@@ -154,7 +177,10 @@ extension DetectionFault {
         }
     }
 
-    private func plan(into schedule: inout DetectionSchedule, from start: Duration, _ random: inout SeededGenerator) {
+    private func plan(
+        into schedule: inout DetectionSchedule, from start: Duration, outage: Int?, _ random: inout SeededGenerator
+    ) {
+        let length = Duration.seconds(outage ?? 25)
         let victim = Party.broker(Self.victim)
         let all = Self.nodes.map(Party.node)
         let one = Party.node(Int.random(in: Self.nodes, using: &random))
@@ -167,9 +193,11 @@ extension DetectionFault {
         case .cutFromOne40: schedule.cut([victim], from: [one], at: start, for: .seconds(40))
         case .cutFromAll20: schedule.cut([victim], from: all, at: start, for: .seconds(20))
         case .cutFromAll40: schedule.cut([victim], from: all, at: start, for: .seconds(40))
-        case .machinePause:
-            schedule.cut([victim], from: all + [.broker(Self.victim + 1)], at: start, for: .seconds(25))
-            schedule.add(.pause([victim]), at: start, for: .seconds(25))
+        case .cutFromOne: schedule.cut([victim], from: [one], at: start, for: length)
+        case .cutFromAll: schedule.cut([victim], from: all, at: start, for: length)
+        case .machinePause, .variedPause:
+            schedule.cut([victim], from: all + [.broker(Self.victim + 1)], at: start, for: length)
+            schedule.add(.pause([victim]), at: start, for: length)
         case .flappingLink:
             var time = start
             while time < start + .seconds(240) {

@@ -4,20 +4,28 @@ public enum DetectionPage {
     ///   - summaries: what the table shows.
     ///   - picture: nil = there is none, as after runs on real processes.
     ///   - facts: program, machine and what was run, a phrase each.
-    public static func page(_ summaries: [DetectionSummary], picture: DetectionPicture?, facts: [String]) -> String {
-        HTMLReport.document(
-            title: "Telling dead brokers from living ones",
+    ///   - command: repeats the runs.
+    ///   - dataFile: the name of the file with `DetectionPicture.csv`, beside the page.
+    public static func page(
+        _ summaries: [DetectionSummary], picture: DetectionPicture?, facts: [String], command: String, dataFile: String
+    ) -> String {
+        let columns =
+            "One line for each run. Times are seconds: served is how long routes named the dead broker, and missing is how "
+            + "long live brokers were missing from routes."
+        let evidence = EvidenceSection(command: command, yaml: nil, files: [(dataFile, columns)])
+        return HTMLReport.document(
+            title: "Failure detection",
             """
             <header>
             <p class="eyebrow">Hearsay experiment · <code>detection</code></p>
-            <h1>Telling dead brokers from living ones</h1>
-            <p class="question">How long do clients get routes to a broker that is dead, and how often does a broker that lives \
-            leave them?</p>
+            <h1>Failure detection</h1>
+            <p class="question">How long does a dead broker stay in the routes, and how often is a live broker \
+            removed from them?</p>
             <p class="facts">\(facts.joined(separator: " · "))</p>
             </header>
             <main>
             \(picture.map { DetectionDrawing(picture: $0).html } ?? "")\
-            \(DetectionRows(summaries: summaries).html)</main>
+            \(DetectionRows(summaries: summaries).html)\(evidence.html)</main>
             """
         ).text
     }
@@ -30,7 +38,7 @@ private struct DetectionRows {
     var html: HTML {
         let hasSends = summaries.contains { $0.sendsFailed != nil }
         let sendGroup: HTML = "<th colspan=\"2\" scope=\"colgroup\">sends in 2 min</th>"
-        let sendHeads: HTML = "<th scope=\"col\">failed</th><th scope=\"col\">repeated</th>"
+        let sendHeads: HTML = "<th scope=\"col\">failed</th><th scope=\"col\">retried</th>"
         let rows = summaries.enumerated().map { index, summary -> HTML in
             let isFirst = index == 0 || summaries[index - 1].fault != summary.fault
             return """
@@ -45,16 +53,16 @@ private struct DetectionRows {
             <style>.scroll { margin-bottom: .8rem; }</style>
             <div class="scroll"><table id="faults"><thead>
             <tr><td colspan="3"></td><th colspan="3" scope="colgroup">dead broker still in routes</th>\
-            <th colspan="4" scope="colgroup">living broker missing from routes</th>\(HTML.when(hasSends, sendGroup))</tr>
+            <th colspan="4" scope="colgroup">live broker missing from routes</th>\(HTML.when(hasSends, sendGroup))</tr>
             <tr><th scope="col">fault</th><th scope="col" class="left">mode</th><th scope="col">runs</th>\
             <th scope="col">median</th><th scope="col">p95</th><th scope="col">worst</th>\
             <th scope="col">runs</th><th scope="col">worst</th><th scope="col">sum</th><th scope="col">unexcused</th>\
             \(HTML.when(hasSends, sendHeads))</tr></thead><tbody>
             \(rows)</tbody></table></div>
-            <p class="facts">Each run is a cluster of three nodes and six brokers; the fault comes at a random moment between two \
-            heartbeats. A broker counts as in the routes while any running node names it, and as missing while any does not. \
-            After 35 s without a link to any running node, and up to 3 s after that, a living broker may be missing; \
-            what is missing besides is unexcused.</p></section>
+            <p class="facts">Each run is a cluster of three nodes and six brokers. The fault starts at a random time between two \
+            heartbeats. A broker is in the routes while any running node names it, and missing while any running node does not. \
+            The column unexcused leaves out the time from 35 s after a broker lost contact with all nodes until 3 s after contact \
+            returned.</p></section>
 
             """
     }

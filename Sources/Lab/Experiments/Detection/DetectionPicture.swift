@@ -1,92 +1,181 @@
 import Basics
+import TerminalText
 
-/// Time to detect against false removals: what RocketMQ's one timeout can be set to, and what nodes do that compare what they
-/// hear.
+/// Detection time against false removals, with one curve for each failure detector.
 ///
-/// A quick timeout removes the living, a patient one serves the dead; each timeout is a point of one curve, and a better rule is
-/// a point below it.
+/// Each detector's own threshold is swept: the heartbeat timeout in `stock` and `off`, and `gossip.unreachableAfter` in `protect`
+/// and `replicate`. Detectors are compared at equal false-removal rates, because any of them is fast with a short threshold.
 public struct DetectionPicture {
-    /// RocketMQ's rule with one timeout, or a gossip mode.
-    struct Point {
-        /// What it stands for: `60 s`, `protect`.
-        var label: String
-        /// Median and longest time, in seconds, for which the routes named a broker whose machine had lost power.
-        var detection: (median: Double, worst: Double)
-        /// Percentage of short outages in which a living broker left a running node's routes.
-        var falseRemovals: Double
+    /// How often a live broker left the routes of a running node.
+    struct Rate {
+        let removals: Int
+        let runs: Int
+
+        init(_ records: [DetectionRecord]) {
+            (removals, runs) = (records.count { !$0.missing.isEmpty }, records.count)
+        }
+
+        var percent: Double { 100 * Double(removals) / Double(max(1, runs)) }
+
+        /// Wilson's 95 % interval, in percent.
+        var interval: ClosedRange<Double> {
+            let (count, share, squared) = (Double(max(1, runs)), percent / 100, 1.96 * 1.96)
+            let middle = (share + squared / (2 * count)) / (1 + squared / count)
+            let half = 1.96 * (share * (1 - share) / count + squared / (4 * count * count)).squareRoot()
+            let reach = half / (1 + squared / count)
+            return max(0, 100 * (middle - reach))...min(100, 100 * (middle + reach))
+        }
+
+        /// `42 % (35 to 49)`.
+        var text: String {
+            "\(Int(percent.rounded())) % (\(Int(interval.lowerBound.rounded())) to \(Int(interval.upperBound.rounded())))"
+        }
     }
 
-    /// Timeouts of RocketMQ's rule.
-    static let timeouts: [Int64] = [10, 20, 30, 45, 60, 90, 120]
-    /// Heartbeats that brokers send within one timeout: more than RocketMQ's own four, so that a lost one is no silence.
-    private static let heartbeatsPerTimeout: Int64 = 10
-    /// Outages that leave every broker alive, none longer than 25 s.
-    static let outages: [DetectionFault] = [.cutFromOne20, .cutFromAll20, .machinePause, .flappingLink]
-    /// What dies.
+    /// One detector with one threshold.
+    struct Point {
+        let mode: Arm
+        let setting: DetectionSetting
+        /// Median and longest time, in seconds, for which routes named a broker that had lost power.
+        let detection: (median: Double, worst: Double)
+        /// The runs in which the broker stayed alive.
+        let outages: [DetectionRecord]
+
+        var threshold: Int { setting.unreachableAfter ?? Int(setting.timeout.components.seconds) }
+        var rate: Rate { Rate(outages) }
+        var bytesPerSecond: Int { outages.compactMap(\.bytesPerSecond).reduce(0, +) / outages.count }
+    }
+
+    /// In seconds. The default of `gossip.unreachableAfter` and Apache's timeout are among them.
+    static let thresholds = [10, 20, 34, 60, 90, 120]
+    /// Brokers send this many heartbeats within a swept timeout, so that one lost heartbeat does not decide.
+    private static let heartbeatsPerTimeout = 10
+    /// Outages that the broker survives.
+    static let outages: [DetectionFault] = [.cutFromOne, .cutFromAll, .variedPause]
+    /// The fault whose detection is timed.
     static let death = DetectionFault.powerLoss
 
-    /// By timeout.
-    let stock: [Point]
-    /// RocketMQ's rule as it is shipped: 120 s, and a heartbeat every 30 s.
-    let shipped: Point?
-    /// With gossip, in modes that act.
-    let ours: [Point]
+    /// For each detector, its points by threshold.
+    let curves: [(mode: Arm, points: [Point])]
+    /// Each detector with its default settings.
+    let defaults: [Point]
 
-    /// The runs that it is made of.
-    ///
-    /// - Parameters:
-    ///   - modes: those of our own points.
-    ///   - runs: of each fault, for each point.
-    public static func jobs(modes: [Arm], runs: ClosedRange<Int>, seed: UInt64) -> [DetectionJob] {
-        var jobs: [DetectionJob] = []
-        func add(_ mode: Arm, _ setting: DetectionSetting) {
-            for fault in [death] + outages {
-                for run in runs { jobs.append(DetectionJob(fault, in: mode, run: run, setting: setting)) }
-            }
-        }
-        var setting = DetectionSetting()
-        setting.seed = seed
-        for mode in [.off] + modes where mode != .observe { add(mode, setting) }
-        for timeout in timeouts {
-            setting.timeout = .seconds(timeout)
-            setting.heartbeat = .seconds(timeout / heartbeatsPerTimeout)
-            add(.off, setting)
-        }
-        return jobs
+    private static func detectors(_ modes: [Arm]) -> [Arm] {
+        [.stock, .off] + [Arm.protect, .replicate].filter(modes.contains)
     }
 
-    /// Made of whatever runs there are; what has no run of a death or of an outage has no point.
-    public init(_ summaries: [DetectionSummary]) {
-        let standard = DetectionSetting()
-        func point(_ label: String, _ mode: Arm, timeout: Int64, heartbeat: Int64) -> Point? {
-            let mine = summaries.filter {
-                $0.mode == mode && Int64($0.timeout) == timeout && Int64($0.heartbeat) == heartbeat
+    /// The setting with this threshold; without one, the defaults.
+    private static func setting(_ mode: Arm, threshold: Int?, seed: UInt64) -> DetectionSetting {
+        var setting = DetectionSetting()
+        setting.seed = seed
+        if mode.gossips {
+            setting.unreachableAfter = threshold ?? 34
+        } else if let threshold {
+            setting.timeout = .seconds(threshold)
+            setting.heartbeat = .seconds(threshold / heartbeatsPerTimeout)
+        }
+        return setting
+    }
+
+    /// The runs that the picture needs: for `stock`, `off`, and those of `modes` that exclude brokers.
+    ///
+    /// - Parameter runs: of each fault, for each point.
+    public static func jobs(modes: [Arm], runs: ClosedRange<Int>, seed: UInt64) -> [DetectionJob] {
+        detectors(modes).flatMap { mode -> [DetectionJob] in
+            let all: [Int?] = mode.gossips ? thresholds : thresholds + [nil]
+            return all.flatMap { threshold -> [DetectionJob] in
+                let setting = Self.setting(mode, threshold: threshold, seed: seed)
+                return ([death] + outages).flatMap { fault in
+                    runs.map { DetectionJob(fault, in: mode, run: $0, setting: setting) }
+                }
             }
-            let outages = mine.filter { Self.outages.contains($0.fault) }
-            let runs = outages.reduce(0) { $0 + $1.runs }
-            guard runs > 0, let death = mine.first(where: { $0.fault == Self.death }),
-                let median = death.servedMedian, let worst = death.servedWorst
-            else { return nil }
-            let removals = outages.reduce(0) { $0 + $1.runsWithMissing }
-            return Point(
-                label: label, detection: (median, worst), falseRemovals: 100 * Double(removals) / Double(runs))
         }
-        stock = Self.timeouts.compactMap {
-            point("\($0) s", .off, timeout: $0, heartbeat: $0 / Self.heartbeatsPerTimeout)
+    }
+
+    /// A point needs at least one death and one outage among the records, which must share one seed.
+    public init(_ records: [DetectionRecord]) {
+        func point(_ mode: Arm, _ threshold: Int?) -> Point? {
+            let setting = Self.setting(mode, threshold: threshold, seed: records.first?.seed ?? 1)
+            let own = records.filter { $0.mode == mode && DetectionJob($0).setting == setting }
+            let served = Distribution(own.filter { $0.fault == Self.death }.flatMap(\.served))
+            let outages = own.filter { Self.outages.contains($0.fault) }
+            guard !outages.isEmpty, let median = served.median, let worst = served.worst else { return nil }
+            return Point(mode: mode, setting: setting, detection: (median, worst), outages: outages)
         }
-        let (timeout, heartbeat) = (standard.timeout.components.seconds, standard.heartbeat.components.seconds)
-        shipped = point("as shipped", .off, timeout: timeout, heartbeat: heartbeat)
-        let modes = [Arm.protect, .replicate].compactMap {
-            point($0.rawValue, $0, timeout: timeout, heartbeat: heartbeat)
+        let modes = Self.detectors(Arm.allCases)
+        let all = modes.map { mode in (mode: mode, points: Self.thresholds.compactMap { point(mode, $0) }) }
+        curves = all.filter { !$0.points.isEmpty }
+        defaults = modes.compactMap { point($0, nil) }
+    }
+
+    /// The shortest median detection time with which a curve stays within a false-removal rate, interpolated between its points.
+    /// Nil if no swept threshold does.
+    static func detection(on points: [Point], atPercent limit: Double, rate: (Rate) -> Double = { $0.percent })
+        -> Double?
+    {
+        guard let index = points.firstIndex(where: { rate($0.rate) <= limit }) else { return nil }
+        guard index > 0 else { return points[0].detection.median }
+        let (faster, slower) = (points[index - 1], points[index])
+        let part = (rate(faster.rate) - limit) / (rate(faster.rate) - rate(slower.rate))
+        return faster.detection.median + part * (slower.detection.median - faster.detection.median)
+    }
+
+    /// A header row, then one row for each false-removal rate with the detection time of every detector.
+    var equalRates: [[String]] {
+        func seconds(_ value: Double?) -> String { value.map { "\(Int($0.rounded()))" } ?? "over 120" }
+        let rows = [20.0, 30, 40, 50, 60, 70].map { limit -> [String] in
+            let cells = curves.map { curve -> String in
+                guard let time = Self.detection(on: curve.points, atPercent: limit) else { return "not reached" }
+                let low = Self.detection(on: curve.points, atPercent: limit) { $0.interval.lowerBound }
+                let high = Self.detection(on: curve.points, atPercent: limit) { $0.interval.upperBound }
+                return "\(seconds(time)) s (\(seconds(low)) to \(seconds(high)))"
+            }
+            return ["\(Int(limit)) %"] + cells
         }
-        // Two modes that do the same are one point.
-        if modes.count == 2, modes[0].detection == modes[1].detection, modes[0].falseRemovals == modes[1].falseRemovals
-        {
-            ours = [
-                Point(label: "protect, replicate", detection: modes[0].detection, falseRemovals: modes[0].falseRemovals)
+        return [["false removals"] + curves.map(\.mode.rawValue)] + rows
+    }
+
+    /// A header row, then one row for each point.
+    func rows(of points: [Point]) -> [[String]] {
+        let header =
+            ["mode", "threshold", "heartbeat", "detection", "worst"] + Self.outages.map(\.rawValue) + ["traffic"]
+        let rows = points.map { point -> [String] in
+            let rates = Self.outages.map { fault in Rate(point.outages.filter { $0.fault == fault }).text }
+            let times = [point.detection.median, point.detection.worst].map { "\(Int($0.rounded())) s" }
+            let setting = [point.mode.rawValue, "\(point.threshold) s", SettingSection.text(point.setting.heartbeat)]
+            return setting + times + rates + [ReportText.bytes(point.bytesPerSecond) + "/s"]
+        }
+        return [header] + rows
+    }
+
+    /// Points at the default settings, and with a threshold of 34 s for the detectors that use a timeout.
+    var mainPoints: [Point] {
+        defaults + curves.filter { !$0.mode.gossips }.flatMap(\.points).filter { $0.threshold == 34 }
+    }
+
+    /// The two main tables, for a terminal.
+    public var lines: [String] {
+        func lines(_ title: String, _ rows: [[String]]) -> [String] {
+            var table = TextTable(rows[0].map { .left($0) })
+            for row in rows.dropFirst() { table.add(row) }
+            return ["", title] + table.lines
+        }
+        return lines("Median detection time at equal false-removal rates (95 % interval):", equalRates)
+            + lines("Detection time, false removals by outage (95 % interval) and traffic:", rows(of: mainPoints))
+    }
+
+    /// One line for each run.
+    public static func csv(_ records: [DetectionRecord]) -> String {
+        let lines = records.map { record -> String in
+            let numbers: [Int?] = [
+                record.run, record.timeout, record.heartbeat, record.unreachableAfter, record.outage,
+                record.bytesPerSecond,
             ]
-        } else {
-            ours = modes
+            let times = [record.served.max(), record.missing.reduce(0, +)].map { $0?.description ?? "" }
+            let cells = [record.mode.rawValue, record.fault.rawValue] + numbers.map { $0?.description ?? "" } + times
+            return cells.joined(separator: ",") + "\n"
         }
+        return "mode,fault,run,timeout,heartbeat,unreachableAfter,outage,bytesPerSecond,served,missing\n"
+            + lines.joined()
     }
 }

@@ -26,6 +26,21 @@ public struct DetectionRecord: Hashable, Sendable, Codable {
     public var sendsRepeated: Int?
     /// What the driver could not do as it should, a sentence each.
     public var notes: [String] = []
+    /// `gossip.unreachableAfter`, if it was set.
+    public var unreachableAfter: Int?
+    /// The length of the outage, for the faults whose length varies by run.
+    public var outage: Int?
+    /// Mean traffic of registrations, probes and gossip in the whole cluster; simulated runs only.
+    public var bytesPerSecond: Int?
+    /// Nil in records of earlier releases, whose mode `off` is what `stock` is now.
+    var format: Int? = 2
+
+    /// The record with its mode named by what it ran.
+    public var current: DetectionRecord {
+        var record = self
+        if format == nil, mode == .off { record.mode = .stock }
+        return record
+    }
 }
 
 extension Arm: Codable {}

@@ -45,6 +45,11 @@ public struct DetectionStudy: Sendable {
             driver: self.driver, mode: job.mode, timeout: Int(job.setting.timeout.components.seconds),
             heartbeat: Int(job.setting.heartbeat.components.seconds), fault: job.fault, run: job.run,
             seed: job.setting.seed, served: [], missing: [], unexcused: 0, notes: tally.notes)
+        record.unreachableAfter = job.setting.unreachableAfter
+        record.outage = job.fault.outageSeconds(job.setting, run: job.run)
+        if let simulated = driver as? SimulatedDriver {
+            record.bytesPerSecond = Int(Double(simulated.controlBytes) / scenario.duration.inSeconds)
+        }
         tally.account.finish(&record)
         return record
     }

@@ -12,7 +12,7 @@ public struct Agreement: Hashable, Sendable {
     public var simulated: Distribution
 
     /// What the bounds are, for people.
-    public static let bounds = "within the span of the simulated runs, give or take a tenth and 3 (seconds, or things)"
+    public static let bounds = "within the range of the simulated runs, with a tolerance of 10 % plus 3 units"
 
     /// Latencies are those of this machine, and virtual time has no processor that could be busy.
     private static let unjudged: Set<Figure> = [.sendLatencyMedian, .sendLatencyP99]

@@ -16,10 +16,12 @@ public enum ArmFigures {
             clients.take(event, living: registry.truth)
         }
         var values = registry.values(until: end).merging(clients.values(until: end)) { first, _ in first }
-        let stories = ClientStory.all(in: history, of: scenario)
+        let measured = scenario.clients.indices.filter { scenario.measures(.client($0)) }
+        let all = ClientStory.all(in: history, of: scenario)
+        let stories = measured.map { all[$0] }
         values[.routeLacking] = stories.map { $0.time(\.lacksLiving, until: end) }.max()
         values[.routeStale] = stories.map { $0.time(\.holdsDead, until: end) }.max()
-        if scenario.clients.contains(where: \.isProducer) {
+        if measured.contains(where: { scenario.clients[$0].isProducer }) {
             values[.sendTimeLost] = stories.reduce(0) { $0 + $1.timeLost }
         }
         return values
@@ -28,7 +30,10 @@ public enum ArmFigures {
 
 extension Arm {
     /// Whether its nodes compare what they heard.
-    public var gossips: Bool { self != .off && self != .apache }
+    public var gossips: Bool { self == .observe || self == .protect || self == .replicate }
+
+    /// The value of `gossip.mode` for its nodes.
+    var gossipMode: String { gossips ? rawValue : Arm.off.rawValue }
 }
 
 extension Duration {

@@ -27,7 +27,7 @@ struct ClientFigures {
 
     mutating func take(_ event: HistoryEvent, living truth: GroundTruth) {
         switch event.kind {
-        case .route(let client, let outcome) where event.time >= 0:
+        case .route(let client, let outcome) where event.time >= 0 && scenario.measures(.client(client)):
             judge(outcome, for: client, at: event.time, truth)
         case .send(let client, let outcome): take(outcome, of: client, at: event.time)
         case .received(let client, let total): totals[client] = total
@@ -50,7 +50,7 @@ struct ClientFigures {
 
     private mutating func take(_ outcome: HistoryEvent.SendOutcome, of client: Int, at time: Double) {
         if outcome.broker != nil { totals[client] += 1 }
-        guard time >= 0 else { return }
+        guard time >= 0, scenario.measures(.client(client)) else { return }
         guard outcome.broker != nil else {
             failed += 1
             return
@@ -70,11 +70,15 @@ struct ClientFigures {
 
     mutating func values(until end: Double) -> [Figure: Double] {
         var values: [Figure: Double] = [:]
-        if !scenario.clients.isEmpty {
+        let measured = scenario.clients.indices.filter { scenario.measures(.client($0)) }
+        if !measured.isEmpty {
             values[.wrongAnswers] = Double(wrongAnswers)
             values[.unanswered] = Double(unanswered)
         }
-        let producers = scenario.clients.indices.filter { scenario.clients[$0].isProducer }
+        if scenario.clients.contains(where: \.isProducer) {
+            values[.unread] = measured.filter { !scenario.clients[$0].isProducer }.map(unread).max()
+        }
+        let producers = measured.filter { scenario.clients[$0].isProducer }
         guard !producers.isEmpty else { return values }
         for client in producers { endOutage(of: client, at: end) }
         values[.sendsFailed] = Double(failed)
@@ -84,7 +88,6 @@ struct ClientFigures {
         if sends > 0 { values[.sendFailureRate] = 100 * Double(failed) / Double(sends) }
         let taken = Distribution(latencies)
         (values[.sendLatencyMedian], values[.sendLatencyP99]) = (taken.median, taken.quantile(0.99))
-        values[.unread] = scenario.clients.indices.filter { !scenario.clients[$0].isProducer }.map(unread).max()
         return values
     }
 

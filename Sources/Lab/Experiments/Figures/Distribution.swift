@@ -1,7 +1,7 @@
 /// What several runs measured of one thing. A run without a value (never noticed, never converged) counts as endless.
 public struct Distribution: Hashable, Sendable {
     /// In ascending order; what is endless is missing.
-    private let values: [Double]
+    let values: [Double]
     /// Runs, the endless ones included.
     public let count: Int
 

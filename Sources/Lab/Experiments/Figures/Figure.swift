@@ -43,4 +43,6 @@ public enum Figure: String, Hashable, Sendable, CaseIterable, Codable {
     case routeStale
     /// Sum of the times that sends took which were repeated or given up, in real seconds.
     case sendTimeLost
+    /// Sum over nodes and brokers: how long a running node did not list a live broker that a node or a client could reach.
+    case brokerMissing
 }

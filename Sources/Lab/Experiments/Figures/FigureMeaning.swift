@@ -41,13 +41,17 @@ extension Figure {
     public var unit: Unit { meaning.unit }
     /// How it is measured, in a sentence or two.
     public var definition: String { meaning.definition }
+    /// The subject of a sentence that gives its values: `The number of failed sends`.
+    var subject: String { meaning.subject }
+    /// Whether a missing value means that the awaited event never happened. Otherwise the figure does not apply.
+    var awaitsEvent: Bool { self == .timeToNotice || self == .timeToConverge }
 
     /// Whether only nodes that gossip have it: others report no differences because they do not look for any.
     public var needsGossip: Bool { self == .divergence || self == .alarms }
 
     /// A value as people read it: `12.5 s`, `3`, `1.2 MB`; without one `never` where something was waited for, else `–`.
     public func text(_ value: Double?) -> String {
-        guard let value else { return self == .timeToNotice || self == .timeToConverge ? "never" : "–" }
+        guard let value else { return awaitsEvent ? "never" : "–" }
         switch unit {
         case .count: return Figure.decimal(value, places: value == value.rounded() ? 0 : 1)
         case .bytes:
@@ -72,13 +76,14 @@ extension Figure {
         return "\(sign)\(scaled / Int64(scale)).\(zeros)\(fraction)"
     }
 
-    private struct Meaning {
+    private struct Meaning: Sendable {
         var title: String
         var unit: Unit
+        var subject: String
         var definition: String
 
-        init(_ title: String, _ unit: Unit, _ definition: String) {
-            (self.title, self.unit, self.definition) = (title, unit, definition)
+        init(_ title: String, _ unit: Unit, _ subject: String, _ definition: String) {
+            (self.title, self.unit, self.subject, self.definition) = (title, unit, subject, definition)
         }
     }
 
@@ -86,103 +91,107 @@ extension Figure {
         switch self {
         case .timeToNotice:
             Meaning(
-                "Time to notice", .seconds,
-                "From the first fault until a node first reports that its picture differs from another's. "
-                    + "Without gossip nobody compares, so nobody ever notices.")
-        case .deadServed:
-            Meaning(
-                "Dead broker served", .seconds,
-                "The longest time from the end, or standstill, of a broker's process until no running node listed it, or it ran again."
-            )
-        case .routeLacking:
-            Meaning(
-                "Route lacks the living", .seconds,
-                "How long the route that a client held lacked a living broker of its topic; of several clients the largest."
-            )
-        case .routeStale:
-            Meaning(
-                "Route holds the dead", .seconds,
-                "How long the route that a client held named a broker whose process did not run; of several clients the largest."
-            )
-        case .sendTimeLost:
-            Meaning(
-                "Time lost on sends", .seconds,
-                "The time that messages took which were repeated or given up, summed over all; in real seconds.")
-        case .falseEvictions, .zombies, .routeGap, .timeToConverge, .gossipBytes, .divergence, .alarms: nodeMeaning
-        case .wrongAnswers, .unanswered, .sendsFailed, .sendFailureRate, .sendsRetried, .sendLatencyMedian,
-            .sendLatencyP99, .longestSendOutage, .unread:
-            clientMeaning
-        }
-    }
-
-    private var nodeMeaning: Meaning {
-        switch self {
+                "Time to notice", .seconds, "The time until a node reported a divergence",
+                "Time from the first fault until a node first reports a divergence. Without gossip no node "
+                    + "ever reports one.")
         case .falseEvictions:
             Meaning(
                 "False evictions", .brokerSeconds,
-                "How long a running node did not list a living broker that at least one running node could hear; "
-                    + "summed over nodes and brokers. A broker lives once its process has been up for a quarter of a scan, "
-                    + "which is how exactly nodes are observed.")
+                "The time for which nodes lacked a broker that some node could reach",
+                "The part of brokerMissing during which at least one running node could receive heartbeats "
+                    + "from the broker.")
         case .zombies:
             Meaning(
-                "Zombies", .brokerSeconds,
-                "How long a running node still listed a dead broker after its timeout, one scan, a quarter of a scan "
-                    + "(the observation) and one second; summed over nodes and brokers.")
+                "Zombies", .brokerSeconds, "The time for which nodes listed a dead broker beyond its timeout",
+                "Time for which a running node listed a dead broker beyond its timeout plus 1.25 scans and "
+                    + "one second, summed over nodes and brokers.")
         case .routeGap:
             Meaning(
-                "Longest route gap", .seconds,
-                "The longest time for which a running node did not list a living broker that it had listed before.")
-        case .timeToConverge:
-            Meaning(
-                "Time to converge", .seconds,
-                "From the end of the last fault (its beginning, when it lasts) until all running nodes list every living "
-                    + "broker that one of them hears or lists and, with gossip, report no difference, and stay so to the end."
-            )
-        case .gossipBytes: Meaning("Gossip traffic", .bytes, "Bytes that the nodes sent to each other during the run.")
-        case .divergence:
-            Meaning(
-                "Divergence", .differenceSeconds,
-                "How many differences running nodes report, times how long; summed over nodes. Only nodes that gossip "
-                    + "look for differences.")
-        default:
-            Meaning(
-                "Alarms", .count,
-                "Warnings of differences that nodes logged. Only nodes that gossip look for differences.")
-        }
-    }
-
-    private var clientMeaning: Meaning {
-        switch self {
+                "Longest route gap", .seconds, "The longest time for which a node lacked a live broker",
+                "The longest time for which a running node lacked a live broker that it had listed before.")
         case .wrongAnswers:
             Meaning(
-                "Wrong answers", .count,
-                "Answers to clients' route requests that say there is no such topic though a living broker holds it, "
-                    + "or that name dead brokers only though one lives.")
-        case .unanswered: Meaning("Unanswered", .count, "Clients' route requests that no node answered in time.")
+                "Wrong answers", .count, "The number of wrong route answers",
+                "Route answers that deny a topic or name only dead brokers, although a live broker has the "
+                    + "topic.")
+        case .unanswered:
+            Meaning(
+                "Unanswered", .count, "The number of unanswered route requests",
+                "Route requests that no node answered in time.")
         case .sendsFailed:
-            Meaning("Sends failed", .count, "Messages that a producer gave up, after all its tries.")
+            Meaning(
+                "Sends failed", .count, "The number of failed sends",
+                "Messages that failed in every attempt.")
         case .sendFailureRate:
-            Meaning("Failure rate", .percent, "Messages given up, as a share of all messages.")
-        case .sendsRetried: Meaning("Sends retried", .count, "Messages taken only at a second or later try.")
+            Meaning(
+                "Failure rate", .percent, "The share of failed sends",
+                "Failed sends as a share of all sends.")
+        case .sendsRetried:
+            Meaning(
+                "Sends retried", .count, "The number of retried sends",
+                "Messages that succeeded only in a second or later attempt.")
         case .sendLatencyMedian:
             Meaning(
-                "Send latency, median", .milliseconds,
-                "Of the messages that were taken, half were taken faster, counted from the moment each was meant to be "
-                    + "sent, all tries included; in real milliseconds.")
+                "Send latency, median", .milliseconds, "The median send latency",
+                "Median latency of successful sends, from their scheduled time and including retries, in real"
+                    + " milliseconds.")
         case .sendLatencyP99:
             Meaning(
-                "Send latency, 99th percentile", .milliseconds,
-                "Of the messages that were taken, 99 % were taken faster; in real milliseconds.")
+                "Send latency, p99", .milliseconds, "The p99 send latency",
+                "The 99th percentile of the same latency.")
         case .longestSendOutage:
             Meaning(
-                "Longest send outage", .seconds,
-                "The longest time between two messages of one producer that were taken, where it is more than twice the "
-                    + "time between two messages meant to be sent.")
-        default:
+                "Longest send outage", .seconds, "The longest time without a successful send",
+                "The longest time between two successful sends of one producer, if it is more than twice the "
+                    + "producer's send interval.")
+        case .unread:
             Meaning(
-                "Unread", .count,
-                "Messages that brokers took and that a consumer had not read at the end; of several consumers the largest."
-            )
+                "Unread", .count, "The number of unread messages",
+                "Messages that brokers accepted and a consumer had not read at the end; the worst consumer "
+                    + "counts.")
+        case .timeToConverge:
+            Meaning(
+                "Time to converge", .seconds, "The time until all nodes agreed again",
+                "Time from the end of the last fault (its start, if it never ends) until all running nodes "
+                    + "list every live broker that one of them reaches or lists, report no divergence, and stay "
+                    + "that way.")
+        case .gossipBytes:
+            Meaning(
+                "Gossip traffic", .bytes, "The gossip traffic",
+                "Bytes that the nodes sent to each other.")
+        case .divergence:
+            Meaning(
+                "Divergence", .differenceSeconds, "The summed duration of reported divergences",
+                "Reported divergences multiplied by their duration, summed over nodes. Needs gossip.")
+        case .alarms:
+            Meaning(
+                "Alarms", .count, "The number of divergence warnings",
+                "Divergence warnings that nodes logged. Needs gossip.")
+        case .deadServed:
+            Meaning(
+                "Dead broker served", .seconds, "The time for which nodes still listed a dead broker",
+                "The longest time from the end or pause of a broker's process until no running node listed "
+                    + "it, or it ran again.")
+        case .routeLacking:
+            Meaning(
+                "Route lacks a live broker", .seconds, "The time for which a client's route lacked a live broker",
+                "Time for which a client's cached route lacked a live broker of its topic; the worst client "
+                    + "counts.")
+        case .routeStale:
+            Meaning(
+                "Route has a dead broker", .seconds, "The time for which a client's route named a dead broker",
+                "Time for which a client's cached route named a broker that was not running; the worst client"
+                    + " counts.")
+        case .sendTimeLost:
+            Meaning(
+                "Time lost on sends", .seconds, "The time lost on retried and failed sends",
+                "Total duration of all retried and failed sends, in real seconds.")
+        case .brokerMissing:
+            Meaning(
+                "Reachable broker missing", .brokerSeconds, "The time for which nodes lacked a reachable broker",
+                "Time for which a running node lacked a live broker, summed over nodes and brokers. Time in "
+                    + "which the broker is cut off from all nodes and from all clients does not count. A broker is "
+                    + "live from a quarter of a scan after its start.")
         }
     }
 }

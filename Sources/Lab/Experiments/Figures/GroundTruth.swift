@@ -50,6 +50,15 @@ struct GroundTruth {
     /// Whether the broker lives at that time.
     func isLiving(_ broker: Int, at time: Double) -> Bool { livingSince(broker).map { $0 <= time } ?? false }
 
+    /// Whether a running node or a client can reach the broker. A scenario without clients cuts no client's link.
+    func isReachable(_ broker: Int) -> Bool {
+        isHeard(broker) || scenario.clients.isEmpty
+            || scenario.clients.indices.contains { client in
+                let link = Link(from: .client(client), to: .broker(broker))
+                return cuts[link, default: 0] <= 0 && cuts[link.reversed, default: 0] <= 0
+            }
+    }
+
     /// Whether a running node receives what the broker sends, should it send anything.
     func isHeard(_ broker: Int) -> Bool {
         nodes.indices.contains {

@@ -7,6 +7,8 @@ import Basics
 struct RegistryFigures {
     private(set) var truth: GroundTruth
     private let comparesNodes: Bool
+    /// The nodes that the figures cover.
+    private let measured: [Int]
     /// How long a node may list a dead broker.
     private let patience: Double
     /// Up to here everything is summed.
@@ -20,6 +22,7 @@ struct RegistryFigures {
     private var gossipTotals: [Int?]
 
     private var falseEvictions = 0.0
+    private var brokerMissing = 0.0
     private var zombies = 0.0
     private var routeGap = 0.0
     /// Nil while no broker has died.
@@ -36,6 +39,7 @@ struct RegistryFigures {
     init(_ scenario: Scenario, comparesNodes: Bool) {
         truth = GroundTruth(scenario)
         self.comparesNodes = comparesNodes
+        measured = scenario.nodes.indices.filter { scenario.measures(.node($0)) }
         patience = (scenario.timings.expiry + scenario.timings.scan).inSeconds + truth.observation + 1
         let brokers = scenario.replicas.count
         let nodes = scenario.nodes.count
@@ -49,6 +53,11 @@ struct RegistryFigures {
     mutating func take(_ event: HistoryEvent) {
         switch event.kind {
         case .route, .asks, .send, .received, .topics, .note: return
+        case .gossipBytes(let node, _), .alarm(let node, _), .divergence(let node, _, _), .divergences(let node, _):
+            if !measured.contains(node) { return }
+        default: break
+        }
+        switch event.kind {
         case .gossipBytes(let node, let total): return takeBytes(total, of: node, at: event.time)
         case .alarm:
             notice(event.time)
@@ -94,15 +103,17 @@ struct RegistryFigures {
         var isAgreed = true
         for broker in sights.first?.indices ?? 0..<0 {
             let isHeard = truth.isHeard(broker)
-            let isListed = sights.indices.contains { truth.nodes[$0] == .up && sights[$0][broker] != .absent }
+            let isReachable = truth.isReachable(broker)
+            let isListed = measured.contains { truth.nodes[$0] == .up && sights[$0][broker] != .absent }
             if let since = truth.deadSince(broker), since >= 0 {
                 deadServed = max(deadServed ?? 0, isListed ? time - since : 0)
             }
-            for node in sights.indices {
+            for node in measured {
                 let lack = lackingSpan(node, broker, until: time)
                 gaps[node][broker] = lack > 0 && hasListed[node][broker] ? gaps[node][broker] + lack : 0
                 routeGap = max(routeGap, gaps[node][broker])
                 if isHeard { falseEvictions += lack }
+                if isReachable { brokerMissing += lack }
                 if lack > 0, isHeard || isListed { isAgreed = false }
                 zombies += zombieSpan(node, broker, until: time)
             }
@@ -132,9 +143,11 @@ struct RegistryFigures {
     }
 
     mutating func values(until end: Double) -> [Figure: Double] {
+        guard !measured.isEmpty else { return [:] }
         sum(until: end)
         var values: [Figure: Double] = [
             .falseEvictions: falseEvictions, .zombies: zombies, .routeGap: routeGap, .gossipBytes: Double(gossipBytes),
+            .brokerMissing: brokerMissing,
         ]
         values[.deadServed] = deadServed
         if comparesNodes {

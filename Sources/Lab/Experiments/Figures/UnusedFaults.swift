@@ -8,9 +8,9 @@ extension ExperimentResult {
         guard stories.joined().contains(where: { !$0.asked.isEmpty }) else { return [] }
         var settled = Set(scenario.faults.filter { fault in stories.contains { isUsed(fault, $0) } }.map(\.number))
         return scenario.faults.filter { settled.insert($0.number).inserted }.map { fault in
-            "fault \(fault.number) (\(fault.text)) touched nothing that a client used"
+            "fault \(fault.number) (\(fault.text)) affected no client"
                 + (runs.first.map { " in run \($0.number)" } ?? "")
-                + ": none asked that node, or has a topic there"
+                + ": no client used that node, broker or link"
         }
     }
 

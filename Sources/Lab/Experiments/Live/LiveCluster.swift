@@ -23,6 +23,8 @@ struct LiveCluster {
     /// Timings shorter than this are refused by cluster.yaml.
     private static let leastGossipPeriod = Duration.milliseconds(100)
     private static let leastIdle = Duration.seconds(1)
+    /// The gossip settings that are durations, and so are scaled, each with the minimum that cluster.yaml accepts.
+    private static let leastDurations: [String: Duration] = ["closeGrace": .zero, "unreachableAfter": .seconds(5)]
 
     /// Scenario time in the time that the processes live in.
     func real(_ duration: Duration) -> Duration { duration / scenario.timeScale }
@@ -32,9 +34,9 @@ struct LiveCluster {
         let places = zip(scenario.nodes, nodes).map { "\($0.name) at \($1)" }.joined(separator: ", ")
         let found = ["\(places); files and outputs in \(directory)"]
         let period = real(scenario.timings.gossipPeriod)
-        guard arm != .off, arm != .apache, period < Self.leastGossipPeriod else { return found }
+        guard arm.gossips, period < Self.leastGossipPeriod else { return found }
         let shown = (Self.leastGossipPeriod * scenario.timeScale).wholeMilliseconds
-        return found + ["gossip.period is \(shown) ms of scenario time: live nodes compare every 100 ms at most"]
+        return found + ["gossip.period is \(shown) ms of scenario time: the real period must be at least 100 ms"]
     }
 
     // MARK: Files
@@ -77,18 +79,17 @@ struct LiveCluster {
     private func milliseconds(_ duration: Duration) -> String { "\(real(duration).wholeMilliseconds)ms" }
 
     private var gossipLines: [String] {
-        let mode = arm == .apache ? Arm.off : arm
         let period = max(real(scenario.timings.gossipPeriod), Self.leastGossipPeriod)
-        var lines = ["gossip:", "  mode: \(mode.rawValue)", "  period: \(period.wholeMilliseconds)ms"]
+        var lines = ["gossip:", "  mode: \(arm.gossipMode)", "  period: \(period.wholeMilliseconds)ms"]
         let isGraceGiven = scenario.gossipSettings.contains { $0.key == "closeGrace" }
         if !isGraceGiven { lines.append("  closeGrace: \(milliseconds(.seconds(1)))") }
         if isInsecure { lines.append("  insecure: true") }
         // cluster.yaml does not take what has no effect in the mode.
         let decided = ["mode", "period"] + (arm == .replicate ? [] : ["replicate"])
         for setting in scenario.gossipSettings where !decided.contains(setting.key) {
-            // The only one left that is a time.
-            let grace = setting.key == "closeGrace" ? Duration(yaml: setting.value).map(milliseconds) : nil
-            lines.append("  \(setting.key): \(grace ?? setting.value)")
+            let least = Self.leastDurations[setting.key]
+            let scaled = least.flatMap { least in Duration(yaml: setting.value).map { max(real($0), least) } }
+            lines.append("  \(setting.key): \(scaled.map { "\($0.wholeMilliseconds)ms" } ?? setting.value)")
         }
         return lines
     }
@@ -127,8 +128,7 @@ struct LiveCluster {
         let arguments = [
             "serve", "--config", fileName(for: node), "--node", scenario.nodes[node].name, "--exit-with-parent",
         ]
-        // This arm shows what Apache's NameServer does.
-        return arm == .off ? arguments + ["--stock-removal"] : arguments
+        return arm == .stock ? arguments + ["--stock-removal"] : arguments
     }
 
     /// `hearsay broker` for one replica, which finds the nodes at these addresses.
@@ -140,6 +140,7 @@ struct LiveCluster {
             "--namesrv", nameServers.map(\.description).joined(separator: ","),
             "--seed", "\(seed &+ UInt64(broker))", "--exit-with-parent",
         ]
+        if let heartbeat = replica.heartbeat { arguments += ["--heartbeat", milliseconds(heartbeat)] }
         // Apache's NameServers take the timeout from the broker only.
         if arm == .apache { arguments += ["--expiry", milliseconds(scenario.timings.expiry)] }
         return arguments

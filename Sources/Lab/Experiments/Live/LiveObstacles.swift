@@ -7,7 +7,7 @@ extension LiveSetting {
         if access(executable, X_OK) != 0 { found.append("\(executable) cannot be executed") }
         if usesNamespaces { found += NamespaceGround.obstacles }
         if scenario.arms.contains(.apache), apacheCommand == nil {
-            found.append("the arm apache needs the command that starts an Apache NameServer")
+            found.append("the arm apache needs --apache-command, which starts an Apache NameServer")
         }
         for fault in scenario.faults {
             if let obstacle = obstacle(to: fault.fault, of: scenario) {
@@ -21,8 +21,9 @@ extension LiveSetting {
     /// What a faster clock, and the proxies between the parties, hide; a sentence each.
     func shortcomings(of scenario: Scenario) -> [String] {
         let unscaled =
-            "timeScale \(scenario.timeScale) does not reach TCP's retransmissions and probes, clients' timeouts, or what brokers wait for an answer "
-            + "(6 s or 24 s, never less than a real second): they take longer than written; --set timeScale=1 runs in real time"
+            "timeScale \(scenario.timeScale) does not shorten TCP retransmissions, TCP keepalive or client timeouts. Brokers wait at "
+            + "least 1 real second for an answer, and protect excludes a broker after at least 5 real seconds. "
+            + "Use --set timeScale=1 to run in real time"
         return (usesNamespaces ? [] : hiddenByProxies(scenario)) + (scenario.timeScale > 1 ? [unscaled] : [])
     }
 
@@ -39,17 +40,17 @@ extension LiveSetting {
         var found: [String] = []
         if hasCuts {
             found.append(
-                "a cut through a proxy does not look like a silent link: the proxy takes what is sent, so TCP sends nothing again, "
-                    + "nothing arrives late and no connection is closed late")
+                "a cut in a proxy is not a silent link: the proxy acknowledges the data, so TCP does not retransmit, "
+                    + "and no data or close arrives late")
         }
         if hasPowerLoss {
             found.append(
-                "a machine without power does not look silent: its proxy goes on answering for it, so nodes miss only its heartbeats"
+                "a host without power is not silent: its proxy still accepts connections and acknowledges data"
             )
         }
         if hasDelays {
             found.append(
-                "a proxy delays bytes, not packets: connecting takes no longer, and nobody's machine looks silent")
+                "a proxy delays data, not packets: connecting and TCP acknowledgements are not delayed")
         }
         if !found.isEmpty { found.append("--driver netns (root) drops and delays packets instead") }
         return found
@@ -57,15 +58,18 @@ extension LiveSetting {
 
     private func obstacle(to fault: Fault, of scenario: Scenario) -> String? {
         switch fault {
-        case .duplicate: return "TCP never delivers twice; use the simulated driver"
-        case .clockDrift: return "clocks drift with the simulated driver only"
+        case .duplicate: return "TCP never delivers data twice; use the simulated driver"
+        case .clockDrift: return "clock drift needs the simulated driver"
         case .pause(let parties) where parties.contains(where: \.isClient):
             return "clients run in the experiment's own process, which cannot be paused"
         case .clockJump(let parties, _):
-            if parties.contains(where: \.isClient) { return "clients have the experiment's own clock" }
+            if parties.contains(where: \.isClient) {
+                return "clients run in the experiment's own process, whose clock cannot be changed"
+            }
             if FakeTime.library == nil { return "libfaketime is missing: apt-get install faketime" }
             if !FakeTime.isPossible {
-                return "this program is linked whole and takes no libfaketime; the one of Debian's package does"
+                return
+                    "this program is statically linked and cannot load libfaketime; use the one from the Debian package"
             }
         case .diskFull:
             if access(DiskLimit.program, X_OK) != 0 { return "prlimit is missing: apt-get install util-linux" }
@@ -73,7 +77,7 @@ extension LiveSetting {
             .halfOpen(let links):
             if !usesNamespaces, links.contains(where: { scenario.isSharedLink($0) }) {
                 return
-                    "the slaves of a group with several dial their master over one link; use one slave or --driver netns"
+                    "all slaves of a group share one proxy to their master; use one slave or --driver netns"
             }
         default: break
         }

@@ -53,7 +53,8 @@ final class LiveRun {
     private lazy var timer = loop.makeTimer { [weak self] in self?.advance() }
     private lazy var stalls = StallWatch(platform: loop) { [weak self] late in
         let lost = late.wholeMilliseconds
-        self?.record(.note("the machine was too busy for \(lost) ms of real time; figures around it may say nothing"))
+        self?.record(
+            .note("this machine was overloaded for \(lost) ms of real time; figures near this time are unreliable"))
     }
 
     private enum Phase {
@@ -188,7 +189,7 @@ final class LiveRun {
             return fail("\(error)")
         }
         if phase == .faults { return followSchedule() }
-        if loop.now > deadline { return fail("not within \(Self.patience): \(waitedFor)") }
+        if loop.now > deadline { return fail("timed out after \(Self.patience) waiting until \(waitedFor)") }
         timer.start(at: loop.now + Self.lookInterval)
     }
 
@@ -214,7 +215,7 @@ final class LiveRun {
         let what =
             switch phase {
             case .nodes: "all nodes answer"
-            case .agreement: "all nodes list all brokers" + (arm == .off || arm == .apache ? "" : " and agree")
+            case .agreement: "all nodes list all brokers" + (arm.gossips ? " and agree" : "")
             case .routes, .faults: "all clients have a route"
             }
         return "\(what); outputs are in \(cluster.directory)"
@@ -242,7 +243,7 @@ final class LiveRun {
 
     private func surprised(_ party: Party, _ ending: ChildProcess.Ending) {
         let name = scenario.name(of: party)
-        let text = "\(name) ended by itself: \(ending); its output is in \(cluster.directory)/\(name).log"
+        let text = "\(name) exited unexpectedly: \(ending); its output is in \(cluster.directory)/\(name).log"
         if phase == .faults { record(.note(text)) } else { fail(text) }
     }
 

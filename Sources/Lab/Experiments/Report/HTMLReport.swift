@@ -11,6 +11,7 @@ public enum HTMLReport {
             <p class="eyebrow">Hearsay experiment · <code>\(result.scenario.name)</code></p>
             <h1>\(result.scenario.title)</h1>
             <p class="question">\(result.scenario.question)</p>
+            \(ExperimentAnswer(result).html)
             \(answer(result))
             <p class="facts">\(SettingSection.facts(result))</p>\(warnings)
             </header>
@@ -25,12 +26,17 @@ public enum HTMLReport {
     /// The page of two or more results, figure by figure. Their order matters: ratios are to the first.
     public static func comparison(_ results: [ExperimentResult]) -> String { ComparisonPage.html(results).text }
 
+    /// The page that compares arms of one result with the first of them.
+    public static func comparison(of arms: [Arm], in result: ExperimentResult) -> String {
+        ComparisonPage.html(arms, of: result).text
+    }
+
     /// The same of two.
     public static func comparison(_ a: ExperimentResult, _ b: ExperimentResult) -> String { comparison([a, b]) }
 
     private static func answer(_ result: ExperimentResult) -> HTML {
         let checks = result.scenario.checks.count
-        if checks == 0 { return "<p id=\"answer\" class=\"answer\">Nothing was to be checked.</p>" }
+        if checks == 0 { return "<p id=\"answer\" class=\"answer\">The scenario has no checks.</p>" }
         let violated = Set(result.verdicts.filter { !$0.held }.map(\.check)).count
         if violated == 0 {
             return

@@ -34,15 +34,15 @@ struct CheckReading {
             entry.log.report(
                 entry.line,
                 figures.isEmpty
-                    ? "what is checked is missing; one of \(Figure.allCases.map(\.rawValue).joined(separator: ", "))"
-                    : "\(figures[0].rawValue) and \(figures[1].rawValue) in one entry; begin another entry (- …)")
+                    ? "the check names no figure; use one of \(Figure.allCases.map(\.rawValue).joined(separator: ", "))"
+                    : "\(figures[0].rawValue) and \(figures[1].rawValue) are in one entry; start a new entry (- …)")
             return nil
         }
         guard let text = entry.text(figures[0]), let arms = arms(of: entry, figure) else { return nil }
         let quantile = entry.isGiven(.quantile) ? entry.text(.quantile) : nil
         let share = quantile.flatMap(CheckReading.share)
         if let quantile, share == nil {
-            entry.report(.quantile, "\(quoted(quantile)) is no quantile; write median, or p1 to p99")
+            entry.report(.quantile, "\(quoted(quantile)) is not a quantile; use median, or p1 to p99")
         }
         do throws(ValueFault) {
             let bound = try bound(text, figure)
@@ -60,16 +60,16 @@ struct CheckReading {
         if needsClients(figure, entry) { return nil }
         guard entry.isGiven(.arms) else {
             if able.isEmpty {
-                entry.report(CheckKey(figure), "no arm of this file gossips, and no other has this figure")
+                entry.report(CheckKey(figure), "needs gossip, but no arm of this file uses gossip")
             }
             return able.isEmpty ? nil : able
         }
         let given: [Arm] = entry.choices(.arms, limit: Arm.allCases.count)
         for arm in given {
             if !scenario.arms.contains(arm) {
-                entry.report(.arms, "'\(arm.rawValue)' is none of this file's arms")
+                entry.report(.arms, "'\(arm.rawValue)' is not one of this file's arms")
             } else if figure.needsGossip, !arm.gossips {
-                entry.report(.arms, "'\(arm.rawValue)' has no \(figure.rawValue): its nodes do not compare")
+                entry.report(.arms, "'\(arm.rawValue)' has no \(figure.rawValue): its nodes do not gossip")
             }
         }
         return given.isEmpty ? nil : given
@@ -77,18 +77,20 @@ struct CheckReading {
 
     /// Whether clients are missing that the figure is about; it is reported.
     private func needsClients(_ figure: Figure, _ entry: MappingReader<CheckKey>) -> Bool {
-        let producers = scenario.clients.count { $0.isProducer }
+        let clients = scenario.clients.indices.filter { scenario.measures(.client($0)) }.map { scenario.clients[$0] }
+        let producers = clients.count { $0.isProducer }
         let missing: String? =
             switch figure {
-            case .wrongAnswers, .unanswered: scenario.clients.isEmpty ? "clients" : nil
+            case .wrongAnswers, .unanswered: clients.isEmpty ? "clients" : nil
             case .sendsFailed, .sendFailureRate, .sendsRetried, .sendLatencyMedian, .sendLatencyP99, .longestSendOutage:
                 producers == 0 ? "clients.producers" : nil
             case .unread:
-                producers == 0 || producers == scenario.clients.count
+                !scenario.clients.contains(where: \.isProducer) || producers == clients.count
                     ? "clients.producers and clients.consumers" : nil
             default: nil
             }
-        if let missing { entry.report(CheckKey(figure), "is about clients; this file has no \(missing)") }
+        let scope = scenario.measured == nil ? "this file" : "the part named by measure"
+        if let missing { entry.report(CheckKey(figure), "needs clients, but \(scope) has no \(missing)") }
         return missing != nil
     }
 
@@ -113,12 +115,12 @@ struct CheckReading {
                 throw ValueFault("names no arm of this file\(hint(words[2], scenario.arms.map(\.rawValue)))")
             }
             guard !isLeast, words[0].hasSuffix("%"), let percent = Double(words[0].dropLast()), percent >= 0 else {
-                throw ValueFault("is no share of another arm; write, as in at most 50% of \(arm.rawValue)")
+                throw ValueFault("is not a share of another arm; for example: at most 50% of \(arm.rawValue)")
             }
             return .atMostOf(arm, factor: percent / 100)
         }
         guard let value = CheckReading.value(words.joined(separator: " "), figure.unit) else {
-            throw ValueFault("is no bound; write \(CheckReading.example(figure.unit))")
+            throw ValueFault("is not a bound; use \(CheckReading.example(figure.unit))")
         }
         return isLeast ? .atLeast(value) : .atMost(value)
     }

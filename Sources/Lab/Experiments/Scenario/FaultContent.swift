@@ -95,19 +95,19 @@ struct FaultContent {
     /// `percent`, in tenths of it.
     private var perMille: Int {
         guard entry.isGiven(.percent), let text = entry.text(.percent) else {
-            entry.report(.percent, "is missing: how many of a hundred")
+            entry.report(.percent, "is missing; give a percentage, such as 30")
             return 0
         }
         let number = text.last == "%" ? String(text.dropLast()).trimmed : text
         guard let percent = Double(number), (0.1...100).contains(percent) else {
-            entry.report(.percent, "\(quoted(text)) is no percentage; write 0.1 to 100")
+            entry.report(.percent, "\(quoted(text)) is not a percentage; use 0.1 to 100")
             return 0
         }
         return Int((percent * 10).rounded())
     }
 
     private func delay() -> [Part] {
-        guard required(.by, "by how much, as in 200ms") else { return [] }
+        guard required(.by, "give a duration, such as 200ms") else { return [] }
         let range = Duration.milliseconds(1)...Duration.seconds(600)
         let delay = entry.duration(.by, in: range, default: .milliseconds(200))
         let jitter = entry.duration(.jitter, in: .zero ... .seconds(600), default: .zero)
@@ -117,7 +117,7 @@ struct FaultContent {
     }
 
     private func bandwidth() -> [Part] {
-        guard required(.bytesPerSecond, "how many, as in 20KiB") else { return [] }
+        guard required(.bytesPerSecond, "give a size, such as 20KiB") else { return [] }
         let bytes = entry.byteSize(.bytesPerSecond, in: 1...(1 << 30), default: 20 << 10)
         guard let (links, shown) = links() else { return [] }
         return [
@@ -129,7 +129,7 @@ struct FaultContent {
         guard let shape = PartitionShape(entry, scenario, words) else { return [] }
         let links = shape.cutLinks(words)
         guard !links.isEmpty else {
-            entry.report(.partition, "separates nobody")
+            entry.report(.partition, "cuts no link")
             return []
         }
         return [Part(fault: .cut(links), text: clipped(shape.text))]
@@ -144,9 +144,12 @@ struct FaultContent {
         for (text, line) in texts {
             do throws(ValueFault) {
                 for party in try words.parties(text) where !found.contains(party) {
-                    guard noun.map({ $0 == party.noun }) ?? (party.noun != "client") else {
+                    // A fault of a machine or a site hits everything there to which it can apply.
+                    let isLocated = words.isLocated(party, by: text)
+                    if isLocated, let noun, noun != party.noun { continue }
+                    guard isLocated || noun.map({ $0 == party.noun }) ?? (party.noun != "client") else {
                         throw ValueFault(
-                            "is no \(noun ?? "node or broker"); \(scenario.name(of: party)) is a \(party.noun)")
+                            "is not a \(noun ?? "node or broker"); \(scenario.name(of: party)) is a \(party.noun)")
                     }
                     found.append(party)
                 }
@@ -156,7 +159,7 @@ struct FaultContent {
             }
         }
         if found.isEmpty, !texts.isEmpty, !(key == .reaches && texts.allSatisfy { $0.text == PartyWords.nobody }) {
-            entry.report(key, "names nobody")
+            entry.report(key, "matches no node, broker or client")
             return nil
         }
         return texts.isEmpty ? nil : (found, clipped(texts.map { PartyWords.shown($0.text) }.joined(separator: ", ")))
@@ -176,12 +179,14 @@ struct FaultContent {
     }
 
     private func clockJump() -> [Part] {
-        guard required(.by, "by how much, as in 1h or -1h"), let text = entry.text(.by) else { return [] }
+        guard required(.by, "give an offset, such as 1h or -1h"), let text = entry.text(.by) else { return [] }
         let isBack = text.hasPrefix("-")
         guard let size = Duration(text: isBack ? String(text.dropFirst()) : text), size > .zero,
             size <= .seconds(864_000_000)
         else {
-            entry.report(.by, "\(quoted(text)) is no jump; write a whole number and ms, s, m, h or d, as in 1h or -1h")
+            entry.report(
+                .by, "\(quoted(text)) is not a clock offset; use a whole number and ms, s, m, h or d, such as 1h or -1h"
+            )
             return []
         }
         return onParties("clock jumps by \(isBack ? "-" : "")\(size.text) at") {
@@ -190,7 +195,9 @@ struct FaultContent {
     }
 
     private func clockDrift() -> [Part] {
-        guard required(.perMillion, "how much faster (or, below 0, slower), in parts per million") else { return [] }
+        guard required(.perMillion, "give the drift in parts per million; a negative value slows the clock") else {
+            return []
+        }
         let drift = entry.integer(.perMillion, in: -500_000...500_000, default: 500)
         return onParties("clock drifts by \(drift) ppm at") { .clockDrift($0, perMillion: drift) }
     }
@@ -201,7 +208,7 @@ struct FaultContent {
         guard let (parties, _) = parties(kind, of: "broker") else { return [] }
         guard parties.count == 1, let broker = parties[0].broker else {
             entry.report(
-                kind, "names \(parties.count) brokers; name one, as in \(scenario.replicas.first?.name ?? "a:0")")
+                kind, "names \(parties.count) brokers; name one, such as \(scenario.replicas.first?.name ?? "a:0")")
             return []
         }
         return make(broker, scenario.replicas[broker].name)
@@ -211,7 +218,7 @@ struct FaultContent {
     private func reached(orAll: Bool) -> (nodes: [Int], shown: String)? {
         guard entry.isGiven(.reaches) else {
             if orAll { return (Array(scenario.nodes.indices), "") }
-            entry.report(.reaches, "is missing: which nodes hear it, or nobody")
+            entry.report(.reaches, "is missing; name the nodes that receive it, or nobody")
             return nil
         }
         return parties(.reaches, of: "node").map { parties, shown in
@@ -226,7 +233,7 @@ struct FaultContent {
                 ? [
                     Part(
                         fault: .unregister(broker: broker, at: nodes),
-                        text: "\(name) ends, unregistering\(nodes.isEmpty ? " nowhere" : shown)")
+                        text: "\(name) stops and unregisters\(nodes.isEmpty ? " nowhere" : shown)")
                 ]
                 : [
                     Part(
@@ -249,7 +256,7 @@ struct FaultContent {
         let key = pair.requiredName(.key, .topic)?.value
         guard let (nodes, shown) = reached(orAll: true), let key else { return [] }
         guard kind == .putKeyValue else {
-            if pair.isGiven(.value) { pair.report(.value, "has no meaning for deleteKeyValue") }
+            if pair.isGiven(.value) { pair.report(.value, "does not apply to deleteKeyValue") }
             let fault = Fault.deleteKeyValue(namespace: namespace, key: key, at: nodes)
             return [Part(fault: fault, text: "delete \(namespace)/\(key)\(shown)")]
         }
@@ -265,7 +272,7 @@ struct FaultContent {
         guard let text = entry.text(.wipeWritePermission), let (nodes, shown) = reached(orAll: true) else { return [] }
         let groups = scenario.replicas.filter { $0.id == 0 }.map(\.group)
         guard groups.contains(text) else {
-            entry.report(.wipeWritePermission, "\(quoted(text)) is no broker group\(hint(text, groups))")
+            entry.report(.wipeWritePermission, "\(quoted(text)) is not a broker group\(hint(text, groups))")
             return []
         }
         let fault = Fault.wipeWritePermission(group: text, at: nodes)
@@ -273,7 +280,7 @@ struct FaultContent {
     }
 
     private func required(_ key: FaultKey, _ what: String) -> Bool {
-        if !entry.isGiven(key) { entry.report(key, "is missing: \(what)") }
+        if !entry.isGiven(key) { entry.report(key, "is missing; \(what)") }
         return entry.isGiven(key)
     }
 

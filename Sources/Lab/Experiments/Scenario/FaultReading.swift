@@ -22,14 +22,14 @@ struct FaultReading {
             guard let kind = kind(of: entry), let start = start(of: entry) else { continue }
             checkWords(of: entry, kind)
             if kind == .heal {
-                if let text = entry.text(.heal), text != "all" { entry.report(.heal, "\(quoted(text)) is not 'all'") }
+                if let text = entry.text(.heal), text != "all" { entry.report(.heal, "\(quoted(text)) must be 'all'") }
                 heals.append(start)
                 continue
             }
             let content = FaultContent(entry: entry, kind: kind, scenario: scenario, words: words)
             planned += spread(content.read(), of: entry, number: index + 1, start: start)
             if planned.count > Scenario.Limits.plannedFaults {
-                log.report(entry.line, "more than \(Scenario.Limits.plannedFaults) faults, repeated ones counted")
+                log.report(entry.line, "more than \(Scenario.Limits.plannedFaults) faults, including repetitions")
                 return []
             }
         }
@@ -44,18 +44,18 @@ struct FaultReading {
         if let second = found.dropFirst().first {
             log.report(
                 entry.line(of: second),
-                "\(found[0].rawValue) and \(second.rawValue) in one entry; begin another entry (- at: …)")
+                "\(found[0].rawValue) and \(second.rawValue) are in one entry; start a new entry (- at: …)")
         } else if !entry.hasUnknownKeys {
             log.report(
                 entry.line,
-                "what goes wrong is missing; one of \(FaultKey.kinds.map(\.rawValue).joined(separator: ", "))")
+                "the entry names no fault; use one of \(FaultKey.kinds.map(\.rawValue).joined(separator: ", "))")
         }
         return nil
     }
 
     private func start(of entry: Reader) -> Duration? {
         guard entry.isGiven(.at) else {
-            log.report(entry.line, "faults.at is missing: when it begins, counted from the moment when everybody is up")
+            log.report(entry.line, "faults.at is missing; give the start time, counted from when the cluster is ready")
             return nil
         }
         return entry.duration(.at, in: .zero...scenario.duration, default: .zero)
@@ -64,10 +64,10 @@ struct FaultReading {
     private func checkWords(of entry: Reader, _ kind: FaultKey) {
         for key in entry.keys where key != kind && !(kind.words ?? []).contains(key) {
             let owners = FaultKey.kinds.filter { $0.words?.contains(key) ?? false }.map(\.rawValue)
-            let what = key == .for ? "it happens once, and is over" : "goes with \(owners.joined(separator: ", "))"
-            entry.report(key, "has no meaning for \(kind.rawValue); \(what)")
+            let what = key == .for ? "this fault has no duration" : "it applies to \(owners.joined(separator: ", "))"
+            entry.report(key, "does not apply to \(kind.rawValue); \(what)")
         }
-        if entry.isGiven(.until), !entry.isGiven(.every) { entry.report(.until, "goes with every only") }
+        if entry.isGiven(.until), !entry.isGiven(.every) { entry.report(.until, "needs the key every") }
     }
 
     /// One planned fault per part and repetition.
@@ -82,7 +82,7 @@ struct FaultReading {
             let step = entry.duration(.every, in: .milliseconds(100)...scenario.duration, default: .seconds(1))
             let until = entry.duration(.until, in: .zero...scenario.duration, default: scenario.duration)
             if let length, length >= step {
-                entry.report(.every, "\(step.text) must be longer than for (\(length.text)), or it never ends")
+                entry.report(.every, "\(step.text) must be longer than for (\(length.text)), or the fault never ends")
             }
             while let last = starts.last, last + step < until, starts.count <= Scenario.Limits.plannedFaults {
                 starts.append(last + step)
@@ -101,7 +101,7 @@ struct FaultReading {
         }
         if let late = planned.first(where: { ($0.end ?? $0.start) > scenario.duration }) {
             let last = late.end ?? late.start
-            log.report(entry.line, "ends at \(last.text), after the run (\(scenario.duration.text))")
+            log.report(entry.line, "ends at \(last.text), after the end of the run (\(scenario.duration.text))")
         }
         return planned
     }

@@ -50,6 +50,16 @@ struct PartitionShape {
             text = "partition \(names.joined(separator: isOneWay ? " → " : " | "))\(way)"
             places = named
             hears = { $0 == $1 || isOneWay && $0 > $1 }
+        case .scalar("sites", _):
+            guard words.sites.count >= 2 else {
+                entry.report(.partition, "needs two or more sites under the key sites")
+                return nil
+            }
+            let isNodesOnly = entry.choice(.of, default: Scope.everybody) == .nodes
+            let names = words.sites.map(\.name).joined(separator: isOneWay ? " → " : " | ")
+            text = "partition \(names)\(isNodesOnly ? " of nodes" : "")\(way)"
+            places = words.sites.map { $0.parties.filter { !isNodesOnly || $0.node != nil } }
+            hears = { $0 == $1 || isOneWay && $0 > $1 }
         case .scalar:
             guard let shape = PartitionShape.word(entry, scenario) else { return nil }
             let scope: Scope = entry.choice(.of, default: .everybody)
@@ -116,7 +126,7 @@ struct PartitionShape {
             let near = hint(text, ShapeWord.allCases.map(\.rawValue))
             entry.report(
                 .partition,
-                "\(quoted(text)) is none of one, halves, ring, bridge, {isolate: …} and [[…], […]]\(near)")
+                "\(quoted(text)) is not one of one, halves, ring, bridge, sites, {isolate: …} and [[…], […]]\(near)")
             return nil
         }
         let least = word == .ring || word == .bridge ? 3 : 2
@@ -124,7 +134,7 @@ struct PartitionShape {
             entry.report(.partition, "\(text) needs \(least) nodes or more")
             return nil
         }
-        if word == .ring, entry.isGiven(.oneWay) { entry.report(.oneWay, "has no meaning for ring") }
+        if word == .ring, entry.isGiven(.oneWay) { entry.report(.oneWay, "does not apply to ring") }
         return word
     }
 
@@ -140,7 +150,7 @@ struct PartitionShape {
                 guard case .scalar(let text, _) = item.content, !item.isNull,
                     let named = parties(text, item.line, entry, words)
                 else {
-                    if item.isNull { entry.log.report(item.line, "faults.partition: a set has an empty place") }
+                    if item.isNull { entry.log.report(item.line, "faults.partition: a set has an empty entry") }
                     return nil
                 }
                 for party in named {
@@ -154,7 +164,7 @@ struct PartitionShape {
             sets.append(set)
         }
         guard sets.count >= 2 else {
-            entry.report(.partition, "needs two sets or more, as in [[ns-1, broker-a], [ns-2, ns-3]]")
+            entry.report(.partition, "needs two or more sets, such as [[ns-1, broker-a], [ns-2, ns-3]]")
             return nil
         }
         return sets

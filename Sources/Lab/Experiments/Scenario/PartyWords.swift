@@ -5,12 +5,15 @@ import ClusterConfiguration
 struct PartyWords {
     /// Nodes, brokers, clients.
     let everybody: [Party]
-    private let words: [String: [Party]]
+    private var words: [String: [Party]]
     private let groupOf: [String]
     /// Names of broker groups that mean something else already.
     let clashes: [String]
     /// What can be said, collective words last.
-    let known: [String]
+    private(set) var known: [String]
+    /// The parties of each site, in the order of the file.
+    var sites: [(name: String, parties: [Party])] = []
+    private var locations: Set<String> = []
 
     init(_ scenario: Scenario) {
         let nodes = scenario.nodes.indices.map { Party.node($0) }
@@ -47,6 +50,18 @@ struct PartyWords {
             + clients.map { scenario.name(of: $0) } + collective
     }
 
+    /// Makes the name of a machine or a site stand for everything that runs there.
+    mutating func add(location name: String, _ parties: [Party]) {
+        words[name] = parties
+        known.append(name)
+        locations.insert(name)
+    }
+
+    /// Whether the text names a machine or a site that has this party.
+    func isLocated(_ party: Party, by text: String) -> Bool {
+        PartyWords.names(text).contains { locations.contains($0) && words[$0]?.contains(party) == true }
+    }
+
     /// On one side of a link: everybody who is not on the other.
     static let others = "others"
     /// Where a list may be empty.
@@ -57,7 +72,7 @@ struct PartyWords {
         var found: [Party] = []
         for name in PartyWords.names(text) where name != PartyWords.nobody {
             guard let parties = words[name] else {
-                throw ValueFault("names nobody; \(quoted(name)) is not there\(hint(name, known))")
+                throw ValueFault("has the unknown name \(quoted(name))\(hint(name, known))")
             }
             for party in parties where !found.contains(party) { found.append(party) }
         }
@@ -86,7 +101,7 @@ struct PartyWords {
             !PartyWords.arrows.contains(where: { arrow in sides.contains { $0.contains(arrow.text) } })
         else {
             throw ValueFault(
-                "is no link; write who -> whom (one way) or one <-> other (both ways), as in broker-a -> ns-2")
+                "is not a link; use A -> B (one way) or A <-> B (both ways), such as broker-a -> ns-2")
         }
         let (left, right) = try (side(sides[0], besides: sides[1]), side(sides[1], besides: sides[0]))
         var links: [Link] = []
@@ -98,7 +113,7 @@ struct PartyWords {
                 for link in wanted where carriesTraffic(link) && seen.insert(link).inserted { links.append(link) }
             }
         }
-        guard !links.isEmpty else { throw ValueFault("names no link on which anything is sent") }
+        guard !links.isEmpty else { throw ValueFault("names no link that carries traffic") }
         return links
     }
 

@@ -17,6 +17,8 @@ public struct Scenario: Hashable, Sendable {
         public var group: String
         /// 0 = master.
         public var id: Int64
+        /// How often it registers, if that is not `Timings.heartbeat`, which is what the nodes expect.
+        public var heartbeat: Duration?
         /// `broker-a:0`.
         public var name: String { "\(group):\(id)" }
     }
@@ -47,6 +49,8 @@ public struct Scenario: Hashable, Sendable {
         public var role: Role
         /// The topic it works on.
         public var topic: String
+        /// The nodes in its NameServer list, by index; nil for all nodes.
+        public var nodes: [Int]?
     }
 
     /// The rhythm, in scenario time.
@@ -99,6 +103,13 @@ public struct Scenario: Hashable, Sendable {
     public var yaml: String?
     /// What a sweep varies.
     public var variations: [Variation] = []
+    /// Up to two figures that answer the question. `ExperimentAnswer` chooses any that are missing.
+    public var answer: [Figure] = []
+    /// The nodes and clients that the figures cover; nil for all.
+    public var measured: [Party]?
+
+    /// Whether the figures cover this node or client.
+    func measures(_ party: Party) -> Bool { measured?.contains(party) ?? true }
 
     /// A key and its value, as written.
     public struct Setting: Hashable, Sendable, Codable {
@@ -125,7 +136,9 @@ public struct Scenario: Hashable, Sendable {
 
 /// One way to run the nodes; all arms of an experiment meet the same faults.
 public enum Arm: String, Hashable, Sendable, CaseIterable {
-    /// Hearsay without gossip: RocketMQ's behaviour.
+    /// `hearsay serve --stock-removal`: no gossip, and Apache's rule for removing brokers.
+    case stock
+    /// A plain `hearsay serve`: no gossip.
     case off
     /// Compares and reports.
     case observe

@@ -12,6 +12,8 @@ extension Scenario {
         static let replicas = 4
         static let topics = 64
         static let clients = 32
+        /// Machines, and sites.
+        static let locations = 64
         /// Entries of the file.
         static let faults = 200
         /// Faults that these come to when they repeat.
@@ -55,11 +57,12 @@ extension Scenario {
 enum ScenarioKey: String, SectionKey {
     case name, title, question, timeScale, duration, seed
     case nodes, brokers, topics, clients, timings, gossip, nameserver, arms, faults, checks, vary
+    case machines, sites, measure, answer
     static let section = "the file"
 }
 
 private enum BrokerKey: String, SectionKey {
-    case group, replicas
+    case group, replicas, heartbeat
     static let section = "brokers"
 }
 
@@ -74,17 +77,18 @@ private enum ClientsKey: String, SectionKey {
 }
 
 private enum ProducerKey: String, SectionKey {
-    case count, rate, topic, avoidFaults
+    case count, rate, topic, avoidFaults, asks
     static let section = "clients.producers"
 }
 
 private enum ConsumerKey: String, SectionKey {
-    case count, topic, readFromSlaves
+    case count, topic, readFromSlaves, asks
     static let section = "clients.consumers"
 }
 
 private enum GossipKey: String, SectionKey {
     case period, closeGrace, witnesses, outageShare, replicate, applyUnregister, gateUnknownTopics
+    case unreachableAfter
     static let section = "gossip"
 }
 
@@ -99,17 +103,18 @@ private struct ScenarioReader {
     }
 
     func read() -> Scenario {
-        let replicas = replicas()
-        let topics = topics(groups: replicas.filter { $0.id == 0 }.map(\.group))
         let timings = Timings(root.mapping(.timings))
+        let nodes = (1...root.integer(.nodes, in: 1...Scenario.Limits.nodes, default: 3)).map { "ns-\($0)" }
+        let replicas = replicas(expiry: timings.expiry)
+        let topics = topics(groups: replicas.filter { $0.id == 0 }.map(\.group))
         let gossip = root.mapping(.gossip, of: GossipKey.self)
         let period = gossip.duration(.period, in: .milliseconds(100) ... .seconds(60), default: .seconds(1))
         let timeScale = root.integer(.timeScale, in: 1...100, default: 10)
         if period / timeScale < .milliseconds(100) {
             gossip.report(
                 .period,
-                "a live run is \(timeScale) times faster (timeScale), and nodes compare every 100ms at most; "
-                    + "write \((.milliseconds(100) * timeScale).text) or more, or a smaller timeScale")
+                "a live run is \(timeScale) times faster (timeScale), and the real period must be at least 100ms; "
+                    + "use \((.milliseconds(100) * timeScale).text) or more, or a smaller timeScale")
         }
         var scenario = Scenario(
             name: root.requiredName(.name, .word)?.value ?? "",
@@ -118,10 +123,8 @@ private struct ScenarioReader {
             timeScale: timeScale,
             duration: root.duration(.duration, in: .seconds(1) ... .seconds(86_400), default: .seconds(600)),
             seed: UInt64(root.integer(.seed, in: 0...Int.max, default: 1)),
-            nodes: (1...root.integer(.nodes, in: 1...Scenario.Limits.nodes, default: 3)).map {
-                Scenario.Node(name: "ns-\($0)")
-            },
-            replicas: replicas, topics: topics, clients: clients(topics),
+            nodes: nodes.map(Scenario.Node.init),
+            replicas: replicas, topics: topics, clients: clients(topics, nodes),
             timings: Scenario.Timings(
                 heartbeat: timings.heartbeat, scan: timings.scan, expiry: timings.expiry, routePoll: timings.routePoll,
                 gossipPeriod: period),
@@ -131,10 +134,14 @@ private struct ScenarioReader {
             },
             arms: arms(), faults: [], checks: [])
         scenario.variations = Variation.all(in: root.node(.vary), log: log)
-        let words = PartyWords(scenario)
+        scenario.answer = root.choices(.answer, limit: 2)
+        var words = PartyWords(scenario)
         for name in words.clashes {
-            root.report(.brokers, "group \(quoted(name)) has a name that means something else")
+            root.report(.brokers, "group \(quoted(name)) has a reserved name")
         }
+        let locations = LocationReading(root: root, scenario: scenario)
+        locations.read(into: &words)
+        scenario.measured = locations.measured(words)
         scenario.faults = FaultReading(scenario: scenario, words: words, log: log).read(
             root.list(.faults, limit: Scenario.Limits.faults))
         scenario.checks = CheckReading(scenario: scenario).read(root.list(.checks, limit: Scenario.Limits.checks))
@@ -152,18 +159,29 @@ private struct ScenarioReader {
         return text
     }
 
-    private func replicas() -> [Scenario.Replica] {
+    private func replicas(expiry: Duration) -> [Scenario.Replica] {
         var lines: [String: Int] = [:]
         return root.list(.brokers, of: BrokerKey.self, limit: Scenario.Limits.groups, required: true).flatMap {
             reader in
             let count = reader.integer(.replicas, in: 1...Scenario.Limits.replicas, default: 1)
+            let heartbeat = heartbeat(reader, expiry: expiry)
             guard let group = reader.requiredName(.group) else { return [Scenario.Replica]() }
             if let first = lines.updateValue(group.line, forKey: group.value) {
                 log.report(group.line, "broker group \(quoted(group.value)) is already used on line \(first)")
                 return []
             }
-            return (0..<count).map { Scenario.Replica(group: group.value, id: Int64($0)) }
+            return (0..<count).map { Scenario.Replica(group: group.value, id: Int64($0), heartbeat: heartbeat) }
         }
+    }
+
+    /// The group's own registration period, if it has one.
+    private func heartbeat(_ reader: MappingReader<BrokerKey>, expiry: Duration) -> Duration? {
+        guard reader.isGiven(.heartbeat) else { return nil }
+        let heartbeat = reader.duration(.heartbeat, in: .seconds(1) ... .seconds(3_600), default: .seconds(1))
+        if heartbeat >= expiry {
+            reader.report(.heartbeat, "\(heartbeat.text) must be shorter than timings.expiry (\(expiry.text))")
+        }
+        return heartbeat
     }
 
     private func topics(groups: [String]) -> [Scenario.Topic] {
@@ -173,7 +191,7 @@ private struct ScenarioReader {
             let queues = reader.integer(.queues, in: 1...64, default: 4)
             let holders = reader.values(.groups, limit: Scenario.Limits.groups) { (text) throws(ValueFault) in
                 if groups.contains(text) { return text }
-                throw ValueFault("is no broker group\(hint(text, groups))")
+                throw ValueFault("is not a broker group\(hint(text, groups))")
             }
             guard let name = reader.requiredName(.name, .topic) else { return nil }
             if let first = lines.updateValue(name.line, forKey: name.value) {
@@ -184,36 +202,63 @@ private struct ScenarioReader {
         }
     }
 
-    private func clients(_ topics: [Scenario.Topic]) -> [Scenario.Client] {
+    private func clients(_ topics: [Scenario.Topic], _ nodes: [String]) -> [Scenario.Client] {
         let section = root.mapping(.clients, of: ClientsKey.self)
         let counts = 0...Scenario.Limits.clients
-        var clients: [Scenario.Client] = []
-        if section.node(.producers) != nil {
-            let reader = section.mapping(.producers, of: ProducerKey.self)
+        let producers = kinds(section, .producers, of: ProducerKey.self).flatMap { reader in
             let role = Scenario.Client.Role.producer(
                 rate: rate(reader), avoidsFaults: reader.boolean(.avoidFaults, default: true))
-            let topic = topic(reader, .topic, topics)
-            for number in 0..<reader.integer(.count, in: counts, default: 1) {
-                clients.append(Scenario.Client(name: "producer-\(number + 1)", role: role, topic: topic))
-            }
+            let client = Scenario.Client(
+                name: "producer", role: role, topic: topic(reader, .topic, topics), nodes: asked(reader, .asks, nodes))
+            return Array(repeating: client, count: reader.integer(.count, in: counts, default: 1))
         }
-        if section.node(.consumers) != nil {
-            let reader = section.mapping(.consumers, of: ConsumerKey.self)
-            let role = Scenario.Client.Role.consumer(
-                readsFromSlaves: reader.boolean(.readFromSlaves, default: true))
-            let topic = topic(reader, .topic, topics)
-            for number in 0..<reader.integer(.count, in: counts, default: 1) {
-                clients.append(Scenario.Client(name: "consumer-\(number + 1)", role: role, topic: topic))
-            }
+        let consumers = kinds(section, .consumers, of: ConsumerKey.self).flatMap { reader in
+            let role = Scenario.Client.Role.consumer(readsFromSlaves: reader.boolean(.readFromSlaves, default: true))
+            let client = Scenario.Client(
+                name: "consumer", role: role, topic: topic(reader, .topic, topics), nodes: asked(reader, .asks, nodes))
+            return Array(repeating: client, count: reader.integer(.count, in: counts, default: 1))
         }
-        return clients
+        return numbered(producers, section, .producers) + numbered(consumers, section, .consumers)
+    }
+
+    /// One kind of client, or a list of kinds.
+    private func kinds<Key: SectionKey>(_ section: MappingReader<ClientsKey>, _ key: ClientsKey, of type: Key.Type)
+        -> [MappingReader<Key>]
+    {
+        guard let node = section.node(key) else { return [] }
+        guard case .sequence = node.content else { return [section.mapping(key, of: type)] }
+        return section.list(key, of: type, limit: Scenario.Limits.clients)
+    }
+
+    private func numbered(_ clients: [Scenario.Client], _ section: MappingReader<ClientsKey>, _ key: ClientsKey)
+        -> [Scenario.Client]
+    {
+        if clients.count > Scenario.Limits.clients {
+            section.report(key, "has \(clients.count) clients; the limit is \(Scenario.Limits.clients)")
+        }
+        return clients.prefix(Scenario.Limits.clients).enumerated().map { index, client in
+            var client = client
+            client.name += "-\(index + 1)"
+            return client
+        }
+    }
+
+    /// The nodes in a client's NameServer list; nil for all.
+    private func asked<Key>(_ reader: MappingReader<Key>, _ key: Key, _ nodes: [String]) -> [Int]? {
+        guard let node = reader.node(key) else { return nil }
+        let names = node.listedNames
+        if names.isEmpty { reader.report(key, "must name a node or a list of nodes, such as [ns-1, ns-2]") }
+        for name in names where !nodes.contains(name) {
+            reader.report(key, "\(quoted(name)) is not a node\(hint(name, nodes))")
+        }
+        return nodes.indices.filter { names.contains(nodes[$0]) }
     }
 
     /// Messages a second of scenario time.
     private func rate(_ reader: MappingReader<ProducerKey>) -> Double {
         guard reader.node(.rate) != nil, let text = reader.text(.rate) else { return 1 }
         guard let rate = Double(text), (0.01...1_000).contains(rate) else {
-            reader.report(.rate, "\(quoted(text)) is no rate; write messages per second, 0.01 to 1000")
+            reader.report(.rate, "\(quoted(text)) is not a rate; use messages per second, 0.01 to 1000")
             return 1
         }
         return rate
@@ -223,7 +268,9 @@ private struct ScenarioReader {
     private func topic<Key>(_ reader: MappingReader<Key>, _ key: Key, _ topics: [Scenario.Topic]) -> String {
         guard reader.node(key) != nil, let text = reader.text(key) else { return topics.first?.name ?? "" }
         let names = topics.map(\.name)
-        if !names.contains(text) { reader.report(key, "\(quoted(text)) is no topic of this file\(hint(text, names))") }
+        if !names.contains(text) {
+            reader.report(key, "\(quoted(text)) is not a topic of this file\(hint(text, names))")
+        }
         return text
     }
 
@@ -234,6 +281,8 @@ private struct ScenarioReader {
             case .period: return nil
             case .closeGrace:
                 value = reader.duration(key, in: .zero ... .seconds(30), default: .seconds(1)).text
+            case .unreachableAfter:
+                value = reader.duration(key, in: .seconds(5) ... .seconds(3_600), default: .seconds(34)).text
             case .witnesses: value = String(reader.integer(key, in: 1...Scenario.Limits.nodes - 1, default: 1))
             case .outageShare: value = String(reader.integer(key, in: 0...100, default: 50))
             case .applyUnregister, .gateUnknownTopics: value = String(reader.boolean(key, default: false))
@@ -247,12 +296,12 @@ private struct ScenarioReader {
 
     private func arms() -> [Arm] {
         let arms: [Arm] = root.choices(.arms, limit: Arm.allCases.count)
-        return arms.isEmpty ? [.off, .observe, .protect, .replicate] : arms
+        return arms.isEmpty ? [.stock, .off, .observe, .protect, .replicate] : arms
     }
 }
 
 /// `; did you mean 'near'?`, or what there is.
 func hint(_ text: String, _ known: [String]) -> String {
     if let near = nearestName(to: text, among: known) { return "; did you mean '\(near)'?" }
-    return known.isEmpty ? "" : "; there are \(known.prefix(20).joined(separator: ", "))"
+    return known.isEmpty ? "" : "; known names: \(known.prefix(20).joined(separator: ", "))"
 }

@@ -3,137 +3,145 @@ public enum ScenarioTemplate {
     /// The file's text; `name` is the experiment's.
     public static func text(name: String) -> String {
         """
-        # An experiment: who takes part, what goes wrong when, and what must hold.
+        # A scenario describes a cluster, its faults and the checks that must pass. See docs/experiments.md.
         #
         #   hearsay experiment run \(name).yaml                        on real processes
-        #   hearsay experiment run \(name).yaml --driver simulated     the same in virtual time, in a moment
+        #   hearsay experiment run \(name).yaml --driver simulated     in virtual time, within seconds
         #
-        # Only name, title, brokers and topics are required; what is left out has the value given here or named beside it.
-        # A duration is a whole number and ms, s, m, h or d (300ms, 2m). All of them are as you know them from RocketMQ;
-        # a live run goes timeScale times faster.
+        # Only name, title, brokers and topics are required. Values shown here are the defaults unless a comment gives one.
+        # A duration is a whole number and ms, s, m, h or d (300ms, 2m). Durations are in scenario time, which uses
+        # RocketMQ's usual timings.
 
         name: \(name)
-        title: A broker loses its way to one of three nodes
-        question: Does anybody lose the broker, and does anybody notice?
+        title: A broker is cut off from one of three nodes
+        question: Does a node lose the broker, and does any node report it?
+        # answer: [brokerMissing, timeToNotice]   # up to two figures that open the report; default: taken from the checks
 
-        timeScale: 10      # 1 to 100; with 10, heartbeats of 30 s come every 3 s, and 10 minutes take one
-        duration: 10m      # from the moment when everybody is up and agrees; whole seconds to 1d
-        seed: 1            # decides what chance decides; --seed overrides it
+        timeScale: 10      # a live run is this many times faster than scenario time, 1 to 100
+        duration: 10m      # counted from when the cluster is ready, 1s to 1d
+        seed: 1            # the random seed; --seed overrides it
 
-        # --- Who takes part -----------------------------------------------------------------------------------------
+        # --- Cluster ------------------------------------------------------------------------------------------------
 
-        nodes: 3           # NameServers, 1 to 9; they are called ns-1, ns-2, ns-3
-        brokers:           # groups of a master and its slaves; broker-a:0 is the master of broker-a, broker-a:1 its slave
+        nodes: 3           # NameServers, 1 to 9, named ns-1, ns-2, …
+        brokers:           # groups of a master and its slaves: broker-a:0 is the master, broker-a:1 a slave
           - group: broker-a
             replicas: 2    # 1 to 4, default 1
           - group: broker-b
+            # heartbeat: 60s                  # this group's registration period; default: timings.heartbeat
         topics:
           - name: Orders
             queues: 4      # on each broker, 1 to 64
-            # groups: [broker-a, broker-b]    # which groups hold it; default: all
-        clients:
-          producers:       # called producer-1, producer-2, …
+            # groups: [broker-a, broker-b]    # the groups that have the topic; default: all
+        clients:           # default: none. For several kinds of producers or consumers, write a list of such sections.
+          producers:       # named producer-1, producer-2, …
             count: 2       # default 1
-            rate: 5        # messages per second, each producer, at their time whether or not others were answered
+            rate: 5        # messages per second and producer, sent on schedule without waiting for answers; default 1
             topic: Orders  # default: the first topic
-            avoidFaults: true       # whether a broker that failed is avoided for a while (sendLatencyFaultEnable)
-          consumers:       # called consumer-1, …; each reads everything
+            avoidFaults: true       # avoid a broker for a while after a failure (sendLatencyFaultEnable)
+            # asks: [ns-1, ns-2]    # the client's NameServer list; default: all nodes
+          consumers:       # named consumer-1, …; each reads every message
             count: 1
-            readFromSlaves: true    # whether a slave is read while its master is gone
-        timings:           # RocketMQ's
+            readFromSlaves: true    # read from a slave while its master is down
+        # machines: {m1: [ns-1, broker-a]}    # a fault that names m1 hits everything on it
+        # sites: {dc1: [m1, producer-1], dc2: [ns-2, ns-3, broker-b, producer-2, consumer-1]}
+        # measure: dc2                        # figures and checks cover only these nodes and clients; default: all
+        timings:
           heartbeat: 30s   # how often brokers register with every node
-          scan: 10s        # how often nodes look for silent brokers
-          expiry: 2m       # how long a broker may be silent
-          routePoll: 30s   # how often clients pull routes
-        gossip:            # as in cluster.yaml; how the nodes gossip is what the arms differ in
-          period: 1s       # how often two nodes compare; a tenth of that in a live run with timeScale 10, 100ms at least
+          scan: 10s        # how often nodes scan for expired brokers
+          expiry: 2m       # the heartbeat timeout
+          routePoll: 30s   # how often clients poll routes
+        gossip:            # as in cluster.yaml, except that the arm sets the mode
+          period: 1s       # how often two nodes compare tables; at least 100ms times timeScale
+          # unreachableAfter: 34s
           # closeGrace: 1s
           # witnesses: 1
           # outageShare: 50
-          # replicate: [kv, perm]           # mode replicate only: KV entries and write permissions, too
+          # replicate: [kv, perm]           # arm replicate only: also replicate key-values and permissions; default: none
           # applyUnregister: false
-          # gateUnknownTopics: true
+          # gateUnknownTopics: true         # default: not set
         # nameserver:      # Apache's properties for every node, as in cluster.yaml
         #   deleteTopicWithBrokerRegistration: false
 
-        # What is compared: the same faults happen to each of
-        #   off        RocketMQ's behaviour: nodes know nothing of each other
-        #   observe    nodes compare what they heard and report differences
-        #   protect    … and keep a broker that another node provably hears
-        #   replicate  … and serve brokers that only others hear
-        #   apache     an Apache NameServer; needs --apache-command, live only
-        arms: [off, observe, protect, replicate]
+        # Each arm runs the nodes in a different way, under the same faults:
+        #   stock      no gossip, and Apache's removal rule (hearsay serve --stock-removal)
+        #   off        no gossip (hearsay serve)
+        #   observe    nodes compare tables and report divergence
+        #   protect    nodes also keep brokers that a peer reaches, and exclude brokers that no node reaches
+        #   replicate  nodes also serve brokers that are registered only at a peer
+        #   apache     a real Apache NameServer; needs --apache-command and real processes
+        arms: [stock, off, observe, protect, replicate]
 
-        # --- What goes wrong ----------------------------------------------------------------------------------------
+        # --- Faults -------------------------------------------------------------------------------------------------
         #
-        # Each entry has a time (at), one fault, and what goes with it:
-        #   for: 5m            ends it; without, it stays to the end of the run
-        #   every: 1m          repeats it from then on, until: 8m (default: the end of the run)
-        #   apart: 30s         hits the processes named one after the other instead of all at once
+        # Each entry has a start time (at), one fault, and that fault's options:
+        #   for: 5m            the duration; default: until the end of the run
+        #   every: 1m          repeat the fault, up to the time in until: 8m (default: the end of the run)
+        #   apart: 30s         hit the named processes one by one instead of together
         #
-        # Who: ns-1, broker-a (all its replicas), broker-a:0, producer-1, nodes, brokers, masters, slaves, clients,
-        # producers, consumers, majority (the first nodes that make one), minority (the others), everybody; several with
-        # commas (in braces with `and`). Links: who -> whom is one way, one <-> other both ways; `others` is everybody not
-        # on the other side.
+        # Names: ns-1, broker-a (all its replicas), broker-a:0, producer-1, a machine, a site, nodes, brokers, masters,
+        # slaves, clients, producers, consumers, majority (the first nodes), minority (the other nodes), everybody.
+        # Separate names with commas, or with `and` inside braces.
+        # Links: A -> B is one way, and A <-> B is both ways. `others` is everything that is not on the other side.
 
         faults:
           - at: 1m
             for: 5m
-            cut: broker-a:0 -> ns-2        # nothing gets through, and nobody is told; it arrives when the cut ends
+            cut: broker-a:0 -> ns-2        # packets are dropped silently; TCP delivers the data after the cut
 
-          # The same for other faults: remove the first '#' of a line. Links:
-          # - {at: 1m, for: 5m, partition: halves}                  # one | halves | ring | bridge; see experiments.md
-          # - {at: 1m, for: 5m, partition: {isolate: ns-2}, oneWay: true}    # nobody hears ns-2, but it hears all
-          # - {at: 1m, for: 5m, partition: [[ns-1, broker-a], [ns-2, ns-3]]}  # these cannot talk; the others can
-          # - {at: 1m, for: 5m, partition: halves, of: nodes}       # the nodes only; by default everybody takes a side
+          # To use one of these examples, remove the first '#' of its line. Links:
+          # - {at: 1m, for: 5m, partition: halves}                  # one | halves | ring | bridge | sites
+          # - {at: 1m, for: 5m, partition: {isolate: ns-2}, oneWay: true}    # ns-2 can receive but not send
+          # - {at: 1m, for: 5m, partition: [[ns-1, broker-a], [ns-2, ns-3]]}  # separates only these two sets
+          # - {at: 1m, for: 5m, partition: halves, of: nodes}       # separates only the nodes
           # - {at: 1m, for: 5m, delay: ns-1 <-> others, by: 200ms, jitter: 50ms}
           # - {at: 1m, for: 5m, loss: brokers -> ns-2, percent: 30}
           # - {at: 1m, for: 5m, duplicate: nodes <-> nodes, percent: 10}     # simulated driver only
           # - {at: 1m, for: 5m, bandwidth: brokers -> ns-1, bytesPerSecond: 20KiB}
-          # - {at: 1m, reset: broker-a -> ns-2}                     # connections break, once; new ones work
-          # - {at: 1m, halfOpen: broker-a -> ns-2}                  # connections go dead silently; new ones work
-          # Processes
-          # - {at: 1m, kill: broker-a:0}                            # kill -9: the kernel ends its connections
-          # - {at: 1m, for: 10s, kill: ns-2, keepsState: false}     # starts again after 10 s, its disk emptied
-          # - {at: 1m, for: 5s, stop: nodes, apart: 1m}             # in order, and again: a rolling restart
-          # - {at: 1m, powerLoss: broker-a:0}                       # nobody is told
-          # - {at: 1m, for: 3m, pause: ns-2}                        # stands still (SIGSTOP)
-          # Clocks
-          # - {at: 1m, clockJump: ns-2, by: -1h}                    # live: needs libfaketime
+          # - {at: 1m, reset: broker-a -> ns-2}                     # open connections are reset; new ones work
+          # - {at: 1m, halfOpen: broker-a -> ns-2}                  # open connections die silently; new ones work
+          # Processes:
+          # - {at: 1m, kill: broker-a:0}                            # kill -9; the kernel closes the connections
+          # - {at: 1m, for: 10s, kill: ns-2, keepsState: false}     # restarts after 10 s with an empty disk
+          # - {at: 1m, for: 5s, stop: nodes, apart: 1m}             # a graceful rolling restart
+          # - {at: 1m, powerLoss: broker-a:0}                       # no connection is closed
+          # - {at: 1m, for: 3m, pause: ns-2}                        # SIGSTOP
+          # Clocks:
+          # - {at: 1m, clockJump: ns-2, by: -1h}                    # real processes need libfaketime
           # - {at: 1m, for: 5m, clockDrift: ns-2, perMillion: 500}  # simulated driver only
-          # Brokers
+          # Brokers:
           # - {at: 1m, for: 10s, stop: broker-b, every: 1m}         # a flapping broker
-          # - {at: 1m, move: broker-a:0}                            # comes back at another address
-          # - {at: 1m, unregister: broker-a:0, reaches: ns-1}       # ends; only ns-1 hears its goodbye (or: nobody)
-          # - {at: 1m, strayUnregister: broker-a:0, reaches: ns-2}  # a late or foreign goodbye of a living broker
+          # - {at: 1m, move: broker-a:0}                            # restarts at another address
+          # - {at: 1m, unregister: broker-a:0, reaches: ns-1}       # stops and unregisters only at ns-1 (or: nobody)
+          # - {at: 1m, strayUnregister: broker-a:0, reaches: ns-2}  # a late unregistration of a live broker
           # - {at: 1m, createTopic: broker-a:0, topic: Payments}
-          # Operators; reaches: which nodes, default all
+          # Operator commands; reaches names the nodes that receive one, by default all:
           # - {at: 1m, putKeyValue: {namespace: ORDER_TOPIC_CONFIG, key: Orders, value: "broker-a:4"}, reaches: majority}
           # - {at: 1m, deleteKeyValue: {namespace: ORDER_TOPIC_CONFIG, key: Orders}, reaches: ns-1}
           # - {at: 1m, wipeWritePermission: broker-a, reaches: ns-1}
-          # - {at: 1m, for: 5m, diskFull: ns-1}                     # KV entries cannot be written (live: needs prlimit)
-          # And the end of it all
-          # - {at: 8m, heal: all}                                   # ends what goes on, stops what repeats
+          # - {at: 1m, for: 5m, diskFull: ns-1}                     # key-value writes fail; real processes need prlimit
+          # Recovery:
+          # - {at: 8m, heal: all}                                   # ends all active and repeating faults
 
-        # --- What must hold -----------------------------------------------------------------------------------------
+        # --- Checks -------------------------------------------------------------------------------------------------
         #
-        # A figure and its bound: `12`, `at most 12` (the same), `at least 12`, or `at most 50% of off` (another arm).
-        # in: the arms it is for; default: all that have the figure. The figures (experiments.md defines each):
-        #   timeToNotice, falseEvictions, zombies, routeGap, timeToConverge, gossipBytes, divergence, alarms,
-        #   wrongAnswers, unanswered, sendsFailed, sendFailureRate, sendsRetried, sendLatencyMedian, sendLatencyP99,
-        #   longestSendOutage, unread, deadServed, routeLacking, routeStale, sendTimeLost
+        # A check is a figure and a bound: `12` or `at most 12`, `at least 12`, or `at most 50% of stock` (another arm).
+        # `in` names the arms; default: all arms that have the figure. docs/experiments.md defines the figures:
+        #   brokerMissing, falseEvictions, deadServed, zombies, routeGap, timeToNotice, timeToConverge, gossipBytes,
+        #   divergence, alarms, wrongAnswers, unanswered, sendsFailed, sendFailureRate, sendsRetried, sendLatencyMedian,
+        #   sendLatencyP99, longestSendOutage, unread, routeLacking, routeStale, sendTimeLost
 
         checks:
-          - falseEvictions: 0
+          - brokerMissing: 0
             in: [protect, replicate]
-          - falseEvictions: at least 60s   # that the experiment shows the problem at all
-            in: [off]
+          - brokerMissing: at least 60s    # proves that the fault causes the problem
+            in: [stock, off]
           - timeToNotice: 45s
           - zombies: 0
 
-        # --- What `hearsay experiment sweep` varies -----------------------------------------------------------------
+        # --- Axes for `hearsay experiment sweep` --------------------------------------------------------------------
         #
-        # vary:                                  # places in this file; lists count from 1
+        # vary:                                  # paths in this file; list entries count from 1
         #   timings.expiry: [60s, 120s, 240s]
         #   faults.1.for: [20s, 1m, 3m]
 

@@ -10,15 +10,17 @@ import Simulator
 struct NodeSettings {
     private let scenario: Scenario
     private let mode: GossipMode
+    private let removesAsStock: Bool
     private let gossip: GossipConfiguration
     private let properties: PropertiesText
 
     init(_ scenario: Scenario, arm: Arm) throws(ExperimentError) {
         self.scenario = scenario
-        guard let mode = GossipMode(name: arm.rawValue) else {
+        guard arm != .apache, let mode = GossipMode(name: arm.gossipMode) else {
             throw ExperimentError("arm \(arm.rawValue) cannot be simulated")
         }
         self.mode = mode
+        removesAsStock = arm == .stock
         gossip = try scenario.gossipConfiguration()
         var properties = PropertiesText()
         for setting in scenario.nodeProperties { properties[setting.key] = setting.value }
@@ -31,10 +33,10 @@ struct NodeSettings {
     func options(of node: SimulatedNode, among hosts: [String]) -> NodeOptions {
         var options = node.options(scan: scenario.timings.scan, properties: properties)
         options.limits.brokerTimeout = scenario.timings.expiry
-        // This arm shows what Apache's NameServer does.
-        options.removesAsStock = mode == .off
+        // `hearsay serve` sets these three in the same way.
+        options.removesAsStock = removesAsStock
+        (options.remembersBrokers, options.gatesAfterRestart) = (!removesAsStock, gossip.gatesAfterRestart)
         guard mode != .off else { return options }
-        (options.remembersBrokers, options.gatesAfterRestart) = (true, gossip.gatesAfterRestart)
         let peers = zip(scenario.nodes.map(\.name), hosts).filter { $0.1 != node.host.ip }
         var talk = node.gossip(mode, label: scenario.name, with: peers.map { ($0.0, $0.1) })
         talk.settings.period = scenario.timings.gossipPeriod
@@ -70,7 +72,7 @@ extension Scenario {
                 .gossip
         } catch {
             let faults = error.errors.map(\.message).joined(separator: "; ")
-            throw ExperimentError("the scenario's section gossip: \(faults)")
+            throw ExperimentError("invalid gossip settings in the scenario: \(faults)")
         }
     }
 }

@@ -13,6 +13,8 @@ import Simulator
 public final class SimulatedDriver: ExperimentDriver {
     private let seed: UInt64
     private let routeInterval: Duration?
+    /// `SimulatedTestbed.controlBytes` of the last run, from time 0 to its end.
+    private(set) var controlBytes = 0
 
     /// - Parameters:
     ///   - seed: decides everything that chance decides; all arms get the same.
@@ -32,7 +34,7 @@ public final class SimulatedDriver: ExperimentDriver {
         var obstacles: [String] = []
         if scenario.arms.contains(.apache) {
             obstacles.append(
-                "arm apache runs a real process, which cannot be simulated: take the live driver, or leave the arm out")
+                "arm apache runs a real process and cannot be simulated; use the live driver or remove the arm")
         }
         do {
             _ = try scenario.gossipConfiguration()
@@ -58,7 +60,9 @@ public final class SimulatedDriver: ExperimentDriver {
         if let routeInterval { testbed.experimenter.watchRoutes(every: routeInterval) }
         let faults = SimulatedFaults(testbed)
         faults.plan(from: zero)
+        let earlierBytes = testbed.controlBytes
         testbed.world.run(until: zero + scenario.duration.wholeNanoseconds)
+        controlBytes = testbed.controlBytes - earlierBytes
         testbed.stopClients()
         testbed.tell(.ended)
     }
@@ -74,8 +78,8 @@ public final class SimulatedDriver: ExperimentDriver {
             repeat {
                 guard testbed.world.time < limit.wholeNanoseconds else {
                     throw ExperimentError(
-                        "after \(limit.components.seconds) s \(testbed.whatIsMissing): nothing can be compared before all "
-                            + "is well; look at the scenario's timings and topics")
+                        "the cluster is not ready after \(limit.components.seconds) s: \(testbed.whatIsMissing); "
+                            + "check the scenario's timings and topics")
                 }
                 testbed.world.run(for: scenario.timings.heartbeat)
             } while !isDone()

@@ -35,6 +35,7 @@ final class BrokerMachine: SimulatedMachine {
     private(set) var identity: BrokerIdentity
     private let scenario: Scenario
     private let nameServers: [Address]
+    private let heartbeat: Duration
     private var broker: StandInBroker?
 
     /// How far a broker moves: within the ports that are free on its machine.
@@ -42,6 +43,7 @@ final class BrokerMachine: SimulatedMachine {
 
     init(on host: Host, seed: UInt64, scenario: Scenario, replica: Scenario.Replica, nameServers: [Address]) {
         (self.scenario, self.nameServers) = (scenario, nameServers)
+        heartbeat = replica.heartbeat ?? scenario.timings.heartbeat
         identity = BrokerIdentity(
             name: replica.group, brokerID: replica.id, address: Address(host: host.ip, port: 10_911))
         super.init(on: host, seed: seed)
@@ -49,7 +51,7 @@ final class BrokerMachine: SimulatedMachine {
 
     override func launch(on platform: SimulatedPlatform, seed: UInt64) {
         var options = StandInBroker.Options(identity: identity, nameServers: nameServers, seed: random.next())
-        options.timings = .scaled(to: scenario.timings.heartbeat)
+        options.timings = .scaled(to: heartbeat)
         options.topics = scenario.topics.filter { $0.groups.contains(identity.name) }.map {
             TopicConfig($0.name, readQueues: Int32($0.queues), writeQueues: Int32($0.queues))
         }

@@ -87,6 +87,19 @@ final class SimulatedTestbed {
     /// Whose address it is.
     func name(of address: Address) -> String { (world.hosts.first { $0.ip == address.host })?.name ?? "\(address)" }
 
+    /// Bytes sent between nodes, and between nodes and brokers: registrations, probes and gossip.
+    var controlBytes: Int {
+        var total = 0
+        for node in nodes {
+            for peer in nodes where peer !== node { total += world.sentBytes(from: node.host, to: peer.host) }
+            for broker in brokers {
+                total += world.sentBytes(from: node.host, to: broker.host)
+                total += world.sentBytes(from: broker.host, to: node.host)
+            }
+        }
+        return total
+    }
+
     func tearDown() { world.tearDown() }
 
     // MARK: Starting

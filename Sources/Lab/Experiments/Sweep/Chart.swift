@@ -81,7 +81,8 @@ struct Chart {
     private static func look(_ arm: Arm) -> HTML {
         let (color, dashes) =
             switch arm {
-            case .off: ("bad", "8 4")
+            case .stock: ("bad", "8 4")
+            case .off: ("soft", "6 2 2 2")
             case .observe: ("odd", "2 3")
             case .protect: ("accent", "none")
             case .replicate: ("held", "10 3 2 3")

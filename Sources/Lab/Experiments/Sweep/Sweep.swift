@@ -35,9 +35,9 @@ public struct Sweep: Sendable {
     public init(_ axes: [Variation], arms: [Arm], runs: Int) throws(ExperimentError) {
         guard !axes.isEmpty else {
             throw ExperimentError(
-                "nothing is varied; write --vary timings.expiry=60s,120s, or a section vary into the file")
+                "the sweep has no axis; use --vary timings.expiry=60s,120s, or add a section vary to the file")
         }
-        guard Set(axes.map(\.place)).count == axes.count else { throw ExperimentError("a place is varied twice") }
+        guard Set(axes.map(\.place)).count == axes.count else { throw ExperimentError("two axes have the same path") }
         guard axes.reduce(1.0, { $0 * Double($1.values.count) }) <= Double(Self.pointLimit) else {
             throw ExperimentError("the grid has more than \(Self.pointLimit) points")
         }

@@ -18,11 +18,11 @@ public struct SweepPage {
             files: [
                 (
                     "sweep.csv",
-                    "A line for each point, run and arm: a column for each axis, run, arm, and one for each figure (empty: never, or does not apply)."
+                    "One line for each point, run and arm: a column for each axis, run, arm, and one for each figure (empty: never, or does not apply)."
                 ),
                 (
                     "sweep.jsonl",
-                    "Every run that was ever made in this folder, a JSON object a line: study (the same for the same scenario, "
+                    "Every run in this directory, one JSON object per line: study (the same for the same scenario, "
                         + "driver, seed and program), point, run, figures by arm."
                 ),
             ])
@@ -33,12 +33,12 @@ public struct SweepPage {
             <p class="eyebrow">Hearsay sweep · <code>\(scenario.name)</code></p>
             <h1>\(scenario.title)</h1>
             <p class="question">\(scenario.question)</p>
-            <p>\(sweep.points.count) points with \(sweep.runs) runs each, every run with its own seed and its own moment between two \
-            heartbeats. Lines and cells are medians; bands reach from the 5th to the 95th percentile.</p>
+            <p>\(sweep.points.count) points with \(sweep.runs) runs each, each with its own seed and fault \
+            time. Lines and cells are medians; bands reach from the 5th to the 95th percentile.</p>
             <p class="facts">\(facts.joined(separator: " · "))</p>
             </header>
             <main>
-            \(page.tradeOff)\(changing.map(page.section))<p class="note">The same median everywhere, or none: \(others).</p>
+            \(page.tradeOff)\(changing.map(page.section))<p class="note">Figures that have the same median at every point, or no value: \(others).</p>
             \(evidence.html)</main>
             """
         ).text
@@ -86,8 +86,8 @@ public struct SweepPage {
     private var tradeOff: HTML {
         guard highest(.deadServed, 0.5) != nil else { return "" }
         return """
-            <section id="trade-off"><h2>Time to detect against false removals</h2>
-            <p class="note">Upwards: \(Figure.falseEvictions.heading). A mark for each value of \(axis.place); better is lower and further left.</p>
+            <section id="trade-off"><h2>Detection time against false removals</h2>
+            <p class="note">Vertical axis: \(Figure.falseEvictions.heading). Each point is one value of \(axis.place). Lower and further left is better.</p>
             \(charts(.falseEvictions, against: .deadServed))</section>
 
             """

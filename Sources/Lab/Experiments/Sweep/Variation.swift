@@ -22,7 +22,7 @@ public struct Variation: Hashable, Sendable {
     /// Reads the section `vary`.
     static func all(in node: YAMLNode?, log: FaultLog) -> [Variation] {
         guard let node else { return [] }
-        let advice = "vary: write a place and 1 to \(valueLimit) values, as in timings.expiry: [30s, 120s]"
+        let advice = "vary: give a path and 1 to \(valueLimit) values, such as timings.expiry: [30s, 120s]"
         guard case .mapping(let entries) = node.content else {
             log.report(node.line, advice)
             return []
@@ -70,7 +70,7 @@ extension YAMLNode {
             content = .mapping(entries)
         case .sequence(var items):
             guard let number = Int(step), number >= 1, number <= items.count else {
-                throw ValueFault("\(quoted(String(step))) is no entry of that list; write 1 to \(items.count)")
+                throw ValueFault("\(quoted(String(step))) is not an entry of that list; use 1 to \(items.count)")
             }
             try items[number - 1].set(place.dropFirst(), to: value)
             content = .sequence(items)

@@ -65,8 +65,9 @@ public final class ClientRun {
         if let platform { self.platform = platform }
         abandon()
         hasRoute = false
+        let listed = plan.nodes?.map { nameServers[$0] } ?? nameServers
         let routes = RouteClient(
-            platform: self.platform, nameServers: nameServers, options: options, seed: random.next())
+            platform: self.platform, nameServers: listed, options: options, seed: random.next())
         routes.onRouteAnswer = { [weak self] topic, answer in self?.routeAnswered(topic, answer) }
         self.routes = routes
         // A fresh client follows no topic yet: there is room for this one.

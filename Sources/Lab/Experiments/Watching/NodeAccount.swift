@@ -78,7 +78,7 @@ struct NodeAccount {
         // The node says how often it warned, not of what: most probably of what is new.
         for number in 0..<alarms.advance(to: gossip.counters["alarms"] ?? 0) {
             lastText = number < fresh.count ? fresh[number] : fresh.last ?? lastText
-            events.append(.alarm(node: node, text: lastText ?? "a difference that was over before it was seen"))
+            events.append(.alarm(node: node, text: lastText ?? "a divergence that ended between two observations"))
         }
         if bytes.advance(to: gossip.counters["bytesSent"] ?? 0) > 0 {
             events.append(.gossipBytes(node: node, total: bytes.total))

@@ -61,7 +61,7 @@ final class OpenLoop {
 
     private func send(_ index: Int, intended: Instant) {
         guard underWay < Self.limit else {
-            let failure = SendFailure(reason: .limit("\(Self.limit) messages under way"), attempts: 0)
+            let failure = SendFailure(reason: .limit("\(Self.limit) messages in flight"), attempts: 0)
             onEnd?(.failure(failure), platform.now - intended)
             return
         }

@@ -5,7 +5,8 @@ struct ComparisonPage {
     private let comparison: ResultComparison
     /// Of the one that is held against A, from 1.
     private let number: Int
-    private var name: String { Self.name(number) }
+    private var name: String { comparison.secondName }
+    private var baseline: String { comparison.firstName }
     /// Keeps the ids of its tables apart from those of the others.
     private var suffix: String { number == 1 ? "" : "-\(name)" }
 
@@ -21,9 +22,11 @@ struct ComparisonPage {
             "<p class=\"question\">and: \(text)</p>"
         }
         let parts = results.indices.dropFirst().map { number -> HTML in
-            let page = ComparisonPage(comparison: ResultComparison(results[0], results[number]), number: number)
+            let page = ComparisonPage(
+                comparison: ResultComparison(results[0], results[number], names: (name(0), name(number))),
+                number: number)
             return
-                "\(HTML.when(results.count > 2, "<h2>\(page.name) beside A</h2>"))\(page.verdicts)\(page.settings)\(page.figures)"
+                "\(HTML.when(results.count > 2, "<h2>\(page.name) compared with A</h2>"))\(page.verdicts)\(page.settings)\(page.figures)"
         }
         return HTMLReport.document(
             title: "Compared: \(title)",
@@ -39,6 +42,24 @@ struct ComparisonPage {
             """)
     }
 
+    /// At least two arms of one result.
+    static func html(_ arms: [Arm], of result: ExperimentResult) -> HTML {
+        let parts = arms.indices.dropFirst().map { number -> HTML in
+            ComparisonPage(comparison: ResultComparison(arms[0], arms[number], of: result), number: number).figures
+        }
+        return HTMLReport.document(
+            title: "Compared: \(result.scenario.title)",
+            """
+            <header>
+            <p class="eyebrow">Hearsay experiment, arms compared</p>
+            <h1>\(result.scenario.title)</h1>
+            <p class="facts">\(SettingSection.facts(result))</p>
+            </header>
+            <main>
+            \(parts)\(FigureTable(result: result).definitions)</main>
+            """)
+    }
+
     private static func side(_ name: String, _ result: ExperimentResult) -> HTML {
         let word: HTML =
             result.scenario.checks.isEmpty
@@ -48,7 +69,7 @@ struct ComparisonPage {
 
     private var verdicts: HTML {
         if comparison.verdicts.isEmpty {
-            return "<p id=\"verdicts\(suffix)\" class=\"answer\">No check that both have came out differently.</p>\n"
+            return "<p id=\"verdicts\(suffix)\" class=\"answer\">All common checks have the same verdict.</p>\n"
         }
         let rows = comparison.verdicts.map { verdict -> HTML in
             """
@@ -58,7 +79,7 @@ struct ComparisonPage {
             """
         }
         return """
-            <h2>Checks that came out differently</h2>
+            <h2>Checks with different verdicts</h2>
             <table id="verdicts\(suffix)"><thead><tr><th scope="col">check</th><th scope="col" class="left">arm</th>\
             <th scope="col" class="left">A</th><th scope="col" class="left">\(name)</th></tr></thead><tbody>
             \(rows)</tbody></table>
@@ -76,7 +97,7 @@ struct ComparisonPage {
             "<tr><th scope=\"row\">\(setting.what)</th><td class=\"left wrap\">\(setting.first)</td><td class=\"left wrap\">\(setting.second)</td></tr>\n"
         }
         return """
-            <h2>What is not the same</h2>
+            <h2>Different settings</h2>
             <table id="settings\(suffix)"><thead><tr><th scope="col">setting</th><th scope="col" class="left">A</th>\
             <th scope="col" class="left">\(name)</th></tr></thead><tbody>
             \(rows)</tbody></table>
@@ -85,7 +106,7 @@ struct ComparisonPage {
     }
 
     private var figures: HTML {
-        if comparison.rows.isEmpty { return "<p>They have no arm in common.</p>\n" }
+        if comparison.rows.isEmpty { return "<p>The results have no arm in common.</p>\n" }
         var rows: HTML = ""
         var last: Figure?
         for row in comparison.rows {
@@ -99,19 +120,20 @@ struct ComparisonPage {
                 <tr class="\(row.figure == last ? "more" : "")" data-figure="\(row.figure.rawValue)" data-arm="\(row.arm.rawValue)">\
                 \(head)<td class="left">\(row.arm.rawValue)</td><td>\(row.figure.text(row.first))</td>\
                 <td>\(row.figure.text(row.second))</td><td class="\(row.first == row.second ? "none" : "")">\(row.ratioText)</td>\
-                <td class="left">\(bar(row))</td></tr>
+                <td class="left">\(bar(row))</td><td>\(row.difference?.text(row.figure) ?? "–")</td></tr>
 
                 """
             last = row.figure
         }
         return """
-            <h2>Figures</h2>
+            <h2>Figures: \(name) and \(baseline)</h2>
             <div class="scroll"><table id="figures\(suffix)"><thead><tr><th scope="col">figure</th><th scope="col" class="left">arm</th>\
-            <th scope="col">A</th><th scope="col">\(name)</th><th scope="col">\(name) : A</th><th scope="col" class="left">less, more</th>\
+            <th scope="col">\(baseline)</th><th scope="col">\(name)</th><th scope="col">ratio</th><th scope="col" class="left">less, more</th>\
+            <th scope="col">difference</th>\
             </tr></thead><tbody>
             \(rows)</tbody></table></div>
             <p class="note">The bars are logarithmic: a quarter at the left end, four times at the right.\
-            \(HTML.when(comparison.rows.contains { $0.differs != nil }, " Medians of several runs; ≈ where a rank test at 1 % does not tell them apart."))</p>
+            \(HTML.when(comparison.rows.contains { $0.differs != nil }, " Values are medians. ≈ means that a rank test at 1 % finds no difference. Parentheses give the 99 % confidence interval."))</p>
 
             """
     }

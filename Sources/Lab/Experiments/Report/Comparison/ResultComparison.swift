@@ -14,6 +14,8 @@ public struct ResultComparison: Sendable {
         public var second: Double?
         /// Whether the runs of both differ by more than chance; nil where there are too few.
         public var differs: Bool?
+        /// By how much the second exceeds the first; nil if a run has no value.
+        public var difference: Difference?
 
         /// How many times the first value the second is; nil where one is missing, or only the first is nothing. 1 where both are 0.
         public var ratio: Double? {
@@ -72,13 +74,9 @@ public struct ResultComparison: Sendable {
         }
         rows = Figure.allCases.flatMap { figure in
             pairs.compactMap { one, other -> Row? in
-                let runs = (
-                    first.distribution(of: figure, in: one.arm), second.distribution(of: figure, in: other.arm)
-                )
-                let row = Row(
-                    figure: figure, arm: one.arm, first: runs.0.median, second: runs.1.median,
-                    differs: runs.0.differs(from: runs.1))
-                return row.first == nil && row.second == nil ? nil : row
+                Row(
+                    figure, one.arm, first.distribution(of: figure, in: one.arm),
+                    second.distribution(of: figure, in: other.arm))
             }
         }
         verdicts = first.verdicts.compactMap { verdict in
@@ -88,6 +86,15 @@ public struct ResultComparison: Sendable {
             return VerdictDifference(check: check.text, arm: verdict.arm, first: verdict.held, second: other.held)
         }
         settings = Self.facts(first, second).filter { $0.first != $0.second }
+    }
+
+    /// Compares two arms of one result.
+    public init(_ first: Arm, _ second: Arm, of result: ExperimentResult) {
+        (firstName, secondName) = (first.rawValue, second.rawValue)
+        rows = Figure.allCases.compactMap { figure in
+            Row(figure, second, result.distribution(of: figure, in: first), result.distribution(of: figure, in: second))
+        }
+        (verdicts, settings) = ([], [])
     }
 
     private static func facts(_ first: ExperimentResult, _ second: ExperimentResult) -> [SettingDifference] {
@@ -103,9 +110,10 @@ public struct ResultComparison: Sendable {
             words("duration") { ReportText.seconds($0.scenario.duration / .seconds(1)) },
             words("time scale") { String($0.scenario.timeScale) },
             words("nodes") { $0.scenario.nodes.map(\.name).joined(separator: ", ") },
-            words("brokers") { $0.scenario.replicas.map(\.name).joined(separator: ", ") },
+            words("brokers") { SettingSection.brokers($0.scenario) },
+            words("measured") { SettingSection.measured($0.scenario) },
             words("clients") { $0.scenario.clients.map(SettingSection.words).joined(separator: "; ") },
-            words("rhythm") { SettingSection.rhythm($0.scenario) },
+            words("timings") { SettingSection.rhythm($0.scenario) },
             words("gossip") { SettingSection.text($0.scenario.gossipSettings) },
             words("node properties") { SettingSection.text($0.scenario.nodeProperties) },
             words("arms") { $0.arms.map(\.arm.rawValue).joined(separator: ", ") },
@@ -138,11 +146,11 @@ public struct ResultComparison: Sendable {
             ])
         }
         lines += table.lines + [""]
-        if rows.isEmpty { lines += ["They have no arm in common.", ""] }
+        if rows.isEmpty { lines += ["The results have no arm in common.", ""] }
         lines += verdicts.map {
             "\($0.check), in \($0.arm.rawValue): \(Self.word($0.first)) in \(firstName), \(Self.word($0.second)) in \(secondName)"
         }
-        if verdicts.isEmpty { lines.append("No check that both have came out differently.") }
+        if verdicts.isEmpty { lines.append("All common checks have the same verdict.") }
         return lines
     }
 
@@ -152,4 +160,16 @@ public struct ResultComparison: Sendable {
     }
 
     static func word(_ held: Bool) -> String { held ? "held" : "violated" }
+}
+
+extension ResultComparison.Row {
+    /// Nil if neither side has a median.
+    fileprivate init?(_ figure: Figure, _ arm: Arm, _ first: Distribution, _ second: Distribution) {
+        guard first.median != nil || second.median != nil else { return nil }
+        // A result of an earlier release lacks the newer figures, which is no difference.
+        let isComparable = figure.awaitsEvent || (first.median != nil && second.median != nil)
+        self.init(
+            figure: figure, arm: arm, first: first.median, second: second.median,
+            differs: isComparable ? first.differs(from: second) : nil, difference: Difference(second, from: first))
+    }
 }

@@ -107,7 +107,7 @@ extension FaultRecord {
                 namespace: try needs(namespace, "namespace"), key: try needs(key, "key"), at: try nodes())
         case "wipeWritePermission": return .wipeWritePermission(group: try needs(group, "group"), at: try nodes())
         case "diskFull": return .diskFull(try nodes())
-        default: throw kind.fault("no fault is called \"\(kind.value)\"")
+        default: throw kind.fault("unknown fault \"\(kind.value)\"")
         }
     }
 }

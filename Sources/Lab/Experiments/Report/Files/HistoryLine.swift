@@ -87,12 +87,12 @@ struct HistoryLine: Codable {
         case "ended": return .ended
         case "process":
             return .process(
-                try names.party(text(party, "party")), try text(state, "state").word("state of a process"))
+                try names.party(text(party, "party")), try text(state, "state").word("process state"))
         case "sight":
             return .sight(
                 node: try names.node(text(node, "node")),
                 broker: try names.broker(text(broker.flatMap { $0 }, "broker")),
-                try text(sight, "sight").word("way to see a broker"))
+                try text(sight, "sight").word("broker state"))
         case "topics": return .topics(node: try names.node(text(node, "node")), count: try number(count, "count"))
         case "divergences":
             return .divergences(node: try names.node(text(node, "node")), count: try number(count, "count"))
@@ -113,7 +113,7 @@ struct HistoryLine: Codable {
             case "noRoute": outcome = .noRoute
             case "notReady": outcome = .notReady
             case "unanswered": outcome = .unanswered
-            case let other: throw word.fault("\"\(other)\" is no answer to a route request")
+            case let other: throw word.fault("\"\(other)\" is not a valid route answer")
             }
             return .route(client: try names.client(text(client, "client")), outcome)
         case "asks":
@@ -128,7 +128,7 @@ struct HistoryLine: Codable {
         case "received":
             return .received(client: try names.client(text(client, "client")), total: try number(total, "total"))
         case "note": return .note(try text(self.text, "text").value)
-        default: throw word.fault("no event is called \"\(event)\"")
+        default: throw word.fault("unknown event \"\(event)\"")
         }
     }
 }

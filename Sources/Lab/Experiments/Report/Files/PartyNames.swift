@@ -31,27 +31,27 @@ struct PartyNames {
     func client(_ index: Int) -> String { scenario.clients[index].name }
 
     func party(_ name: Word) throws(JSONFault) -> Party {
-        guard let party = parties[name.value] else { throw name.fault("nobody is called \"\(name.value)\"") }
+        guard let party = parties[name.value] else { throw name.fault("unknown name \"\(name.value)\"") }
         return party
     }
 
     func node(_ name: Word) throws(JSONFault) -> Int {
-        guard case .node(let index) = try party(name) else { throw name.fault("\"\(name.value)\" is no node") }
+        guard case .node(let index) = try party(name) else { throw name.fault("\"\(name.value)\" is not a node") }
         return index
     }
 
     func broker(_ name: Word) throws(JSONFault) -> Int {
-        guard case .broker(let index) = try party(name) else { throw name.fault("\"\(name.value)\" is no broker") }
+        guard case .broker(let index) = try party(name) else { throw name.fault("\"\(name.value)\" is not a broker") }
         return index
     }
 
     func client(_ name: Word) throws(JSONFault) -> Int {
-        guard case .client(let index) = try party(name) else { throw name.fault("\"\(name.value)\" is no client") }
+        guard case .client(let index) = try party(name) else { throw name.fault("\"\(name.value)\" is not a client") }
         return index
     }
 
     func fault(_ name: Word) throws(JSONFault) -> Int {
-        guard let index = faults[name.value] else { throw name.fault("no fault is called \"\(name.value)\"") }
+        guard let index = faults[name.value] else { throw name.fault("unknown fault \"\(name.value)\"") }
         return index
     }
 }
@@ -59,7 +59,7 @@ struct PartyNames {
 extension Placed<String> {
     /// One of an enumeration's words.
     func word<Choice: RawRepresentable<String>>(_ what: String) throws(JSONFault) -> Choice {
-        guard let choice = Choice(rawValue: value) else { throw fault("\"\(value)\" is no \(what)") }
+        guard let choice = Choice(rawValue: value) else { throw fault("\"\(value)\" is not a valid \(what)") }
         return choice
     }
 

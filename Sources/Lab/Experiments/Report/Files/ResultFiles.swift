@@ -5,7 +5,7 @@ import Remoting
 
 /// An experiment's result as files of one directory:
 ///
-/// - `results.json`: `format` (1), `experiment`, `held`, `driver`, `seed`, `startedAt`, `environment`, `verdicts` (a check's
+/// - `results.json`: `format` (2), `experiment`, `held`, `driver`, `seed`, `startedAt`, `environment`, `verdicts` (a check's
 ///   number from 1 and text, arm, value, whether it held), `arms` (each with its `figures`, null where it has none, and how
 ///   many `events` its history has), and the whole `scenario` with its file's text, `yaml`. Durations are seconds of scenario
 ///   time.
@@ -36,7 +36,7 @@ public enum ResultFiles {
         do {
             try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
         } catch {
-            throw ExperimentError("cannot make the directory \(directory): \(error)")
+            throw ExperimentError("cannot create the directory \(directory): \(error)")
         }
         // First: a directory with results.json is whole.
         for name in [resultName, reportName, runsName] + Arm.allCases.map(historyName) {
@@ -107,6 +107,7 @@ public enum ResultFiles {
             }
             result.arms[index].history = history
         }
+        if record.format == 1 { result.renameOffToStock() }
         return result
     }
 
@@ -152,6 +153,6 @@ public enum ResultFiles {
             if bytes.count > limit { throw ExperimentError("\(path) is larger than \(limit) bytes") }
         }
         guard let offset = KVConfigFile.firstInvalidByte(in: bytes) else { return bytes }
-        throw ExperimentError("\(path):\(line(of: offset, in: bytes)): a text is no UTF-8")
+        throw ExperimentError("\(path):\(line(of: offset, in: bytes)): invalid UTF-8")
     }
 }

@@ -2,8 +2,8 @@ import Remoting
 
 /// A whole result without its histories, as `results.json` has it.
 struct ResultRecord: Codable {
-    /// Raised whenever an old reader would misunderstand.
-    static let format = 1
+    /// Raised whenever an old reader would misunderstand. In format 1 the arm `off` is what `stock` is now.
+    static let format = 2
 
     /// All that can be said of a file before its format is known.
     struct Head: Decodable {
@@ -64,7 +64,7 @@ struct FigureRecord: Codable {
         values = [:]
         let members = try [String: Placed<Double?>](from: decoder).sorted { $0.value.offset < $1.value.offset }
         for (name, value) in members {
-            guard let figure = Figure(rawValue: name) else { throw value.fault("no figure is called \"\(name)\"") }
+            guard let figure = Figure(rawValue: name) else { throw value.fault("unknown figure \"\(name)\"") }
             values[figure] = value.value
         }
     }
@@ -106,8 +106,8 @@ extension ResultRecord {
     /// The record that a file's bytes hold.
     init(_ bytes: [UInt8]) throws(JSONFault) {
         let head = try bytes.decoded(Head.self)
-        if head.format.value != Self.format {
-            throw head.format.fault("format \(head.format.value); this program reads format \(Self.format)")
+        if !(1...Self.format).contains(head.format.value) {
+            throw head.format.fault("format \(head.format.value); this program reads formats 1 to \(Self.format)")
         }
         self = try bytes.decoded(ResultRecord.self)
     }
@@ -121,7 +121,7 @@ extension ResultRecord {
             environment: environment,
             arms: try arms.converted { (record: ArmRecord) throws(JSONFault) in
                 let arm: Arm = try record.arm.word("arm")
-                if !seen.insert(arm).inserted { throw record.arm.fault("the arm \(arm.rawValue) is there twice") }
+                if !seen.insert(arm).inserted { throw record.arm.fault("the arm \(arm.rawValue) appears twice") }
                 return ArmResult(arm: arm, history: [], figures: record.figures.values)
             },
             verdicts: try verdicts.converted { (record: VerdictRecord) throws(JSONFault) in

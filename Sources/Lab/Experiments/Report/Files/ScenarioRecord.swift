@@ -12,6 +12,8 @@ struct ScenarioRecord: Codable {
         var avoidsFaults: Bool?
         /// Of a consumer.
         var readsFromSlaves: Bool?
+        /// The nodes in its NameServer list, unless it has all.
+        var asks: [Word]?
     }
 
     struct PlannedFaultRecord: Codable {
@@ -56,6 +58,10 @@ struct ScenarioRecord: Codable {
     var arms: [Word]
     var faults: [PlannedFaultRecord]
     var checks: [CheckRecord]
+    /// Only if the file names figures that answer its question.
+    var answer: [Word]?
+    /// Only if the figures cover some nodes and clients and not all.
+    var measured: [Word]?
     /// The text of the scenario's file.
     var yaml: String?
 }
@@ -67,14 +73,16 @@ extension ScenarioRecord {
             name: scenario.name, title: scenario.title, question: scenario.question,
             timeScale: Placed(scenario.timeScale), duration: scenario.duration, seed: scenario.seed,
             nodes: scenario.nodes.map(\.name), replicas: scenario.replicas, topics: scenario.topics,
-            clients: scenario.clients.map(ClientRecord.init), timings: scenario.timings,
+            clients: scenario.clients.map { ClientRecord($0, names) }, timings: scenario.timings,
             gossipSettings: scenario.gossipSettings, nodeProperties: scenario.nodeProperties,
             arms: scenario.arms.map { Word($0.rawValue) },
             faults: scenario.faults.map {
                 PlannedFaultRecord(
                     number: $0.number, text: $0.text, start: $0.start, end: .some($0.end),
                     fault: FaultRecord($0.fault, names))
-            }, checks: scenario.checks.map(CheckRecord.init), yaml: scenario.yaml)
+            }, checks: scenario.checks.map(CheckRecord.init),
+            answer: scenario.answer.isEmpty ? nil : scenario.answer.map { Word($0.rawValue) },
+            measured: scenario.measured?.map { Word(names.name($0)) }, yaml: scenario.yaml)
     }
 
     func scenario() throws(JSONFault) -> Scenario {
@@ -95,12 +103,15 @@ extension ScenarioRecord {
                 number: planned.number, start: planned.start, end: planned.end.flatMap { $0 },
                 fault: try planned.fault.fault(names), text: planned.text)
         }
+        for index in clients.indices { scenario.clients[index].nodes = try clients[index].asks?.converted(names.node) }
+        scenario.measured = try measured?.converted(names.party)
+        scenario.answer = try (answer ?? []).converted { (name: Word) throws(JSONFault) in try name.word("figure") }
         return scenario
     }
 }
 
 extension ScenarioRecord.ClientRecord {
-    init(_ client: Scenario.Client) {
+    init(_ client: Scenario.Client, _ names: PartyNames) {
         switch client.role {
         case .producer(let rate, let avoidsFaults):
             self.init(
@@ -109,6 +120,7 @@ extension ScenarioRecord.ClientRecord {
             self.init(
                 name: client.name, role: Word("consumer"), topic: client.topic, readsFromSlaves: readsFromSlaves)
         }
+        asks = client.nodes?.map { Word(names.node($0)) }
     }
 
     func client() throws(JSONFault) -> Scenario.Client {
@@ -120,7 +132,7 @@ extension ScenarioRecord.ClientRecord {
                 avoidsFaults: try self.role.needs(avoidsFaults, "avoidsFaults"))
         case "consumer":
             role = .consumer(readsFromSlaves: try self.role.needs(readsFromSlaves, "readsFromSlaves"))
-        case let other: throw self.role.fault("\"\(other)\" is no role")
+        case let other: throw self.role.fault("\"\(other)\" is not a valid role")
         }
         return Scenario.Client(name: name, role: role, topic: topic)
     }

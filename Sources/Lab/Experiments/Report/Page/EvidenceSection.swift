@@ -5,8 +5,10 @@ struct EvidenceSection {
     var files: [(name: String, content: String)]
 
     var html: HTML {
-        var html: HTML = "<h2>To repeat it</h2>\n"
-        if let command { html += "<p>In the folder of this page:</p>\n<pre id=\"command\">\(command)</pre>\n" }
+        var html: HTML = "<h2>Reproduce</h2>\n"
+        if let command {
+            html += "<p>Run this in the directory of this report:</p>\n<pre id=\"command\">\(command)</pre>\n"
+        }
         if let yaml {
             html +=
                 "<details><summary>\(ResultFiles.scenarioName)</summary><pre id=\"scenario\">\(yaml)</pre></details>\n"
@@ -23,20 +25,20 @@ extension EvidenceSection {
             files: [
                 (
                     ResultFiles.resultName,
-                    "One JSON object: program and machine, the scenario as it was understood, every figure and every verdict."
+                    "One JSON object: program and machine, the parsed scenario, every figure and every verdict."
                 ),
                 (
                     "history-ARM.jsonl",
-                    "All that was seen in an arm\(result.runs.first.map { " of run \($0.number)" } ?? ""), which every figure is made from. A JSON object a line: time (seconds since all "
-                        + "agreed), event (faultBegan, faultEnded, process, sight, topics, divergence, divergences, alarm, gossipBytes, asks, "
-                        + "route, send, received, note, ended) and whom it is about. pandas: read_json(lines=True); R: jsonlite::stream_in."
+                    "All events of an arm\(result.runs.first.map { " of run \($0.number)" } ?? ""); every figure is computed from them. One JSON object per line: time (seconds since the cluster was "
+                        + "ready), event (faultBegan, faultEnded, process, sight, topics, divergence, divergences, alarm, gossipBytes, asks, "
+                        + "route, send, received, note, ended) and its subject. pandas: read_json(lines=True); R: jsonlite::stream_in."
                 ),
             ])
         if result.runs.isEmpty { return }
         files.append(
             (
                 ResultFiles.runsName,
-                "A line for each run, arm and figure: run, seed, delay (seconds by which the faults came later than written), arm, "
+                "One line for each run, arm and figure: run, seed, delay (seconds added to all fault times), arm, "
                     + "figure, value (empty: never, or does not apply)."
             ))
     }

@@ -28,7 +28,7 @@ struct FigureTable {
         return """
             <section><h2>Checks</h2>
             <table id="checks"><thead><tr><th scope="col">verdict</th>\
-            <th scope="col" class="left">check, and what it found</th></tr></thead><tbody>
+            <th scope="col" class="left">check and measured values</th></tr></thead><tbody>
             \(rows)</tbody></table></section>
 
             """
@@ -92,7 +92,7 @@ struct FigureTable {
             <section><h2>Figures</h2>
             <div class="scroll"><table id="figures"><thead><tr><th scope="col">figure</th>\(armHeads)</tr></thead><tbody>
             \(rows)</tbody></table></div>
-            <p class="note">A dot marks the best arm where arms differ. Times are scenario time, latencies real time.\
+            <p class="note">A dot marks the best arm where arms differ. Times are in scenario time, and latencies in real time.\
             \(runsNote)\
             \(missing.isEmpty ? "" : " No arm has a value for: \(missing.joined(separator: ", ")).")</p></section>
 
@@ -102,8 +102,8 @@ struct FigureTable {
     private var runsNote: String {
         guard let first = result.runs.first else { return "" }
         return
-            " Medians of \(result.runs.count) runs, each with its own seed and its own moment between two heartbeats; below them the "
-            + "span of nine in ten, and the worst. The time line shows run \(first.number)."
+            " Values are medians of \(result.runs.count) runs, each with its own seed and fault time. Below them are the 5th to "
+            + "95th percentile and the worst run. The timeline shows run \(first.number)."
     }
 
     /// Long units stand once, beside the figure's name.
@@ -133,6 +133,6 @@ struct FigureTable {
         let entries = Figure.allCases.map { figure -> HTML in
             "<div id=\"d-\(figure.rawValue)\"><dt>\(figure.title)</dt><dd>\(figure.definition)</dd></div>\n"
         }
-        return "<h2>What the figures mean</h2>\n<dl>\n\(entries)</dl>\n"
+        return "<h2>Definitions</h2>\n<dl>\n\(entries)</dl>\n"
     }
 }

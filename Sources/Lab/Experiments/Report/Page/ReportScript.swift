@@ -69,16 +69,16 @@ enum ReportScript {
             latencies(lane, time) {
               const index = Math.min(column(time), lane.columns.length - 1);
               const found = lane.columns[index];
-              if (!found) return ["none taken", "none taken in " + columnTimes(index)];
+              if (!found) return ["none sent", "none sent in " + columnTimes(index)];
               const [median, high, count] = found;
               return [millis(median) + ", 99 % " + millis(high),
-                "median " + millis(median) + ", 99 % " + millis(high) + "\n" + count + " taken in " + columnTimes(index)];
+                "median " + millis(median) + ", 99 % " + millis(high) + "\n" + count + " sent in " + columnTimes(index)];
             },
             marks(lane, time) {
               const near = (data.end - data.start) / 150;
               const found = lane.marks.filter(([when]) => Math.abs(when - time) <= near)
                 .sort((one, other) => Math.abs(one[0] - time) - Math.abs(other[0] - time));
-              if (!found.length) return ["", "nothing near"];
+              if (!found.length) return ["", "no event here"];
               const texts = found.slice(0, 6).map(([when, text]) => seconds(when) + ": " + text);
               return [texts[0], texts.join("\n") + (found.length > 6 ? "\nand " + (found.length - 6) + " more" : "")];
             },

@@ -77,6 +77,11 @@ enum ReportStyle {
         .eyebrow { color: var(--soft); font-size: .85rem; margin: 0 0 .4rem; }
         .question { font-size: 1.1rem; color: var(--soft); }
         .answer { font-size: 1.1rem; font-weight: 600; margin: 1.4rem 0 .3rem; max-width: none; }
+        #findings { font-size: 1.1rem; }
+        #answer-chart { margin: 1rem 0; max-width: 44rem; }
+        #answer-chart div { display: grid; grid-template-columns: auto minmax(0, 1fr) auto; gap: .3rem .8rem; align-items: center; }
+        #answer-chart svg { width: 100%; overflow: visible; } #answer-chart b { text-align: right; }
+        #answer-chart rect { fill: var(--good); } #answer-chart line { stroke: var(--ink); }
         .held { color: var(--held); } .violated { color: var(--violated); }
         .facts { color: var(--soft); font-size: .85rem; max-width: none; }
         .scroll { overflow-x: auto; }

@@ -6,21 +6,31 @@ struct SettingSection {
         let scenario = result.scenario
         var entries: [(String, String)] = [
             ("nodes", scenario.nodes.map(\.name).joined(separator: ", ")),
-            ("brokers", scenario.replicas.map(\.name).joined(separator: ", ")),
+            ("brokers", Self.brokers(scenario)),
             (
                 "topics",
                 scenario.topics.map { "\($0.name) (\($0.queues) queues in \($0.groups.joined(separator: ", ")))" }
                     .joined(separator: ", ")
             ),
             ("clients", scenario.clients.map(Self.words).joined(separator: "; ")),
-            ("rhythm", Self.rhythm(scenario)),
+            ("timings", Self.rhythm(scenario)),
         ]
         for (title, settings) in [("gossip", scenario.gossipSettings), ("node properties", scenario.nodeProperties)] {
             entries.append((title, Self.text(settings)))
         }
         entries.append(("machine", result.environment.joined(separator: "; ")))
         let rows = entries.filter { !$0.1.isEmpty }.map { title, text -> HTML in "<dt>\(title)</dt><dd>\(text)</dd>\n" }
-        return "<h2>Setting</h2>\n<dl class=\"setting\">\n\(rows)</dl>\n"
+        return "<h2>Setup</h2>\n<dl class=\"setting\">\n\(rows)</dl>\n"
+    }
+
+    static func brokers(_ scenario: Scenario) -> String {
+        scenario.replicas.map { replica in replica.name + (replica.heartbeat.map { " (heartbeat \(text($0)))" } ?? "") }
+            .joined(separator: ", ")
+    }
+
+    /// The nodes and clients that the figures cover; empty for all.
+    static func measured(_ scenario: Scenario) -> String {
+        (scenario.measured ?? []).map(scenario.name(of:)).joined(separator: ", ")
     }
 
     static func rhythm(_ scenario: Scenario) -> String {
@@ -34,12 +44,17 @@ struct SettingSection {
     }
 
     static func words(_ client: Scenario.Client) -> String {
+        role(of: client)
+            + (client.nodes.map { ", asking " + $0.map { "ns-\($0 + 1)" }.joined(separator: " or ") } ?? "")
+    }
+
+    private static func role(of client: Scenario.Client) -> String {
         switch client.role {
         case .producer(let rate, let avoidsFaults):
             "\(client.name) sends \(ReportText.number(rate))/s to \(client.topic)"
-                + (avoidsFaults ? ", avoiding faults" : "")
+                + (avoidsFaults ? ", with fault avoidance" : "")
         case .consumer(let readsFromSlaves):
-            "\(client.name) reads \(client.topic)" + (readsFromSlaves ? ", from slaves too" : "")
+            "\(client.name) reads \(client.topic)" + (readsFromSlaves ? ", also from slaves" : "")
         }
     }
 
@@ -49,13 +64,14 @@ struct SettingSection {
     static func facts(_ result: ExperimentResult) -> String {
         var parts: [String] = []
         switch result.driver {
-        case .live: parts.append("real processes, \(result.scenario.timeScale) times faster than written")
+        case .live: parts.append("real processes, \(result.scenario.timeScale) times faster than scenario time")
         case .netns:
             parts.append(
-                "real processes in network namespaces, \(result.scenario.timeScale) times faster than written")
+                "real processes in network namespaces, \(result.scenario.timeScale) times faster than scenario time")
         case .simulated: parts.append("simulated, in virtual time")
         }
         parts.append("\(text(result.scenario.duration)) of scenario time")
+        if result.scenario.measured != nil { parts.append("figures cover only \(measured(result.scenario))") }
         parts.append("seed \(result.seed)")
         if !result.runs.isEmpty { parts.append("\(result.runs.count) runs") }
         if !result.startedAt.isEmpty { parts.append(result.startedAt) }

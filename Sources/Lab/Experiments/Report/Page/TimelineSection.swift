@@ -24,12 +24,12 @@ struct TimelineSection {
     var html: HTML {
         """
         <section id="timeline" aria-labelledby="timeline-title">
-        <h2 id="timeline-title">What happened</h2>
+        <h2 id="timeline-title">Timeline</h2>
         \(definitions)
         \(legend)
         \(tools)
         <div id="board" class="by-arm" tabindex="0" role="group" aria-label="Timeline. Left and right arrow move the \
-        cursor, with Shift to the next change; Escape takes it away.">
+        cursor, with Shift to the next change; Escape removes it.">
         \(axis(again: false))
         \(faultRows)
         <div id="lanes">
@@ -49,15 +49,15 @@ struct TimelineSection {
     private var tools: HTML {
         let choice: HTML = """
             <span class="choice" role="radiogroup" aria-label="Order of the lanes">\
-            <label><input type="radio" name="order" value="by-arm" checked> arm by arm</label>\
-            <label><input type="radio" name="order" value="by-subject"> arms together, lane by lane</label></span>
+            <label><input type="radio" name="order" value="by-arm" checked> group by arm</label>\
+            <label><input type="radio" name="order" value="by-subject"> group by lane</label></span>
             """
         let all: HTML = """
-            <label><input type="checkbox" id="all"> also the \(quiet.count) lanes in which nothing happens</label>
+            <label><input type="checkbox" id="all"> show \(quiet.count) lanes without changes</label>
             """
         return """
             <div class="tools">\(result.arms.count > 1 ? choice : "")\(quiet.isEmpty ? "" : all)\
-            <span class="hint">Point at a lane, or use the arrow keys; a click keeps the cursor.</span></div>
+            <span class="hint">Point at a lane, or use the arrow keys; click to pin the cursor.</span></div>
             """
     }
 
@@ -163,7 +163,7 @@ struct TimelineSection {
         }
         let rest = marks.count - rows.count
         return """
-            <details class="reports"><summary>What they say: \(lane.summary)</summary><dl class="setting">
+            <details class="reports"><summary>Messages: \(lane.summary)</summary><dl class="setting">
             \(rows)</dl>\(HTML.when(rest > 0, "<p class=\"note\">and \(rest) more, in history-\(arm.rawValue).jsonl</p>"))</details>
 
             """
@@ -212,10 +212,10 @@ struct TimelineSection {
             <ul class="legend">\(states)\
             <li><svg width="28" height="14" aria-hidden="true"><rect class="gone" width="28" height="3" y="10"/></svg>\
             <span><b>bar below</b> the broker itself is down or paused</span></li>\
-            \(swatch("shade", "shaded", "a fault is at work"))\
-            \(swatch("good", "at once", "taken at the first try, or answered"))\
-            \(swatch("late", "retried", "taken at a later try, or “not ready”"))\
-            \(swatch("bad", "given up", "after all tries, or “no such topic”"))\
+            \(swatch("shade", "shaded", "a fault is active"))\
+            \(swatch("good", "first attempt", "sent at the first attempt, or answered"))\
+            \(swatch("late", "retried", "sent at a later attempt, or “not ready”"))\
+            \(swatch("bad", "failed", "failed in every attempt, or “no such topic”"))\
             \(swatch("odd", "unanswered", "no node answered"))\
             <li><svg width="28" height="14" aria-hidden="true"><rect class="range" width="28" height="9" y="1"/>\
             <rect class="median" width="28" height="2" y="9"/></svg>\
@@ -258,10 +258,11 @@ extension Arm {
     /// What it is, in a few words.
     var meaning: String {
         switch self {
-        case .off: "no gossip: RocketMQ’s own behaviour"
-        case .observe: "nodes compare and report"
-        case .protect: "nodes also put removals off"
-        case .replicate: "nodes also fill gaps"
+        case .stock: "no gossip, Apache’s removal rule"
+        case .off: "no gossip"
+        case .observe: "nodes compare tables and report divergence"
+        case .protect: "nodes keep brokers that a peer reaches, and exclude unreachable ones"
+        case .replicate: "as protect, and nodes learn brokers from peers"
         case .apache: "Apache’s NameServer"
         }
     }

@@ -83,7 +83,7 @@ struct ArmLanes {
 
     /// How long each unusual state lasted: `absent 182.25 s, learned 5.5 s`.
     private static func summary(of spans: [StateSpan], usual: LaneState) -> String {
-        if spans.isEmpty { return "nothing known" }
+        if spans.isEmpty { return "no data" }
         let parts = LaneState.allCases.compactMap { state -> String? in
             let total = spans.filter { $0.state == state }.reduce(0) { $0 + $1.to - $1.from }
             return total > 0 && state != usual ? "\(state.title) \(ReportText.seconds(total))" : nil
@@ -111,7 +111,7 @@ struct ArmLanes {
             let counts = steps.filter { !$0.values.isEmpty }.map(\.total)
             let (least, most) = (counts.min() ?? 0, counts.max() ?? 0)
             let summary =
-                counts.isEmpty ? "nothing known" : least == most ? "\(most) throughout" : "\(least) to \(most)"
+                counts.isEmpty ? "no data" : least == most ? "\(most) throughout" : "\(least) to \(most)"
             return lane(.topics, node, scenario.nodes[node].name, .steps(steps, parts: ["topics"]), summary)
         }
     }
@@ -167,8 +167,8 @@ struct ArmLanes {
         let steps = hasReports ? steps(changes) { $0.total > $1.total } : []
         let most = steps.map(\.total).max() ?? 0
         let differences = lane(
-            .gossip, 0, "differences reported", .steps(steps, parts: scenario.nodes.map(\.name)),
-            hasReports ? "at most \(most) at a time" : "nobody compares")
+            .gossip, 0, "divergences reported", .steps(steps, parts: scenario.nodes.map(\.name)),
+            hasReports ? "at most \(most) at a time" : "no gossip")
         let traffic = lane(
             .gossip, 1, "bytes sent",
             .rates(rates, unit: "B/s"), ReportText.bytes(totals.reduce(0) { $0 + $1.grown }))
@@ -221,7 +221,7 @@ struct ArmLanes {
     }
 
     private func sends(of clients: Set<Int>, _ name: String, order: Int) -> Lane {
-        var categories = columns([("at once", .good), ("retried", .late), ("given up", .bad)])
+        var categories = columns([("first attempt", .good), ("retried", .late), ("failed", .bad)])
         for event in history {
             guard case .send(let client, let outcome) = event.kind, clients.contains(client) else { continue }
             let category = outcome.broker == nil ? 2 : outcome.attempts > 1 ? 1 : 0
@@ -241,7 +241,7 @@ struct ArmLanes {
         let all = Self.latency(values.flatMap { $0 })
         let summary =
             all.map { "median \(ReportText.milliseconds($0.median)), 99 % \(ReportText.milliseconds($0.high))" }
-            ?? "none taken"
+            ?? "none sent"
         return lane(.clients, order, "\(name): latency", .latencies(values.map(Self.latency)), summary)
     }
 
@@ -309,7 +309,7 @@ struct ArmLanes {
             switch event.kind {
             case .divergence(let node, _, let text):
                 mark = Lane.Mark(
-                    time: event.time, kind: .difference, text: "\(scenario.nodes[node].name) first sees: \(text)")
+                    time: event.time, kind: .difference, text: "\(scenario.nodes[node].name) reports: \(text)")
             case .alarm(let node, let text):
                 mark = Lane.Mark(time: event.time, kind: .warning, text: "\(scenario.nodes[node].name) warns: \(text)")
             case .note(let text): mark = Lane.Mark(time: event.time, kind: .note, text: text)

@@ -95,7 +95,7 @@ enum LaneState: String, Hashable, CaseIterable {
         case .down: "down"
         case .paused: "paused"
         case .changing: "changing"
-        case .whole: "whole"
+        case .whole: "complete"
         case .lacking: "lacking"
         case .stale: "stale"
         }
@@ -104,18 +104,18 @@ enum LaneState: String, Hashable, CaseIterable {
     /// What it means, for the legend.
     var meaning: String {
         switch self {
-        case .registered: "the node heard the broker itself"
-        case .protected: "it would have dropped it, but a peer hears it"
-        case .learned: "it knows it from a peer only"
-        case .absent: "it does not list it"
+        case .registered: "the broker is registered at this node"
+        case .protected: "the node keeps the broker because a peer reaches it"
+        case .learned: "the node knows the broker only from a peer"
+        case .absent: "the node does not list the broker"
         case .silent: "the node itself is down or paused"
         case .up: "the process runs"
-        case .down: "the process is gone"
-        case .paused: "the process stands still"
+        case .down: "the process is not running"
+        case .paused: "the process is paused"
         case .changing: "more changes than can be drawn"
-        case .whole: "a client’s route names exactly the living"
-        case .lacking: "it lacks a living broker"
-        case .stale: "it holds a dead one"
+        case .whole: "a client’s route names exactly the live brokers"
+        case .lacking: "a client’s route lacks a live broker"
+        case .stale: "a client’s route names a dead broker"
         }
     }
 }

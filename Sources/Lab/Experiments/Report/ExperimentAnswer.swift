@@ -1,0 +1,74 @@
+/// The answer to a scenario's question: two sentences, each with the values of one figure in all arms.
+public struct ExperimentAnswer {
+    /// At most two; the chart shows the first.
+    public let figures: [Figure]
+    private let result: ExperimentResult
+
+    /// Takes the figures that the scenario names under `answer`, then those in which the arms differ, checked ones first.
+    public init(_ result: ExperimentResult) {
+        self.result = result
+        let candidates = result.scenario.checks.map(\.figure) + [.brokerMissing, .deadServed, .sendsRetried, .routeGap]
+        let differing = candidates.filter { Self.groups(of: $0, in: result).count > 1 }
+        var seen: Set<Figure> = []
+        figures = Array(
+            (result.scenario.answer + differing + candidates)
+                .filter { !Self.groups(of: $0, in: result).isEmpty && seen.insert($0).inserted }.prefix(2))
+    }
+
+    /// One for each figure. The values of several runs are medians.
+    public var sentences: [String] {
+        figures.map { figure in
+            let groups = Self.groups(of: figure, in: result)
+            let values = groups.filter { $0.text != figure.text(nil) }.map { "\($0.text) in \(names($0.arms))" }
+            let never = groups.first { $0.text == figure.text(nil) }.map { "that never happened in \(names($0.arms))" }
+            let basis = result.runs.count > 1 ? " (median of \(result.runs.count) runs)" : ""
+            let clauses = (values.isEmpty ? ["not measured"] : values) + (never.map { [$0] } ?? [])
+            return "\(figure.subject)\(basis) was \(clauses.joined(separator: "; "))."
+        }
+    }
+
+    /// Arms with the same displayed median, in the order of the arms. Arms to which the figure does not apply are left out.
+    private static func groups(of figure: Figure, in result: ExperimentResult) -> [(text: String, arms: [Arm])] {
+        var groups: [(text: String, arms: [Arm])] = []
+        for arm in result.arms.map(\.arm) {
+            let median = result.distribution(of: figure, in: arm).median
+            guard median != nil || figure.awaitsEvent else { continue }
+            if let index = groups.firstIndex(where: { $0.text == figure.text(median) }) {
+                groups[index].arms.append(arm)
+            } else {
+                groups.append((figure.text(median), [arm]))
+            }
+        }
+        return groups
+    }
+
+    private func names(_ arms: [Arm]) -> String {
+        guard arms.count > 1 else { return arms[0].rawValue }
+        guard arms.count < result.arms.count else { return "all arms" }
+        return arms.dropLast().map(\.rawValue).joined(separator: ", ") + " and " + arms[arms.count - 1].rawValue
+    }
+
+    /// The sentences, and a bar for each arm.
+    var html: HTML {
+        guard let figure = figures.first else { return "" }
+        let all = result.arms.map { (arm: $0.arm, runs: result.distribution(of: figure, in: $0.arm)) }
+        let top = max(all.compactMap(\.runs.values.last).max() ?? 0, 1e-9)
+        let rows = all.map { arm, runs -> HTML in
+            let ticks = Set(runs.values.map { ($0 / top * 200).rounded() / 2 }).sorted().map { place -> HTML in
+                "<line x1=\"\(place)%\" x2=\"\(place)%\" y1=\"0\" y2=\"20\"/>"
+            }
+            return """
+                <span>\(arm.rawValue)</span><svg height="20" aria-hidden="true">\
+                <rect width="\((runs.median ?? 0) / top * 100)%" y="3" height="14"/>\(ticks)</svg>\
+                <b>\(figure.text(runs.median))</b>
+
+                """
+        }
+        let key = result.runs.count > 1 ? " Bars are medians, and each tick is a run." : ""
+        return """
+            <p id="findings">\(sentences.joined(separator: " "))</p>
+            <figure id="answer-chart"><div>\(rows)</div>
+            <figcaption class="note">\(figure.title); less is better.\(key)</figcaption></figure>
+            """
+    }
+}

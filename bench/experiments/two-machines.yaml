@@ -1,0 +1,33 @@
+name: two-machines
+title: One of two machines loses power
+question: >
+  Each machine runs one node and one broker. How long does the surviving node serve the dead broker, and how many
+  sends are retried?
+answer: [deadServed, sendsRetried]
+duration: 4m
+
+nodes: 2
+brokers:
+  - {group: broker-a}
+  - {group: broker-b}
+topics:
+  - name: Orders
+clients:
+  producers: {count: 2, rate: 5}
+  consumers: {count: 1}
+machines:
+  m1: [ns-1, broker-a]
+  m2: [ns-2, broker-b]
+
+arms: [stock, off, protect]
+
+faults:
+  - {at: 30s, powerLoss: m2}
+
+checks:
+  - sendsFailed: 0
+  # Exclusion needs no majority of nodes.
+  - deadServed: 35s
+    in: [protect]
+  - deadServed: at least 85s
+    in: [stock, off]
