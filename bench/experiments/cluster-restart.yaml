@@ -32,6 +32,7 @@ checks:
     in: [stock]
   - wrongAnswers: 0
     in: [off, observe, protect, replicate]
+  # With --runs this can fail: a node that knows only slaves so far returns a route without a writable queue.
   - sendsFailed: 0
   - zombies: 0
   - timeToConverge: 60s
