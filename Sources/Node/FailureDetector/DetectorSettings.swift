@@ -1,3 +1,5 @@
+import Basics
+
 /// What a node may do with its evidence.
 public enum DetectorPolicy: Hashable, Sendable, CaseIterable {
     /// Apache's rule, for comparisons: a close removes the broker at once, and nothing is probed.
@@ -32,21 +34,26 @@ public struct DetectorTimeouts: Hashable, Sendable {
     public init() {}
 
     /// Between two probes of one broker. 2 s, and less where `unreachable` would allow fewer than five probes.
-    public var probeInterval: Duration { min(.seconds(2), unreachable / 5) }
+    public var probeInterval: Duration { min(.seconds(2), unreachable.divided(by: 5)) }
     /// Silence after which a broker is suspect, and by which its port may lag behind its heartbeats. 10 s at most.
-    public var suspect: Duration { min(.seconds(10), unreachable / 2, drain ?? unreachable) }
+    public var suspect: Duration { min(.seconds(10), unreachable.divided(by: 2), drain ?? unreachable) }
     /// How long a probe connection may take to open.
     public var dial: Duration { .seconds(10) }
 
     /// Silence after which the peers are asked: early enough for their answer to come before `suspect`.
-    var consultAfter: Duration { suspect / 2 }
+    var consultAfter: Duration { suspect.divided(by: 2) }
     /// How long a doubt stays open.
     var doubt: Duration { closeGrace == .zero ? .seconds(1) : closeGrace }
     /// Between two questions to the peers during a doubt. A peer's answer counts only if it is surely newer than the doubt,
     /// which takes up to three questions.
-    var doubtInterval: Duration { min(doubt / 4, probeInterval) }
+    var doubtInterval: Duration { min(doubt.divided(by: 4), probeInterval) }
     /// How long brokers have to answer after this node was paused, or after an outage.
     var resumeGrace: Duration { .seconds(1) }
     /// How long this node needs after a pause to read what waited in its sockets.
     var backlog: Duration { .milliseconds(250) }
+}
+
+extension Duration {
+    /// The operator `/` divides 128 bits in generic code, which took a tenth of a probe's time outside the kernel.
+    fileprivate func divided(by divisor: Int64) -> Duration { Duration(wholeNanoseconds: wholeNanoseconds / divisor) }
 }

@@ -20,6 +20,8 @@ final class Prober {
     private var addresses: [ReplicaToken: Address] = [:]
     private var brokers: [Address: Set<ReplicaToken>] = [:]
     private var isStopped = false
+    /// Reused for every response, so that reading one allocates nothing.
+    fileprivate var header = CommandHeader()
 
     init(node: NameServerNode) { self.node = node }
 
@@ -127,11 +129,12 @@ private final class ProbeConnection: StreamHandler {
     ) -> Consumption {
         do {
             return try Consumption.frames(in: bytes, limit: Self.frameLimit) { frame throws(RemotingError) in
-                let command = try RemotingCommand(decoding: frame)
-                guard command.isResponse else { return true }
-                let isDenied = command.remark?.hasPrefix(Self.accessDenied) == true
-                prober?.report(.probeAnswered(serial: id.serial, isAccessDenied: isDenied), on: id)
-                return prober != nil
+                guard let prober else { return false }
+                try prober.header.decode(frame)
+                guard prober.header.isResponse else { return true }
+                let isDenied = prober.header.remark?.starts(with: Self.accessDenied.utf8) == true
+                prober.report(.probeAnswered(serial: id.serial, isAccessDenied: isDenied), on: id)
+                return self.prober != nil
             }
         } catch {
             // Something else than a broker listens there, which counts as a port that closes without an answer.
