@@ -10,6 +10,9 @@ public struct ProbeConfiguration: Hashable, Sendable {
     /// Silence after which a broker is drained until it answers again. 5 s to 1 h. Default nil: never.
     public var drainAfter: Duration?
 
+    /// The valid values of `drainAfter`. A shorter silence could be one lost probe.
+    package static let drainRange = Duration.seconds(5) ... .seconds(3_600)
+
     /// The defaults above.
     public init() {}
 
@@ -22,7 +25,7 @@ public struct ProbeConfiguration: Hashable, Sendable {
         enabled = reader.boolean(.enabled, default: enabled)
         advertisedNetworks = reader.addressBlocks(.advertisedNetworks, limit: 64)
         guard reader.isGiven(.drainAfter) else { return }
-        drainAfter = reader.duration(.drainAfter, in: .seconds(5) ... .seconds(3_600), default: .seconds(8))
+        drainAfter = reader.duration(.drainAfter, in: Self.drainRange, default: .seconds(8))
         if !enabled { reader.report(.drainAfter, "needs probes, but probes.enabled is false; remove one of the two") }
     }
 }

@@ -1,6 +1,7 @@
 // The cluster of one arm as files and command lines: who is where, and what everybody is told.
 
 import Basics
+import ClusterConfiguration
 
 /// Where everybody is, and how each process is started.
 struct LiveCluster {
@@ -69,6 +70,9 @@ struct LiveCluster {
         // The experimenter may sit in a network namespace of its own.
         lines += ["access:", "  administer:", "    networks: [0.0.0.0/0, \"::/0\"]"]
         lines += gossipLines
+        if let silence = scenario.drainAfter, arm != .stock {
+            lines += ["probes:", "  drainAfter: \(max(real(silence), ProbeConfiguration.drainRange.lowerBound).text)"]
+        }
         // An Apache NameServer has a file of its own, and may know others.
         let properties = arm == .apache ? [] : scenario.nodeProperties
         if !properties.isEmpty { lines.append("nameserver:") }

@@ -107,6 +107,8 @@ public struct Scenario: Hashable, Sendable {
     public var answer: [Figure] = []
     /// The nodes and clients that the figures cover; nil for all.
     public var measured: [Party]?
+    /// `probes.drainAfter` of the nodes, in all arms except `stock` and `apache`; nil for no automatic drain.
+    public var drainAfter: Duration?
 
     /// Whether the figures cover this node or client.
     func measures(_ party: Party) -> Bool { measured?.contains(party) ?? true }

@@ -57,7 +57,7 @@ extension Scenario {
 enum ScenarioKey: String, SectionKey {
     case name, title, question, timeScale, duration, seed
     case nodes, brokers, topics, clients, timings, gossip, nameserver, arms, faults, checks, vary
-    case machines, sites, measure, answer
+    case machines, sites, measure, answer, probes
     static let section = "the file"
 }
 
@@ -90,6 +90,11 @@ private enum GossipKey: String, SectionKey {
     case period, closeGrace, witnesses, outageShare, replicate, applyUnregister, gateUnknownTopics
     case unreachableAfter
     static let section = "gossip"
+}
+
+private enum ProbesKey: String, SectionKey {
+    case drainAfter
+    static let section = "probes"
 }
 
 /// Reads the whole tree.
@@ -135,6 +140,10 @@ private struct ScenarioReader {
             arms: arms(), faults: [], checks: [])
         scenario.variations = Variation.all(in: root.node(.vary), log: log)
         scenario.answer = root.choices(.answer, limit: 2)
+        let probes = root.mapping(.probes, of: ProbesKey.self)
+        if probes.isGiven(.drainAfter) {
+            scenario.drainAfter = probes.duration(.drainAfter, in: ProbeConfiguration.drainRange, default: .seconds(8))
+        }
         var words = PartyWords(scenario)
         for name in words.clashes {
             root.report(.brokers, "group \(quoted(name)) has a reserved name")

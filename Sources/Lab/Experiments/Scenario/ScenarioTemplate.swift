@@ -60,6 +60,8 @@ public enum ScenarioTemplate {
           # replicate: [kv, perm]           # arm replicate only: also replicate key-values and permissions; default: none
           # applyUnregister: false
           # gateUnknownTopics: true         # default: not set
+        # probes:          # in all arms except stock and apache
+        #   drainAfter: 8s # drain a broker that is silent for this long
         # nameserver:      # Apache's properties for every node, as in cluster.yaml
         #   deleteTopicWithBrokerRegistration: false
 

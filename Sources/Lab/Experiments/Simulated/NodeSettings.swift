@@ -36,6 +36,7 @@ struct NodeSettings {
         // `hearsay serve` sets these three in the same way.
         options.removesAsStock = removesAsStock
         (options.remembersBrokers, options.gatesAfterRestart) = (!removesAsStock, gossip.gatesAfterRestart)
+        options.probes.drainAfter = removesAsStock ? nil : scenario.drainAfter
         guard mode != .off else { return options }
         let peers = zip(scenario.nodes.map(\.name), hosts).filter { $0.1 != node.host.ip }
         var talk = node.gossip(mode, label: scenario.name, with: peers.map { ($0.0, $0.1) })

@@ -113,7 +113,9 @@ public final class ClientRun {
             asked = node
             onEvent(.asks(client: client, node: node))
         }
-        let outcome = replicas.outcome(answer)
+        // A group that the nodes have drained is of no use to a producer, so it counts as missing from its route.
+        let outcome = replicas.outcome(
+            plan.isProducer && scenario.drainAfter != nil ? answer.map(\.writablePart) : answer)
         if case .brokers(let brokers) = outcome, !brokers.isEmpty { hasRoute = true }
         onEvent(.route(client: client, outcome))
     }
@@ -201,6 +203,15 @@ struct ReplicaNames {
         case .failure(.code): .notReady
         case .failure: .unanswered
         }
+    }
+}
+
+extension TopicRouteData {
+    fileprivate var writablePart: TopicRouteData {
+        let writable = Set(queueDatas.filter { $0.perm & PermissionBits.write != 0 }.map(\.brokerName))
+        var route = self
+        route.brokerDatas.removeAll { !writable.contains($0.brokerName) }
+        return route
     }
 }
 

@@ -115,6 +115,7 @@ public struct ResultComparison: Sendable {
             words("clients") { $0.scenario.clients.map(SettingSection.words).joined(separator: "; ") },
             words("timings") { SettingSection.rhythm($0.scenario) },
             words("gossip") { SettingSection.text($0.scenario.gossipSettings) },
+            words("probes") { SettingSection.probes($0.scenario) },
             words("node properties") { SettingSection.text($0.scenario.nodeProperties) },
             words("arms") { $0.arms.map(\.arm.rawValue).joined(separator: ", ") },
             words("faults") { $0.scenario.faults.map(fault).joined(separator: "; ") },

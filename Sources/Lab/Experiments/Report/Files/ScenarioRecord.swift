@@ -62,6 +62,8 @@ struct ScenarioRecord: Codable {
     var answer: [Word]?
     /// Only if the figures cover some nodes and clients and not all.
     var measured: [Word]?
+    /// Only if nodes drain silent brokers.
+    var drainAfter: Duration?
     /// The text of the scenario's file.
     var yaml: String?
 }
@@ -82,7 +84,8 @@ extension ScenarioRecord {
                     fault: FaultRecord($0.fault, names))
             }, checks: scenario.checks.map(CheckRecord.init),
             answer: scenario.answer.isEmpty ? nil : scenario.answer.map { Word($0.rawValue) },
-            measured: scenario.measured?.map { Word(names.name($0)) }, yaml: scenario.yaml)
+            measured: scenario.measured?.map { Word(names.name($0)) }, drainAfter: scenario.drainAfter,
+            yaml: scenario.yaml)
     }
 
     func scenario() throws(JSONFault) -> Scenario {
@@ -104,6 +107,7 @@ extension ScenarioRecord {
                 fault: try planned.fault.fault(names), text: planned.text)
         }
         for index in clients.indices { scenario.clients[index].nodes = try clients[index].asks?.converted(names.node) }
+        scenario.drainAfter = drainAfter
         scenario.measured = try measured?.converted(names.party)
         scenario.answer = try (answer ?? []).converted { (name: Word) throws(JSONFault) in try name.word("figure") }
         return scenario

@@ -18,10 +18,13 @@ struct SettingSection {
         for (title, settings) in [("gossip", scenario.gossipSettings), ("node properties", scenario.nodeProperties)] {
             entries.append((title, Self.text(settings)))
         }
+        entries.append(("probes", Self.probes(scenario)))
         entries.append(("machine", result.environment.joined(separator: "; ")))
         let rows = entries.filter { !$0.1.isEmpty }.map { title, text -> HTML in "<dt>\(title)</dt><dd>\(text)</dd>\n" }
         return "<h2>Setup</h2>\n<dl class=\"setting\">\n\(rows)</dl>\n"
     }
+
+    static func probes(_ scenario: Scenario) -> String { scenario.drainAfter.map { "drainAfter: \(text($0))" } ?? "" }
 
     static func brokers(_ scenario: Scenario) -> String {
         scenario.replicas.map { replica in replica.name + (replica.heartbeat.map { " (heartbeat \(text($0)))" } ?? "") }
