@@ -51,6 +51,9 @@ public struct Scenario: Hashable, Sendable {
         public var topic: String
         /// The nodes in its NameServer list, by index; nil for all nodes.
         public var nodes: [Int]?
+        /// Whether a producer treats routes as RocketMQ's 5.x proxy does: it polls every 20 s instead of 30, and after "no such
+        /// topic" every send fails until a poll finds the topic again.
+        public var isProxy = false
     }
 
     /// The rhythm, in scenario time.

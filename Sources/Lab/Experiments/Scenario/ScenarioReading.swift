@@ -77,7 +77,7 @@ private enum ClientsKey: String, SectionKey {
 }
 
 private enum ProducerKey: String, SectionKey {
-    case count, rate, topic, avoidFaults, asks
+    case count, rate, topic, avoidFaults, asks, proxy
     static let section = "clients.producers"
 }
 
@@ -218,7 +218,8 @@ private struct ScenarioReader {
             let role = Scenario.Client.Role.producer(
                 rate: rate(reader), avoidsFaults: reader.boolean(.avoidFaults, default: true))
             let client = Scenario.Client(
-                name: "producer", role: role, topic: topic(reader, .topic, topics), nodes: asked(reader, .asks, nodes))
+                name: "producer", role: role, topic: topic(reader, .topic, topics), nodes: asked(reader, .asks, nodes),
+                isProxy: reader.boolean(.proxy, default: false))
             return Array(repeating: client, count: reader.integer(.count, in: counts, default: 1))
         }
         let consumers = kinds(section, .consumers, of: ConsumerKey.self).flatMap { reader in

@@ -39,6 +39,7 @@ public enum ScenarioTemplate {
             rate: 5        # messages per second and producer, sent on schedule without waiting for answers; default 1
             topic: Orders  # default: the first topic
             avoidFaults: true       # avoid a broker for a while after a failure (sendLatencyFaultEnable)
+            # proxy: true           # treat routes as RocketMQ's 5.x proxy does: sends fail after "no such topic"
             # asks: [ns-1, ns-2]    # the client's NameServer list; default: all nodes
           consumers:       # named consumer-1, …; each reads every message
             count: 1

@@ -96,7 +96,7 @@ public final class ClientRun {
 
     private var options: RouteClientOptions {
         var options = RouteClientOptions()
-        options.pollInterval = scaled(scenario.timings.routePoll)
+        options.pollInterval = scaled(plan.isProxy ? scenario.timings.routePoll * 2 / 3 : scenario.timings.routePoll)
 
         switch plan.role {
         case .producer(_, let avoidsFaults): options.avoidsFaults = avoidsFaults
@@ -117,6 +117,11 @@ public final class ClientRun {
         let outcome = replicas.outcome(
             plan.isProducer && scenario.drainAfter != nil ? answer.map(\.writablePart) : answer)
         if case .brokers(let brokers) = outcome, !brokers.isEmpty { hasRoute = true }
+        switch answer {
+        case .success: producer?.refusal = nil
+        case .failure(let error) where plan.isProxy && outcome == .noRoute: producer?.refusal = error
+        case .failure: break
+        }
         onEvent(.route(client: client, outcome))
     }
 

@@ -7,6 +7,8 @@ import RouteClient
 final class OpenLoop {
     /// How each message ended, and how long after its intended time.
     var onEnd: ((Result<SendReceipt, SendFailure>, Duration) -> Void)?
+    /// While it is set, every message fails at once with this reason.
+    var refusal: RouteClientError?
 
     private let platform: any Platform
     private let client: RouteClient
@@ -60,9 +62,8 @@ final class OpenLoop {
     }
 
     private func send(_ index: Int, intended: Instant) {
-        guard underWay < Self.limit else {
-            let failure = SendFailure(reason: .limit("\(Self.limit) messages in flight"), attempts: 0)
-            onEnd?(.failure(failure), platform.now - intended)
+        if let reason = underWay < Self.limit ? refusal : .limit("\(Self.limit) messages in flight") {
+            onEnd?(.failure(SendFailure(reason: reason, attempts: 0)), platform.now - intended)
             return
         }
         underWay += 1

@@ -14,6 +14,8 @@ struct ScenarioRecord: Codable {
         var readsFromSlaves: Bool?
         /// The nodes in its NameServer list, unless it has all.
         var asks: [Word]?
+        /// Only if true.
+        var isProxy: Bool?
     }
 
     struct PlannedFaultRecord: Codable {
@@ -125,6 +127,7 @@ extension ScenarioRecord.ClientRecord {
                 name: client.name, role: Word("consumer"), topic: client.topic, readsFromSlaves: readsFromSlaves)
         }
         asks = client.nodes?.map { Word(names.node($0)) }
+        isProxy = client.isProxy ? true : nil
     }
 
     func client() throws(JSONFault) -> Scenario.Client {
@@ -138,7 +141,7 @@ extension ScenarioRecord.ClientRecord {
             role = .consumer(readsFromSlaves: try self.role.needs(readsFromSlaves, "readsFromSlaves"))
         case let other: throw self.role.fault("\"\(other)\" is not a valid role")
         }
-        return Scenario.Client(name: name, role: role, topic: topic)
+        return Scenario.Client(name: name, role: role, topic: topic, isProxy: isProxy == true)
     }
 }
 
