@@ -172,6 +172,8 @@ public struct HearsayRules {
     public var inherited: Set<String> = []
     /// `applyUnregister`: a goodbye that one node heard may end a broker at all.
     public var appliesUnregister = false
+    /// `NameServerModel.pauses`: a heartbeat that waited in a socket is as old as the pause.
+    public var pauses: [ClosedRange<Instant>] = []
 
     /// By default a node may only leave out who is silent.
     public init(_ hearsay: Hearsay) { self.hearsay = hearsay }
@@ -180,13 +182,13 @@ public struct HearsayRules {
     public mutating func noteWhatMayBeInherited() { if mayLearn { inherited.formUnion(hearsay.administered) } }
 
     /// Whether the broker may be excluded or dead: 34 s after its last heartbeat at the earliest, or after a close.
-    static func isQuiet(_ entry: LiveBroker, at now: Instant) -> Bool {
-        now - entry.heardAt >= min(.seconds(34), entry.timeout) || entry.leavesBy != nil
+    func isQuiet(_ entry: LiveBroker, at now: Instant) -> Bool {
+        now - entry.sentAt(pauses) >= min(.seconds(34), entry.timeout) || entry.leavesBy != nil
     }
 
     /// Whether gossip may have a say about a group at all: not where the node hears all its living replicas well.
     func mayChange(_ group: BrokerGroup, named name: String, at now: Instant) -> Bool {
-        group.live.values.contains { Self.isQuiet($0, at: now) }
+        group.live.values.contains { isQuiet($0, at: now) }
             || mayLearn && hearsay.hasOthers(than: group, named: name, at: now)
             || copiesPermissions && hearsay.administered.contains(name) || inherited.contains(name)
     }
@@ -196,7 +198,7 @@ public struct HearsayRules {
         let held = group.data?.brokerAddrs ?? [:]
         func mayBeMissing(_ address: String) -> Bool {
             let entries = group.live.filter { $0.key.address == address }
-            return entries.isEmpty || entries.values.contains { Self.isQuiet($0, at: now) }
+            return entries.isEmpty || entries.values.contains { isQuiet($0, at: now) }
         }
         for (id, address) in said where held[id] != address {
             // An acting master stands under another id than its own.
@@ -234,7 +236,7 @@ public struct HearsayRules {
     /// Whether a broker has to be named at all.
     func mustShow(_ group: BrokerGroup, at now: Instant) -> Bool {
         group.live.contains { place, entry in
-            !Self.isQuiet(entry, at: now) && group.data?.brokerAddrs.values.contains(place.address) == true
+            !isQuiet(entry, at: now) && group.data?.brokerAddrs.values.contains(place.address) == true
         }
     }
 

@@ -181,6 +181,7 @@ final class AnswerChecks: Invariant {
             cluster.options.mode == .replicate || uptime < handedOver || isWaking
             || cluster.world.time - life.learnedAt < handedOver.wholeNanoseconds
         rules.noteWhatMayBeInherited()
+        rules.pauses = life.oracle.model.pauses
         // One that stops tells only its peers so.
         rules.mayGate =
             gatesUnknownTopics && (state == .draining ? life.oracle.model.rules?.mayGate == true : state != .ready)

@@ -45,6 +45,7 @@ final class NotExcludedEarly: Invariant {
         let answers =
             // A node whose clock was stopped takes an old answer for a recent one.
             watch.calm.duration > Self.relay && cluster.options.olderNode == nil && broker.host.isOn
+            && broker.host.pause == nil
             && cluster.nodes.contains { node in
                 watch.hearing(of: broker.index, at: node).map { node.host.now - $0.lastSign < .seconds(20) } == true
             }

@@ -71,8 +71,8 @@ final class NoWorseThanApache: Invariant {
             let reaches = reachesSince(node, broker, cluster)
         else { return nil }
         var from = max(last, reaches)
-        if last < killed {
-            // The shadow had dropped the living broker. The node kept it, and notices the kill by a probe.
+        if last < killed || last <= node.startedAt {
+            // The shadow had dropped the living broker, or lost it in a restart. The node notices the kill by a probe.
             guard broker.listens, node.startedWith?.probes.isEnabled == true, view.token != nil else { return nil }
             from = max(killed, reaches + Self.recovery)
         }
