@@ -48,8 +48,8 @@ import Testing
     // MARK: Both run
 
     private static let warning =
-        "broker-a:0 is claimed by 2 brokers, at 10.0.0.1:10911 and at 10.0.0.2:10911: clients are sent to whoever registered "
-        + "last. Give each a brokerName or brokerId of its own"
+        "broker-a:0 is claimed by 2 brokers, at 10.0.0.1:10911 and at 10.0.0.2:10911: clients are sent to the one that "
+        + "registered last. Give each a unique brokerName or brokerId"
 
     struct End: Sendable, CustomTestStringConvertible {
         var testDescription: String
@@ -89,7 +89,7 @@ import Testing
         play(end.acts, node)
         #expect(
             told(node).dropFirst() == [
-                "broker-a:0 is claimed by the broker at \(end.stays) alone, after \(end.seconds * 1_000) ms"
+                "broker-a:0 is claimed only by the broker at \(end.stays), after \(end.seconds * 1_000) ms"
             ])
         #expect(node.core.figures(now: node.now).contested == 0)
         #expect(!node.call(RequestCode.getNodeStatus).text.contains("\"contested\":["))
@@ -124,11 +124,11 @@ import Testing
         #expect(
             told(node) == [
                 "broker-a:0 is claimed by 2 brokers, at 10.0.0.1:10911 and at 10.0.0.2:10911: clients are sent to the last one, "
-                    + "whose stateVersion is newer. Give each a brokerName or brokerId of its own"
+                    + "whose stateVersion is newer. Give each a unique brokerName or brokerId"
             ])
         #expect(node.group() == [0: "10.0.0.2:10911"])
         play([.aCloses], node)
-        #expect(told(node).last?.hasPrefix("broker-a:0 is claimed by the broker at 10.0.0.2:10911 alone") == true)
+        #expect(told(node).last?.hasPrefix("broker-a:0 is claimed only by the broker at 10.0.0.2:10911") == true)
     }
 
     // MARK: One after the other

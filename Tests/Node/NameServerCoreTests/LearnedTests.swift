@@ -189,7 +189,8 @@ import Testing
             #expect(node.eventKinds == [.learnedDropped, .registered])
             #expect(
                 node.eventTexts.first
-                    == "broker-a:0 at 10.0.0.1:10911 no longer served as learned from ns-2: heard first-hand now")
+                    == "broker-a:0 at 10.0.0.1:10911, learned from ns-2, is no longer served: it is now registered with this node"
+            )
             #expect(node.core.learnedCount == 0)
         }
         let node = CoreNode.tracking()
@@ -217,7 +218,9 @@ import Testing
         #expect(node.drops.map(\.1) == [.evidenceRanOut])
         #expect(
             node.eventTexts
-                == ["broker-a:0 at 10.0.0.1:10911 no longer served as learned from ns-2: its evidence ran out"])
+                == [
+                    "broker-a:0 at 10.0.0.1:10911, learned from ns-2, is no longer served: no peer has reported a heartbeat in time"
+                ])
         node.core.extendLearned(Hearsay().identity, usableUntil: node.now + .seconds(99), isProvisional: false)
         #expect(node.core.learned.map(\.summary.identity.id) == [1], "what is gone is not brought back")
         node.pass(.seconds(41))
@@ -248,7 +251,8 @@ import Testing
         node.forget(Hearsay().identity)
         #expect(node.directives.isEmpty, "nobody knows it")
         node.forget(node.core.learned[2].summary.identity, cause: "the peer is gone")
-        #expect(node.eventTexts == ["broker-2:0 at 10.0.0.2:1 no longer served as learned from ns-2: the peer is gone"])
+        #expect(
+            node.eventTexts == ["broker-2:0 at 10.0.0.2:1, learned from ns-2, is no longer served: the peer is gone"])
         _ = node.takeDirectives()
         node.forgetAll(cause: "the warm-up is over")
         #expect(node.eventTexts == ["4 learned brokers no longer served: the warm-up is over"])

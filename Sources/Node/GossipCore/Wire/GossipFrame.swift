@@ -53,5 +53,5 @@ public enum GossipFrame {
     }
 
     private static let tlsAdvice =
-        "the peer speaks TLS and this node does not: give both the same gossip.preSharedKeys, or certificates"
+        "the peer uses TLS and this node does not: give both the same gossip.preSharedKeys, or certificates"
 }

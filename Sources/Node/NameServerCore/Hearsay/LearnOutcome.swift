@@ -27,13 +27,13 @@ public enum LearnOutcome: Hashable, Sendable, CaseIterable {
 /// Why a learned replica is no longer served though nobody asked for it.
 public enum LearnedDrop: String, Hashable, Sendable, CaseIterable {
     /// Its broker registered here, or another replica took its place in the group first-hand.
-    case heardFirstHand = "heard first-hand now"
+    case heardFirstHand = "it is now registered with this node"
     /// `usableUntil` has passed.
-    case evidenceRanOut = "its evidence ran out"
+    case evidenceRanOut = "no peer has reported a heartbeat in time"
     /// The failure detector has found it dead.
     case dead = "a peer lost its connection, and it answered no node"
     /// UNREGISTER_BROKER named it.
     case unregistered = "unregistered"
     /// Another learned replica with a newer state has taken its place in the group.
-    case outranked = "a newer registration was learned in its place"
+    case outranked = "a newer learned registration replaced it"
 }

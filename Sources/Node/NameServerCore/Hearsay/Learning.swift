@@ -236,7 +236,7 @@ extension NameServer {
         let identity = replica.summary.identity
         note(
             .learnedDropped, identity,
-            "\(identity.label) no longer served as learned from \(replica.origin): \(cause)", arrival, &directives)
+            "\(identity.label), learned from \(replica.origin), is no longer served: \(cause)", arrival, &directives)
     }
 }
 

@@ -50,8 +50,8 @@ extension NameServer {
         if let live, isLate(arrival, for: live) {
             return note(
                 .lateUnregister, broker,
-                "\(broker.name):\(broker.id) at \(broker.address) not unregistered: the "
-                    + "request came over a connection that a newer registration has replaced", arrival, &directives)
+                "\(broker.name):\(broker.id) at \(broker.address) not unregistered: the request came over an old "
+                    + "connection, and the broker has registered again since", arrival, &directives)
         }
         tables.addressNames.retain(address)
         defer { tables.addressNames.release(address) }
@@ -156,7 +156,7 @@ extension NameServer {
         tables.clusterNames.release(entry.cluster)
         tables.addressNames.release(entry.address)
         endFirstHand(id, broker, entry.group, removal ?? FirstHandRemoval(kind), &directives)
-        let standing = hadSlot ? "" : "; it held no place in its group any more"
+        let standing = hadSlot ? "" : "; another broker had already replaced it in its group"
         note(
             kind, broker, "\(broker.name):\(broker.id) at \(broker.address) removed: \(cause)\(standing)", arrival,
             &directives)

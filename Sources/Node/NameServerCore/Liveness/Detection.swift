@@ -88,16 +88,21 @@ extension NameServer {
         case .include(let id):
             routingChanged(id)
             if planted(.returnUntold) { return }
-            let cause = detector.isOutage ? "too many hosts are silent to exclude it" : "it can be reached again"
+            let cause = detector.isOutage ? "too many hosts are unreachable to exclude it" : "it can be reached again"
             log(.broughtBack, id, "is back in the routes: \(cause)", arrival, &directives)
         case .drain(let id, let isOver): drainChanged(id, isOver: isOver, arrival, &directives)
         case .survivedClose(let id):
-            log(.closing, id, "stays although its connection closed: its process still runs", arrival, &directives)
+            log(
+                .closing, id, "is kept although its connection closed: its process is still running", arrival,
+                &directives)
         case .lease(let id, isOver: false):
             let age = arrival.now.milliseconds(since: tables.live[id.entry.index].lastHeard)
             let cause = detector.report(id)?.keptUntil == nil ? "this node was paused" : "a peer has received one"
-            log(.held, id, "stays without a heartbeat here for \(age) ms: \(cause)", arrival, &directives)
-        case .lease(let id, isOver: true): log(.released, id, "sends heartbeats here again", arrival, &directives)
+            log(
+                .held, id, "is kept although this node has received no heartbeat for \(age) ms: \(cause)", arrival,
+                &directives)
+        case .lease(let id, isOver: true):
+            log(.released, id, "sends heartbeats to this node again", arrival, &directives)
         }
     }
 
@@ -151,7 +156,7 @@ extension NameServer {
     private mutating func expire(_ id: LiveID, _ arrival: Arrival, _ directives: inout [Directive]) {
         let (connection, lastHeard) = (tables.live[id.index].connection, tables.live[id.index].lastHeard)
         counters.expirations += 1
-        remove(id, .expired, "silent for \(arrival.now.milliseconds(since: lastHeard)) ms", arrival, &directives)
+        remove(id, .expired, "no heartbeat for \(arrival.now.milliseconds(since: lastHeard)) ms", arrival, &directives)
         // Other brokers that registered over the same connection and are not silent would be in doubt if it closed.
         if connection != 0, tables.live(on: connection).isEmpty { directives.append(.close(connection)) }
     }

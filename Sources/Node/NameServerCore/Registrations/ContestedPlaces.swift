@@ -134,15 +134,15 @@ extension NameServer {
         note(
             .contested, claimants.last,
             "\(place) is claimed by \(claimants.count) brokers, at \(places.joined(separator: " and at ")): clients are sent to "
-                + (isDecided ? "the last one, whose stateVersion is newer" : "whoever registered last")
-                + ". Give each a brokerName or brokerId of its own", arrival, &directives)
+                + (isDecided ? "the last one, whose stateVersion is newer" : "the one that registered last")
+                + ". Give each a unique brokerName or brokerId", arrival, &directives)
     }
 
     private mutating func tellEnd(
         of place: ReplicaPlace, _ contest: ContestedPlace, stays: ReplicaIdentity?, _ arrival: Arrival,
         _ directives: inout [Directive]
     ) {
-        let who = stays.map { "by the broker at \($0.address) alone" } ?? "by nobody any more"
+        let who = stays.map { "only by the broker at \($0.address)" } ?? "by no broker any more"
         note(
             .uncontested, stays,
             "\(place) is claimed \(who), after \(arrival.now.milliseconds(since: contest.since)) ms", arrival,

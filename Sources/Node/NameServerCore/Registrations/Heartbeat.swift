@@ -61,7 +61,8 @@ extension NameServer {
         reportConnection(of: id, &directives)
         let broker = identity(of: id)
         note(
-            .reregistered, broker, "\(broker.name):\(broker.id) at \(broker.address) is heard over a new connection",
+            .reregistered, broker,
+            "\(broker.name):\(broker.id) at \(broker.address) sends heartbeats over a new connection",
             arrival, &directives)
     }
 

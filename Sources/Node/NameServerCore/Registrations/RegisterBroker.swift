@@ -245,7 +245,7 @@ extension NameServer {
             refuse(request, remark, arrival, fields: .empty, &output, &directives)
         case .outranked(let holder):
             yield(registration, standing)
-            let cause = "\(holder) holds its id with a newer stateVersion"
+            let cause = "\(holder) has the same broker id and a newer stateVersion"
             turnDown(request, arrival, &directives)
             if let live = standing.live {
                 remove(live, .conflict, cause, arrival, &directives)
