@@ -16,15 +16,20 @@ package func commandList(
             example namesrvAddr=host1:9876;host2:9876;host3:9876.
             """,
         version: softwareVersion,
-        subcommands: [
-            ServeCommand.self, InitCommand.self, RunCommand.self, CheckCommand.self, BrokerCommand.self,
-            RouteCommand.self,
-            ProduceCommand.self, ConsumeCommand.self,
-            StatusCommand.self, HealthCommand.self, DiffCommand.self, ExplainCommand.self, EventsCommand.self,
-            ClientsCommand.self, DrainCommand.self, UndrainCommand.self, AdminCommand.self,
-            simulate,
-            ShadowCommand.self, RecordCommand.self, ReplayCommand.self,
-            experiment, VersionCommand.self,
+        groupedSubcommands: [
+            CommandGroup(
+                name: "Run", subcommands: [ServeCommand.self, InitCommand.self, CheckCommand.self, RunCommand.self]),
+            CommandGroup(
+                name: "Inspect",
+                subcommands: [
+                    StatusCommand.self, HealthCommand.self, RouteCommand.self, DiffCommand.self, ExplainCommand.self,
+                    EventsCommand.self, ClientsCommand.self, VersionCommand.self,
+                ]),
+            CommandGroup(name: "Administer", subcommands: [DrainCommand.self, UndrainCommand.self, AdminCommand.self]),
+            CommandGroup(name: "Migrate", subcommands: [ShadowCommand.self, RecordCommand.self, ReplayCommand.self]),
+            CommandGroup(
+                name: "Test",
+                subcommands: [BrokerCommand.self, ProduceCommand.self, ConsumeCommand.self, simulate, experiment]),
         ], otherWords: mqadmin)
 }
 
@@ -40,15 +45,15 @@ private let mqadmin = [
 /// The summaries of the lab's commands. `hearsay --help` lists them also when `hearsay-lab` is not built.
 package enum LabAbstract {
     package static let simulate =
-        "Run a whole cluster in virtual time, let things go wrong, and check that it stays safe."
+        "Simulate a cluster under random faults and check its safety invariants."
     package static let experiment =
-        "Run a fault schedule with and without gossip, and report what it did to nodes, brokers and clients."
+        "Run a fault scenario with and without gossip, and report the effects."
 }
 
 /// `hearsay version`, as other programs have it.
 struct VersionCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "version", abstract: "Show the version, and the commit that the program was built from.")
+        commandName: "version", abstract: "Show the version and the commit of this build.")
 
     func run() {
         printLine(softwareVersion)

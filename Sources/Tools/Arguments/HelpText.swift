@@ -27,7 +27,10 @@ struct HelpText {
         if !configuration.subcommands.isEmpty {
             let entries = configuration.subcommands.map { subcommand in
                 let mark = subcommand == configuration.defaultSubcommand ? " (default)" : ""
-                return entry(subcommand.name + mark, subcommand.configuration.abstract)
+                // Scripts read the list up to the first empty line, so no empty line separates the groups.
+                let group = configuration.groupedSubcommands.first { $0.subcommands.first == subcommand }
+                let heading = group.map { " \($0.name):\n" } ?? ""
+                return heading + entry(subcommand.name + mark, subcommand.configuration.abstract)
             }
             let asked = [path.types[0].name, "help"] + path.types.dropFirst().map { $0.name } + ["<subcommand>"]
             parts.append("SUBCOMMANDS:\n" + entries.joined(separator: "\n"))

@@ -54,8 +54,10 @@ public struct CommandConfiguration: Sendable {
     public var discussion: String
     /// Of a program: what `--version` prints; without it there is no such flag.
     public var version: String
-    /// Its commands.
+    /// Its commands, including those of `groupedSubcommands`, in the order of the help.
     public var subcommands: [any ParsableCommand.Type]
+    /// The commands that the help lists under headings.
+    public let groupedSubcommands: [CommandGroup]
     /// The one that is meant when none is named.
     public var defaultSubcommand: (any ParsableCommand.Type)?
     /// What other programs call what a subcommand does, and how that is called here: for who types such a word.
@@ -64,12 +66,26 @@ public struct CommandConfiguration: Sendable {
     /// Says all that there is.
     public init(
         commandName: String? = nil, abstract: String = "", discussion: String = "", version: String = "",
-        subcommands: [any ParsableCommand.Type] = [], defaultSubcommand: (any ParsableCommand.Type)? = nil,
-        otherWords: [String: String] = [:]
+        subcommands: [any ParsableCommand.Type] = [], groupedSubcommands: [CommandGroup] = [],
+        defaultSubcommand: (any ParsableCommand.Type)? = nil, otherWords: [String: String] = [:]
     ) {
-        self.otherWords = otherWords
+        (self.groupedSubcommands, self.otherWords) = (groupedSubcommands, otherWords)
         (self.commandName, self.abstract, self.discussion) = (commandName, abstract, discussion)
-        (self.version, self.subcommands, self.defaultSubcommand) = (version, subcommands, defaultSubcommand)
+        (self.version, self.defaultSubcommand) = (version, defaultSubcommand)
+        self.subcommands = subcommands + groupedSubcommands.flatMap { $0.subcommands }
+    }
+}
+
+/// Subcommands that the help lists under one heading.
+public struct CommandGroup: Sendable {
+    /// The heading. It must begin with a capital letter, so that scripts do not mistake it for a subcommand.
+    public var name: String
+    /// The commands under the heading.
+    public var subcommands: [any ParsableCommand.Type]
+
+    /// Creates a group.
+    public init(name: String, subcommands: [any ParsableCommand.Type]) {
+        (self.name, self.subcommands) = (name, subcommands)
     }
 }
 

@@ -53,7 +53,7 @@ import Testing
         ("simulate --scenarios", 0, "cut-link"), ("simulate --nodes 0", 2, "Usage: hearsay simulate"),
         ("help experiment run", 0, "USAGE: hearsay experiment run"), ("experiment", 0, "SUBCOMMANDS:"),
         ("--complete simulate --mode p", 0, "protect"), ("--experimental-dump-help", 0, "no-shrinking"),
-        ("--help", 0, "Run a fault schedule"), ("--complete sim", 0, "simulate\tRun a whole cluster"),
+        ("--help", 0, "Run a fault scenario"), ("--complete sim", 0, "simulate\tSimulate a cluster"),
     ])
     func bothProgramsAnswerAlike(line: String, status: Int32, text: String) throws {
         let outcome = try run(ProductsDirectory.executable("hearsay"), line)

@@ -36,6 +36,26 @@ import Testing
                 """)
     }
 
+    private struct Grouped: ParsableCommand {
+        static let configuration = CommandConfiguration(groupedSubcommands: [
+            CommandGroup(name: "Read", subcommands: [Tool.Store.Get.self]),
+            CommandGroup(name: "Write", subcommands: [Send.self, Tool.Store.self]),
+        ])
+    }
+
+    @Test func groupsHaveHeadingsInOneList() {
+        let list = """
+            SUBCOMMANDS:
+             Read:
+              get                     Print a value.
+             Write:
+              send                    Send things: a colour, then names.
+              store                   The store.
+
+            """
+        #expect(HelpText(CommandPath(types: [Grouped.self]), columns: 80).text.contains(list))
+    }
+
     @Test func aProgramsHelp() throws {
         #expect(
             try help([]) == """
