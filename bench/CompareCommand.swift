@@ -4,17 +4,17 @@ import Load
 /// `hearsay-bench compare A.json B.json`.
 struct CompareCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "compare", abstract: "Compare two files of results: B to A, workload by workload.",
+        commandName: "compare", abstract: "Compare two result files, B against A, for each workload.",
         discussion: """
-            Ratios are taken repetition by repetition, which means most where `pair` wrote the files. Where the spreads of A and B \
-            overlap, the difference may be none.
+            Ratios are computed per repetition, which is most meaningful for files written by `pair`. If the ranges of \
+            A and B overlap, the difference may be noise.
             """)
 
     @Argument(help: "Results of `run`, `pair`, `limits` or `micro`.", completion: .file) var files: [String]
 
     func run() throws {
         try exiting {
-            guard files.count == 2 else { throw LoadError(.usage, "two files, not \(files.count)") }
+            guard files.count == 2 else { throw LoadError(.usage, "expected two files, not \(files.count)") }
             let (first, second) = (try Report.read(files[0]), try Report.read(files[1]))
             printLine("A: \(files[0]), \(first.summary)")
             printLine("B: \(files[1]), \(second.summary)")

@@ -3,14 +3,14 @@ import Load
 
 /// The brokers of a run and how they speak.
 struct FleetOptions: ParsableArguments {
-    @Option(help: "Brokers, each with a connection of its own where brokers send; to 10,000.") var brokers: Int?
-    @Option(help: "Topics of each broker; to 60,000.") var topics: Int?
-    @Option(help: "Brokers that hold the same topics.") var spread: Int?
+    @Option(help: "Number of brokers, up to 10,000; one connection each in broker workloads.") var brokers: Int?
+    @Option(help: "Topics per broker, up to 60,000.") var topics: Int?
+    @Option(help: "Number of brokers that share each topic.") var spread: Int?
     @Option(help: "Topics that differ from one changed registration to the next: 0, 1, 1%, all. Default: 1.")
     var changed: String?
-    @Option(help: "Connections of those who look up. Default: 8.") var clients: Int?
-    @Option(help: "Other brokers, of ten topics each, that the server knows meanwhile.") var bystanders = 0
-    @Flag(help: "Deflate registration bodies.") var compressed = false
+    @Option(help: "Number of client connections for lookups. Default: 8.") var clients: Int?
+    @Option(help: "Additional registered brokers, with ten topics each.") var bystanders = 0
+    @Flag(help: "Compress registration bodies.") var compressed = false
     @Flag(help: "Write ROCKETMQ binary headers instead of JSON.") var binary = false
     @Option(help: "Register as a broker of 4.9 or 5.3 does. Default: 5.3.") var style: BrokerStyle?
 
@@ -35,7 +35,7 @@ struct FleetOptions: ParsableArguments {
             settings.bystanders = Fleet(brokers: bystanders, topics: 10, spread: 10, label: "other")
             try settings.bystanders?.check()
         }
-        guard settings.clients > 0 else { throw LoadError(.usage, "--clients \(settings.clients): at least 1") }
+        guard settings.clients > 0 else { throw LoadError(.usage, "--clients \(settings.clients): must be at least 1") }
         return settings
     }
 
@@ -46,7 +46,7 @@ struct FleetOptions: ParsableArguments {
             return Int((Double(topics) * percent / 100).rounded(.up))
         }
         guard let count = Int(changed), (0...topics).contains(count) else {
-            throw LoadError(.usage, "--changed \(changed): a number of topics, a percentage, or all")
+            throw LoadError(.usage, "--changed \(changed): must be a number of topics, a percentage, or all")
         }
         return count
     }

@@ -10,10 +10,10 @@ import TerminalText
 struct GossipCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "gossip",
-        abstract: "Measure gossip between nodes: bytes, round trips, detection, CPU, warm-up, beside the naive way.",
+        abstract: "Measure gossip: bytes, round trips, detection time, CPU and warm-up, against a naive protocol.",
         discussion: """
-            The first group runs the production core in virtual time: counts and bytes depend on nothing but the seed. The second \
-            group (wire, warmUp, interference) starts real nodes on loopback. The exit status is 1 when a goal is missed.
+            Most measurements run the production core in virtual time, so counts and bytes depend only on the seed. \
+            wire, warmUp and interference start real nodes on loopback. The exit status is 1 if a goal is missed.
             """)
 
     /// The measurements, in the order in which they run.
@@ -25,18 +25,18 @@ struct GossipCommand: ParsableCommand {
         static let usual = allCases.filter { $0 != .mesh }
     }
 
-    @Argument(help: "What to measure; everything but mesh when left out.") var parts: [Part] = []
+    @Argument(help: "What to measure. Default: everything except mesh.") var parts: [Part] = []
     /// Not `--hearsay`: the command above would take that for its own.
     @Option(name: .customLong("program"), help: "The hearsay program to start.", completion: .file)
     var hearsay = ".build/release/hearsay"
-    @Option(help: "Of all chance.") var seed: UInt64 = 1
-    @Option(help: "Brokers of the differences, turns, warm-up and interference.") var brokers = 10_000
+    @Option(help: "Random seed.") var seed: UInt64 = 1
+    @Option(help: "Number of brokers for differences, turns, warm-up and interference.") var brokers = 10_000
     @Option(help: "Topics of each broker in the warm-up.") var topics = 80
-    @Option(help: "Trials of differences and convergence.") var trials = 1_000
-    @Option(help: "Nodes of the meshes.") var meshNodes = [16, 64, 100]
-    @Option(help: "Simulated hours without false alarms.") var hours = 24
-    @Option(help: "How often what depends on time is repeated.") var repeats = 5
-    @Flag(help: "One JSON object per measurement and line.") var json = false
+    @Option(help: "Number of trials for differences and convergence.") var trials = 1_000
+    @Option(help: "Node counts for mesh.") var meshNodes = [16, 64, 100]
+    @Option(help: "Simulated hours for the false alarm check.") var hours = 24
+    @Option(help: "Repetitions of each timing measurement.") var repeats = 5
+    @Flag(help: "Print one JSON object per measurement, one per line.") var json = false
 
     func run() throws {
         var isReached = true

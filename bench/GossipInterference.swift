@@ -63,8 +63,9 @@ final class GossipInterference {
         let room = Double(resident[1] - resident[0] - 262_144) / Double(brokers)
         section.goal("G8 memory per broker beyond 256 KB, observe, B", room, atMost: 150)
         section.notes = [
-            "Lookups one after the other on one connection, \(lookups) a round; each round's p99 is set against the one of gossip off "
-                + "in the same round. Memory holds the registration images (\(Self.topics) topics a broker)."
+            "Sequential lookups on one connection, \(lookups) per round; each round's p99 is compared with "
+                + "gossip off in the same round. Memory includes the stored registrations (\(Self.topics) topics per "
+                + "broker)."
         ]
         return section
     }

@@ -54,9 +54,10 @@ final class GossipWarmUp {
                 "G7 incomplete routes once ready, \(mode)", Double(results.reduce(0) { $0 + $1.incomplete }), atMost: 0)
         }
         section.notes = [
-            "The process is started anew each time, with empty tables; no broker registers with it. From its first answer on it is "
-                + "asked for known topics every 2 ms; ready is when it says of an unknown topic that there is none "
-                + "(gateUnknownTopics). Then one topic of every ten brokers is looked up and its brokers are counted."
+            "The process is restarted with empty tables each time, and no broker registers with it. After its "
+                + "first answer it is queried for known topics every 2 ms. It is ready when it reports an unknown "
+                + "topic as not existing (gateUnknownTopics). Then one topic per ten brokers is looked up and its "
+                + "brokers are counted."
         ]
         return section
     }

@@ -8,7 +8,7 @@ enum GossipWire {
     static func run(hearsay: String, seconds: Int) throws(PlatformError) -> BenchSection {
         var section = BenchSection(
             "wire",
-            "Idle bytes per second on the connection of two real nodes, as the kernel counts (\(seconds) s, loopback)",
+            "Idle bytes per second between two real nodes, from kernel counters (\(seconds) s, loopback)",
             columns: ["brokers", "payload", "segments per s", "with TCP/IP", "CPU us per s and node"])
         let nodes = try GossipNodes(count: 2, hearsay: hearsay, mode: "observe")
         defer { nodes.stopAll() }
@@ -29,7 +29,7 @@ enum GossipWire {
         if after.segments == before.segments {
             section.notes.append("ss (iproute2) shows no such connection: nothing could be counted.")
         } else {
-            section.goal("G1 bytes a second on the wire, real nodes", wire, atMost: 500)
+            section.goal("G1 bytes per second on the wire, real nodes", wire, atMost: 500)
         }
         return section
     }

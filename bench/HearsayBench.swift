@@ -6,8 +6,8 @@ import Glibc
 struct HearsayBench: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "hearsay-bench",
-        abstract: "Measure RocketMQ NameServers: any of them by address, or our own node.",
-        discussion: "Without a subcommand it runs the quick set of `run` on our node: two minutes.",
+        abstract: "Benchmark a Hearsay node, or any running RocketMQ NameServer.",
+        discussion: "Without a subcommand it runs the quick set of `run` on a Hearsay node, which takes two minutes.",
         subcommands: [
             RunCommand.self, SweepCommand.self, PairCommand.self, CompareCommand.self, PlotCommand.self,
             LimitsCommand.self,

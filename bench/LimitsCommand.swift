@@ -5,17 +5,18 @@ import Load
 struct LimitsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "limits",
-        abstract: "Measure our node against plain C servers and the goals of the project.",
+        abstract: "Measure a Hearsay node against minimal C servers and the project's performance goals.",
         discussion: """
-            Starts our node and the C server, runs them in alternation, and shows the median of the ratios pair by pair. Ratios of \
-            CPU time are judged, since they do not depend on the generator's speed. The exit status is 1 when a goal is missed.
+            Starts a node and the C server, runs them alternately, and shows the median of the pairwise ratios. Goals \
+            use CPU time ratios, which do not depend on the load generator's speed. The exit status is 1 if a goal is \
+            missed.
             """)
 
-    @Argument(help: "What to measure; everything when left out.") var parts: [Limits.Part] = []
+    @Argument(help: "What to measure. Default: everything.") var parts: [Limits.Part] = []
     @OptionGroup var programs: Programs
-    @Option(help: "Pairs of what alternates.") var rounds = 7
-    @Option(help: "Seconds of one turn.") var seconds = 1.0
-    @Option(help: "Scales the brokers and topics of the large parts.") var scale = 1.0
+    @Option(help: "Number of alternating pairs of runs.") var rounds = 7
+    @Option(help: "Seconds per run.") var seconds = 1.0
+    @Option(help: "Scale factor for the brokers and topics of the large measurements.") var scale = 1.0
     @Option(help: "Write all figures to this file as JSON.", completion: .file) var json: String?
 
     func run() throws {
@@ -28,7 +29,7 @@ struct LimitsCommand: ParsableCommand {
             limits.scale = scale
             var figures: [LimitFigure] = []
             guard rounds > 0, seconds > 0, scale > 0, scale <= 1 else {
-                throw LoadError(.usage, "--rounds \(rounds) --seconds \(seconds) --scale \(scale)")
+                throw LoadError(.usage, "out of range: --rounds \(rounds) --seconds \(seconds) --scale \(scale)")
             }
             printLine("load average \(MachineFacts.loadAverage); \(rounds) rounds of \(tenths(seconds)) s")
             for part in parts.isEmpty ? Limits.Part.allCases : parts {

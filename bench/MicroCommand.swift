@@ -4,18 +4,19 @@ import Load
 /// `hearsay-bench micro`: single steps of the node, without sockets.
 struct MicroCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "micro", abstract: "Time the steps that requests are made of, in this process: thread CPU time.")
+        commandName: "micro",
+        abstract: "Measure the thread CPU time of individual request-handling steps, in this process.")
 
-    @Argument(help: "Which; all when left out.") var parts: [MicroBenchmark] = []
+    @Argument(help: "The steps to measure. Default: all.") var parts: [MicroBenchmark] = []
     @Option(help: "Rounds; the fastest and the median are shown.") var rounds = 51
-    @Option(help: "Topics of a body, brokers of a table.") var size = 1_000
+    @Option(help: "Topics per body, or brokers per table.") var size = 1_000
     @Option(help: "Write all figures to this file as JSON.", completion: .file) var json: String?
 
     func run() throws {
         try exiting {
             try TextFile.prepare(json)
             guard rounds > 0, (1...Fleet.topicLimit).contains(size) else {
-                throw LoadError(.usage, "--rounds \(rounds) --size \(size)")
+                throw LoadError(.usage, "out of range: --rounds \(rounds) --size \(size)")
             }
             var figures: [LimitFigure] = []
             for part in parts.isEmpty ? MicroBenchmark.allCases : parts {

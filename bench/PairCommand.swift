@@ -5,28 +5,28 @@ import Load
 struct PairCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "pair",
-        abstract: "Measure two servers in alternation on the same cores, and compare them pair by pair.",
+        abstract: "Measure two servers alternately on the same cores, and compare them pairwise.",
         discussion: """
-            A server is host:port or host:port,pid of one that runs, or the path of a hearsay program to start. Write the results with \
-            --json A.json B.json to look at them with `compare` and `plot`.
+            Give each server as host:port or host:port,pid if it is running, or as the path of a hearsay program to \
+            start. Save the results with --json A.json B.json for `compare` and `plot`.
             """)
 
     @Argument(help: "The two servers.") var servers: [String]
-    @Option(help: "What to send.") var workload: [Workload] = [.heartbeat, .hit]
+    @Option(help: "The workloads.") var workload: [Workload] = [.heartbeat, .hit]
     @OptionGroup(title: "Brokers") var fleet: FleetOptions
     @OptionGroup(title: "Programs") var programs: Programs
-    @Option(help: "Requests per second; without it a closed loop of --depth.") var rate: Double?
-    @Option(help: "Requests of each connection on their way.") var depth = 4
+    @Option(help: "Requests per second. Default: a closed loop with --depth.") var rate: Double?
+    @Option(help: "Requests in flight per connection.") var depth = 4
     @Option(help: "Pairs.") var rounds = 5
-    @Option(help: "Seconds of one turn.") var seconds = 1.0
-    @Option(parsing: .upToNextOption, help: "Two files to write.", completion: .file) var json: [String] = []
+    @Option(help: "Seconds per run.") var seconds = 1.0
+    @Option(parsing: .upToNextOption, help: "The two result files to write.", completion: .file) var json: [String] = []
 
     func run() throws {
         try exiting {
-            guard servers.count == 2 else { throw LoadError(.usage, "two servers, not \(servers.count)") }
+            guard servers.count == 2 else { throw LoadError(.usage, "expected two servers, not \(servers.count)") }
             guard json.isEmpty || json.count == 2 else { throw LoadError(.usage, "--json takes two files") }
             guard rounds > 0, seconds > 0, depth > 0, rate.map({ $0 > 0 }) ?? true else {
-                throw LoadError(.usage, "rounds, seconds, depth and rate are above 0")
+                throw LoadError(.usage, "rounds, seconds, depth and rate must be above 0")
             }
             for file in json { try TextFile.prepare(file) }
             let opened = [try open(servers[0]), try open(servers[1])]
@@ -54,7 +54,7 @@ struct PairCommand: ParsableCommand {
         if text.contains("/") { return try .node(Program(text), pinning: pinning) }
         let parts = text.split(separator: ",")
         guard let address = parts.first, parts.count <= 2, parts.count == 1 || Int32(parts[1]) != nil else {
-            throw LoadError(.usage, "'\(text)': host:port, host:port,pid or the path of a program")
+            throw LoadError(.usage, "'\(text)': expected host:port, host:port,pid or the path of a program")
         }
         return try .running(
             at: String(address), process: parts.count == 2 ? Int32(parts[1]) : nil, pinning: pinning)

@@ -6,18 +6,18 @@ struct PlotCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "plot", abstract: "Draw results as SVG: latency by percentile, and answers per second.",
         discussion: """
-            Each file is one line of each picture; workloads of the same name are drawn together. Lines differ in colour, dashes and \
-            marks, so that they can be told apart in print.
+            Each file is one line in each chart, and workloads with the same name share a chart. Lines differ in \
+            color, dashes and markers, so that they can be distinguished in print.
             """)
 
     @Argument(help: "Results of `run` or `pair`.", completion: .file) var files: [String]
-    @Option(name: [.customShort("o"), .long], help: "The folder for the pictures.", completion: .directory)
+    @Option(name: [.customShort("o"), .long], help: "The output directory.", completion: .directory)
     var output = "."
 
     func run() throws {
         try exiting {
             guard !files.isEmpty, files.count <= Plot.seriesLimit else {
-                throw LoadError(.usage, "1 to \(Plot.seriesLimit) files, not \(files.count)")
+                throw LoadError(.usage, "expected 1 to \(Plot.seriesLimit) files, not \(files.count)")
             }
             var reports: [Report] = []
             for file in files { reports.append(try Report.read(file)) }

@@ -3,11 +3,11 @@ import Load
 
 /// Where the programs are, and on which cores they run.
 struct Programs: ParsableArguments {
-    @Option(help: "The hearsay program to start; the one beside this program when left out.", completion: .file)
+    @Option(help: "The hearsay program to start. Default: the one next to this program.", completion: .file)
     var hearsay: String?
-    @Option(help: "The plain C server to start; the one beside this program when left out.", completion: .file)
+    @Option(help: "The plain C server to start. Default: the one next to this program.", completion: .file)
     var limit: String?
-    @Option(help: "Cores of the server and of the load, as in 0,1.") var pin: String?
+    @Option(help: "CPU cores for the server and for the load, as in 0,1.") var pin: String?
 
     var node: Program { get throws(LoadError) { try program(hearsay, "hearsay") } }
     var limitServer: Program { get throws(LoadError) { try program(limit, "limit-server") } }
@@ -16,7 +16,7 @@ struct Programs: ParsableArguments {
         get throws(LoadError) {
             guard let pin else { return nil }
             guard let pinning = Pinning(pin) else {
-                throw LoadError(.usage, "--pin \(pin): two cores, as in 0,1")
+                throw LoadError(.usage, "--pin \(pin): expected two cores, as in 0,1")
             }
             return pinning
         }

@@ -5,12 +5,12 @@ import Load
 struct RunCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "run",
-        abstract: "Measure workloads on one server: rate, CPU time, latency, wrong answers.",
+        abstract: "Measure workloads on one server: throughput, CPU time, latency and wrong answers.",
         discussion: """
-            Open loop: requests leave when they are due, whether or not answers come, and latency counts from that moment. The rate \
-            is half of the capacity, which is searched for, or --rate. Each value is the median of the repetitions, with the lowest and \
-            the highest behind it. A rate near what the generator itself can do is marked with *. The exit status is 1 when an answer was wrong \
-            or did not come.
+            The load is an open loop: requests are sent on schedule whether or not responses arrive, and latency is \
+            measured from the scheduled time. The rate is --rate, or half of the measured capacity. Each value is the \
+            median of the repetitions, followed by the lowest and the highest. A rate near the load generator's own \
+            limit is marked with *. The exit status is 1 if a response was wrong or missing.
             """)
 
     /// What can be measured.
@@ -18,16 +18,16 @@ struct RunCommand: ParsableCommand {
         case heartbeat, changed, light, version, hit, miss, list, mix, churn, fleet, visible, storm, idle
     }
 
-    @Argument(help: "What to send; a quick set of all when left out.") var workloads: [Kind] = []
+    @Argument(help: "The workloads. Default: a quick set of all.") var workloads: [Kind] = []
     @OptionGroup(title: "Server") var target: ServerOptions
     @OptionGroup(title: "Brokers") var fleet: FleetOptions
     @OptionGroup(title: "Pace") var pace: PaceOptions
-    @Option(help: "Idle connections of the workload `idle`; 0 is as many as may be.") var idle = 1_000
-    @Option(help: "A workload of your own, as bench/workloads has one; may be given several times.", completion: .file)
+    @Option(help: "Number of connections for the workload `idle`; 0 means as many as possible.") var idle = 1_000
+    @Option(help: "A custom workload file (see bench/workloads); may be repeated.", completion: .file)
     var file: [String] = []
     @Option(help: "Write all results to this file as JSON.", completion: .file) var json: String?
-    @Option(help: "Write a distribution of each workload into this folder as .hgrm.", completion: .directory) var hgrm:
-        String?
+    @Option(help: "Write each workload's latency distribution to this directory as .hgrm.", completion: .directory)
+    var hgrm: String?
 
     func run() throws {
         try exiting {

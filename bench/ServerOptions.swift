@@ -4,8 +4,8 @@ import Load
 /// The server that is measured: one that runs already, or our node.
 struct ServerOptions: ParsableArguments {
     @Option(help: "A running NameServer, host:port, instead of a node started here.") var server: String?
-    @Option(help: "The running server's process on this machine: for its CPU time and memory.") var pid: Int32?
-    @Option(help: "Start our node with this mode of gossip beside a peer: off, observe, protect, replicate.")
+    @Option(help: "Process id of the running server on this host, to measure its CPU time and memory.") var pid: Int32?
+    @Option(help: "Start the node with a peer in this gossip mode: off, observe, protect or replicate.")
     var gossip: String?
     @OptionGroup var programs: Programs
 
@@ -16,7 +16,7 @@ struct ServerOptions: ParsableArguments {
             return try .node(try programs.node, gossip: gossip, pinning: try programs.pinning)
         }
         if gossip != nil {
-            throw LoadError(.usage, "--gossip is for a node that is started here, --server for one that runs")
+            throw LoadError(.usage, "--gossip and --server cannot be used together: --gossip starts its own node")
         }
         return try .running(at: server, process: pid, pinning: try programs.pinning)
     }
@@ -24,20 +24,22 @@ struct ServerOptions: ParsableArguments {
 
 /// How long and at which pace.
 struct PaceOptions: ParsableArguments {
-    @Option(help: "Requests per second, sent whether or not answers come.") var rate: Double?
-    @Option(help: "Without --rate: the share of the capacity.") var share = 0.5
-    @Option(help: "Closed loop instead: so many requests of each connection are always on their way.") var closed: Int?
-    @Flag(help: "Look for the highest rate whose p99 stays within --bound, and measure there.") var knee = false
-    @Option(help: "Milliseconds, for --knee.") var bound = 5.0
+    @Option(help: "Requests per second, sent whether or not responses arrive.") var rate: Double?
+    @Option(help: "Without --rate: the fraction of the capacity to use.") var share = 0.5
+    @Option(help: "Use a closed loop with this many requests in flight per connection.") var closed: Int?
+    @Flag(help: "Find the highest rate whose p99 stays within --bound, and measure at that rate.") var knee = false
+    @Option(help: "The p99 limit for --knee, in milliseconds.") var bound = 5.0
     @Option(help: "Repetitions.") var repetitions = 5
-    @Option(help: "Seconds of one repetition.") var seconds = 1.0
-    @Option(help: "Seconds before the first one.") var warmUp = 0.5
-    @Option(help: "Threads that send, for a server that is faster than one; they share the connections.")
+    @Option(help: "Seconds per repetition.") var seconds = 1.0
+    @Option(help: "Seconds of warm-up before the first repetition.") var warmUp = 0.5
+    @Option(help: "Number of load threads, for a server that one thread cannot saturate; they share the connections.")
     var generators = 1
-    @Flag(help: "Leave out the generator's own ceiling.") var noCeiling = false
+    @Flag(help: "Do not measure the load generator's own limit.") var noCeiling = false
 
     func session(_ server: ServerUnderTest, _ programs: Programs) throws(LoadError) -> Session {
-        guard (1...256).contains(generators) else { throw LoadError(.usage, "--generators \(generators): 1 to 256") }
+        guard (1...256).contains(generators) else {
+            throw LoadError(.usage, "--generators \(generators): must be 1 to 256")
+        }
         var session = Session(server: server, phases: try phases)
         (session.generators, session.pinning) = (generators, try programs.pinning)
         if !noCeiling { session.limitServer = try programs.limitServer }
@@ -48,7 +50,7 @@ struct PaceOptions: ParsableArguments {
         get throws(LoadError) {
             guard repetitions > 0, repetitions <= 1_000, seconds > 0, seconds <= 3_600, warmUp >= 0, warmUp <= 3_600
             else {
-                throw LoadError(.usage, "\(repetitions) repetitions of \(seconds) s after \(warmUp) s")
+                throw LoadError(.usage, "invalid values: \(repetitions) repetitions of \(seconds) s after \(warmUp) s")
             }
             return Phases(warmUp: .seconds(warmUp), repetitions: repetitions, length: .seconds(seconds))
         }
@@ -57,21 +59,27 @@ struct PaceOptions: ParsableArguments {
     var pace: Session.Pace {
         get throws(LoadError) {
             if [rate != nil, closed != nil, knee].filter({ $0 }).count > 1 {
-                throw LoadError(.usage, "--rate, --closed and --knee exclude each other")
+                throw LoadError(.usage, "use only one of --rate, --closed and --knee")
             }
             if knee {
-                guard bound > 0 else { throw LoadError(.usage, "--bound \(bound)") }
+                guard bound > 0 else { throw LoadError(.usage, "--bound \(bound): must be above 0") }
                 return .knee(bound: .milliseconds(bound))
             }
             if let closed {
-                guard (1...1_000).contains(closed) else { throw LoadError(.usage, "--closed \(closed): 1 to 1,000") }
+                guard (1...1_000).contains(closed) else {
+                    throw LoadError(.usage, "--closed \(closed): must be 1 to 1,000")
+                }
                 return .closed(depth: closed)
             }
             guard let rate else {
-                guard share > 0, share <= 2 else { throw LoadError(.usage, "--share \(share)") }
+                guard share > 0, share <= 2 else {
+                    throw LoadError(.usage, "--share \(share): must be above 0 and at most 2")
+                }
                 return .share(share)
             }
-            guard rate > 0, rate <= 10_000_000 else { throw LoadError(.usage, "--rate \(rate)") }
+            guard rate > 0, rate <= 10_000_000 else {
+                throw LoadError(.usage, "--rate \(rate): must be above 0 and at most 10,000,000")
+            }
             return .rate(rate)
         }
     }

@@ -6,21 +6,21 @@ struct SoakCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "soak",
         abstract:
-            "Millions of heartbeats, changes, lookups, comings and goings: is memory flat, is every answer right?",
+            "Run millions of requests, and check for memory growth and wrong answers.",
         discussion: """
-            Goes through the workloads in turn, a closed loop for a few seconds each, every time with brokers and topics of new \
-            names, so that what is gone must really be gone. Resident memory is read after each; the line behind the last \
-            compares the highest of the last quarter with the highest of the second. The exit status is 1 when that grew \
-            by more than --growth percent, or an answer was wrong or did not come.
+            Cycles through the workloads, each as a closed loop for a few seconds. Every cycle uses new broker and \
+            topic names, so that leaks become visible. Resident memory is read after each workload. The last line \
+            compares the peak of the last quarter of the run with the peak of the second quarter. The exit status is 1 \
+            if memory grew by more than --growth percent, or a response was wrong or missing.
             """)
 
-    @Option(help: "Requests to be answered, all together.") var operations = 10_000_000
+    @Option(help: "Total number of requests.") var operations = 10_000_000
     @OptionGroup(title: "Server") var target: ServerOptions
     @Option(help: "Brokers of each workload.") var brokers = 100
     @Option(help: "Topics of each broker.") var topics = 50
-    @Option(help: "Brokers of one topic.") var spread = 4
+    @Option(help: "Brokers per topic.") var spread = 4
     @Option(help: "Seconds of each workload.") var seconds = 2.0
-    @Option(help: "Growth of memory that is taken for none, in percent.") var growth = 2.0
+    @Option(help: "Tolerated memory growth, in percent.") var growth = 2.0
 
     private static let workloads: [Workload] = [.mix, .changed, .churn, .hit, .heartbeat, .miss, .version]
     /// Requests of one connection on their way.

@@ -7,21 +7,21 @@ struct SweepCommand: ParsableCommand {
         commandName: "sweep",
         abstract: "Measure one workload over rates, topics, brokers or connections, and draw the curve.",
         discussion: """
-            Writes WORKLOAD-AXIS.svg, .csv and .json after each point. Without --values rates go from a hundredth of the capacity to \
-            beyond it. The exit status is 1 when an answer was wrong, or did not come below saturation.
+            Writes WORKLOAD-AXIS.svg, .csv and .json after each point. Without --values, rates range from 1 % of the \
+            capacity to above it. The exit status is 1 if a response was wrong, or was missing below saturation.
 
               hearsay-bench sweep hit
               hearsay-bench sweep heartbeat --over topics --values 10,100,1000,10000
             """)
 
-    @Argument(help: "What to send, unless --file says it.") var workload: Workload?
-    @Option(help: "A workload of your own, as bench/workloads has one.", completion: .file) var file: String?
-    @Option(help: "What is varied.") var over = Curve.Axis.rate
-    @Option(help: "Whole numbers, with commas between. Default: some that span what is usual.") var values: String?
+    @Argument(help: "The workload, unless --file is given.") var workload: Workload?
+    @Option(help: "A custom workload file (see bench/workloads).", completion: .file) var file: String?
+    @Option(help: "The parameter to vary.") var over = Curve.Axis.rate
+    @Option(help: "Integers, separated by commas. Default: a typical range.") var values: String?
     @OptionGroup(title: "Server") var target: ServerOptions
     @OptionGroup(title: "Brokers") var fleet: FleetOptions
     @OptionGroup(title: "Pace") var pace: PaceOptions
-    @Option(name: [.customShort("o"), .long], help: "The folder for the results.", completion: .directory) var output =
+    @Option(name: [.customShort("o"), .long], help: "The output directory.", completion: .directory) var output =
         "."
 
     /// Of the capacity.
@@ -91,7 +91,7 @@ struct SweepCommand: ParsableCommand {
         case .connections:
             guard workload.isOfClients else {
                 throw LoadError(
-                    .usage, "brokers send \(workload.rawValue), over a connection each: take --over brokers")
+                    .usage, "\(workload.rawValue) uses one connection per broker: use --over brokers")
             }
             return try varying(\.clients, usually: [1, 8, 64, 512])
         }
@@ -102,7 +102,7 @@ struct SweepCommand: ParsableCommand {
         guard let values else { return nil }
         let numbers = values.split { $0 == "," || $0.isWhitespace }.map { Int($0) ?? 0 }
         guard !numbers.isEmpty, numbers.allSatisfy((1...10_000_000).contains) else {
-            throw LoadError(.usage, "--values '\(values)': whole numbers from 1 to 10000000, with commas between")
+            throw LoadError(.usage, "--values '\(values)': expected integers from 1 to 10000000, separated by commas")
         }
         return Set(numbers).sorted()
     }

@@ -113,7 +113,7 @@ import Testing
         // RocketMQ leaves out the value that does not convert; ours says so, and changes nothing.
         let refused = try connection.call(318, body: body + "listenPort=abc\n")
         #expect(refused.code == 1)
-        #expect(refused.remark == "listenPort=abc is no whole number of 32 bits; nothing changed")
+        #expect(refused.remark == "listenPort=abc is not a 32-bit integer; nothing changed")
         #expect(try configuration(connection) == before)
         try connection.call(318, body: body).expectOK()
         let after = try configuration(connection)

@@ -139,7 +139,7 @@ import Testing
             var said: Substring = ""
             let isDone = poll(within: .seconds(30)) {
                 said = process.errorText.dropFirst(before.count)
-                return said.contains("configuration read anew") || said.contains("nothing has changed")
+                return said.contains("configuration reloaded") || said.contains("nothing has changed")
             }
             try #require(isDone, "\(process.errorText)")
             return String(said)
@@ -159,13 +159,13 @@ import Testing
             ("topics: 10", "topics: 1"), ("[\"127.0.0.0/8\"]", "[]"), ("dataDirectory: data", "dataDirectory: other"),
             ("limits:", "log: {level: warning}\nlimits:"))
         for line in [
-            "notice ns-1 a changed key is in force event=reload from=10 key=limits.topics to=1",
-            "a changed key is in force event=reload from=[127.0.0.0/8] key=access.administer.networks to=[]",
-            "a changed key is in force event=reload from=info key=log.level to=warning",
-            "a changed key is in force event=reload from=false key=nameserver.orderMessageEnable to=true",
-            "a changed key is in force event=reload from=7 key=nameserver.waitSecondsForService to=45",
-            "warning ns-1 a changed key needs a restart event=reload from=data key=nodes.dataDirectory to=other",
-            "configuration read anew changed=5 event=reload restart=1",
+            "notice ns-1 a changed setting was applied event=reload from=10 key=limits.topics to=1",
+            "a changed setting was applied event=reload from=[127.0.0.0/8] key=access.administer.networks to=[]",
+            "a changed setting was applied event=reload from=info key=log.level to=warning",
+            "a changed setting was applied event=reload from=false key=nameserver.orderMessageEnable to=true",
+            "a changed setting was applied event=reload from=7 key=nameserver.waitSecondsForService to=45",
+            "warning ns-1 a changed setting needs a restart event=reload from=data key=nodes.dataDirectory to=other",
+            "configuration reloaded changed=5 event=reload restart=1",
         ] { #expect(said.contains(line), "\(line)\n\(said)") }
         #expect(try client.call(Self.put).code == 16)
         #expect(try client.register(Registration { $0.topics = [.a, .b] }).remark?.contains("limit of 1") == true)
@@ -176,7 +176,7 @@ import Testing
             ("topics: 10", "topics: 1"), ("[\"127.0.0.0/8\"]", "[]"), ("dataDirectory: data", "dataDirectory: other"),
             ("limits:", "log: {level: warning}\nlimits:"))
         #expect(said.contains("needs a restart"))
-        #expect(!said.contains("is in force"))
+        #expect(!said.contains("was applied"))
         said = try node.reload()
         #expect(said.contains("changed=3 event=reload restart=0"), "\(said)")
         #expect(try client.call(Self.put).code == 0)
@@ -187,8 +187,8 @@ import Testing
         let node = try Reloading()
         let client = try RawConnection(port: node.port)
         var said = try node.reload(("topics: 10", "topics: none"), ("[\"127.0.0.0/8\"]", "[10.0.0.1/8]"))
-        #expect(said.contains("cluster.yaml:3: limits.topics: 'none' is no whole number"), "\(said)")
-        #expect(said.contains("cluster.yaml:6: access.administer.networks: '10.0.0.1/8' is no block of addresses"))
+        #expect(said.contains("cluster.yaml:3: limits.topics: 'none' is not a valid integer"), "\(said)")
+        #expect(said.contains("cluster.yaml:6: access.administer.networks: '10.0.0.1/8' is not a valid network"))
         // What is only seen when files are opened counts as well.
         said = try node.reload(
             ("topics: 10", "topics: 1"), ("accountsFile: accounts.yaml", "accountsFile: nowhere.yaml"))
@@ -220,7 +220,7 @@ import Testing
         }
         for (first, second) in [("3", "2"), ("1", "3"), ("2", "1")] as [(Character, Character)] {
             let said = try said(first, second)
-            #expect(said.contains("a changed key is in force event=reload from="), "\(said)")
+            #expect(said.contains("a changed setting was applied event=reload from="), "\(said)")
             #expect(said.contains(" key=gossip.preSharedKeys to=") && said.contains("restart=0"), "\(said)")
             #expect(!said.contains("333333"), "the log shows a key")
         }
@@ -245,12 +245,12 @@ import Testing
             #expect(poll(within: .seconds(30)) { node.process.errorText.dropFirst(before.count).contains(word) })
             return String(node.process.errorText.dropFirst(before.count))
         }
-        var said = try reload("waitSecondsForService=8\nserverSocketBacklog=7\n", until: "configuration read anew")
-        #expect(said.contains("is in force event=reload from=7 key=waitSecondsForService to=8"), "\(said)")
+        var said = try reload("waitSecondsForService=8\nserverSocketBacklog=7\n", until: "configuration reloaded")
+        #expect(said.contains("was applied event=reload from=7 key=waitSecondsForService to=8"), "\(said)")
         #expect(said.contains("needs a restart event=reload from=1024 key=serverSocketBacklog to=7"), "\(said)")
         #expect(try client.call(319).bodyText.contains("waitSecondsForService=8\n"))
         said = try reload("waitSecondsForService=9\nlistenPort=abc\n", until: "nothing has changed")
-        #expect(said.contains("node.properties:5: listenPort=abc is no whole number of 32 bits"), "\(said)")
+        #expect(said.contains("node.properties:5: listenPort=abc is not a 32-bit integer"), "\(said)")
         #expect(try client.call(319).bodyText.contains("waitSecondsForService=8\n"))
     }
 
@@ -286,14 +286,14 @@ import Testing
             try admin("config", "set", "waitSecondsForService=7", "listenPort=1")
                 == (
                     1, "",
-                    "\(name): not done (code 1): listenPort would count after a restart, and this change ends with the node: set "
+                    "\(name): not done (code 1): listenPort would take effect only after a restart, but this node does not store the change: set "
                         + "nodes.listen in cluster.yaml; nothing changed\n"
                 ))
         #expect(
             try admin("config", "set", " waitSecondsForService = 7 ")
                 == (
                     0,
-                    "\(name): done; until this node ends; to keep it, set nameserver.waitSecondsForService in cluster.yaml",
+                    "\(name): done; in effect until this node stops; to keep it, set nameserver.waitSecondsForService in cluster.yaml",
                     ""
                 ))
         #expect(try admin("config", "get", "waitSecondsForService").1 == "\(name): waitSecondsForService=7")
@@ -301,7 +301,7 @@ import Testing
         #expect(
             wrong == (
                 1, "",
-                "\(name): not done (code 1): waitSecondsForService=x is no whole number of 32 bits; nothing changed\n"
+                "\(name): not done (code 1): waitSecondsForService=x is not a 32-bit integer; nothing changed\n"
             ))
         #expect(try admin("config", "set", "waitSecondsForService").0 == 2)
         // One node of two is enough to fail, and the other one has done it.
@@ -326,15 +326,16 @@ import Testing
         var (status, output, error) = try hearsay("check", "cluster.yaml", in: directory)
         #expect(status == 0, "\(error)")
         #expect(
-            output.contains("accounts.yaml: others can read the secrets in it (mode 644); chmod 600 keeps them out"))
+            output.contains(
+                "accounts.yaml: other users can read the secrets in this file (mode 644); run chmod 600 on it"))
         #expect(!output.contains("open"))
         chmod(accounts, 0o600)
         try directory.write(
             "accounts: [{accessKey: client, secretKey: 12345678, classes: [lookup]}]", to: "accounts.yaml")
         (status, output, error) = try hearsay("check", "cluster.yaml", in: directory)
         #expect(status == 0)
-        #expect(!output.contains("others can read"))
-        #expect(output.contains("no account has the class administer, and access.administer.accounts wants one"))
+        #expect(!output.contains("other users can read"))
+        #expect(output.contains("no account has the class administer, but access.administer.accounts requires one"))
         #expect(!output.contains("no account has the class lookup"))
         try directory.write("accounts: [{accessKey: client}]", to: "accounts.yaml")
         (status, output, error) = try hearsay("check", "cluster.yaml", in: directory)

@@ -19,16 +19,16 @@ import Testing
     @Test(arguments: [
         (
             "gossip: {mode: observe, preSharedKeys: [a.key]}", "",
-            "gossip.preSharedKeys: a.key: there is no such file; openssl rand"
+            "gossip.preSharedKeys: a.key: there is no such file; create it with openssl rand"
         ),
         ("gossip: {mode: observe, preSharedKeys: [a.key]}", "abc\n", "a.key"),
         ("gossip: {mode: observe, certificate: a.key, privateKey: a.key, authority: a.key}", "abc\n", "a.key"),
-        ("tls: {certificate: a.key, privateKey: a.key}", "abc\n", "a.key: there is no"),
+        ("tls: {certificate: a.key, privateKey: a.key}", "abc\n", "a.key: the file contains no"),
         (
             "tls: {certificate: a.key, privateKey: a.key, passwordFile: none}", "abc\n",
             "tls.passwordFile: none: there is no such file"
         ),
-        ("tls: {clientCertificates: require, authority: a.key}", "abc\n", "a.key: there is no"),
+        ("tls: {clientCertificates: require, authority: a.key}", "abc\n", "a.key: the file contains no"),
         ("access: {accountsFile: a.key}", "accounts: [{accessKey: a}]\n", "a.key:1: accounts.secretKey: is missing"),
         ("access: {accountsFile: a.key}", "", "a.key: no such file"),
     ])
@@ -73,7 +73,9 @@ import Testing
         try node.line { $0.contains("boot success") ? () : nil }
         let outcome = try run("check", "c.yaml")
         #expect(outcome.status == .exit(0), "\(outcome.errors)")
-        #expect(outcome.output.contains("127.0.0.1:\(port.port) is in use: by this very node, if it runs"))
+        #expect(
+            outcome.output.contains("127.0.0.1:\(port.port) is in use; this is expected if the node is already running")
+        )
     }
 
     /// Root reads everything, so this is for others.
@@ -94,10 +96,11 @@ import Testing
         try directory.write("# mine\n\n listenPort = 9877\nbindAddress=127.0.0.1\n", to: "two.conf")
         let asProperties = try run("serve", "-c", "one.conf", "-p")
         #expect(asProperties.status == .exit(2))
-        #expect(asProperties.errors.contains("a cluster.yaml goes with --config one.conf --node NAME"))
+        #expect(asProperties.errors.contains("for a cluster.yaml, use --config one.conf --node NAME"))
         let asCluster = try run("serve", "--config", "two.conf", "--node", "a")
         #expect(asCluster.status == .exit(2))
-        #expect(asCluster.errors.contains("two.conf: this is no cluster.yaml but RocketMQ's own file"))
+        #expect(
+            asCluster.errors.contains("two.conf: this is a RocketMQ properties file (key=value), not a cluster.yaml"))
         let checked = try run("check", "two.conf")
         #expect(checked.status == .exit(0) && checked.output.hasPrefix("two.conf: ok (listens at 127.0.0.1:9877)"))
     }

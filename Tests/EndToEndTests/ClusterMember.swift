@@ -64,7 +64,7 @@ final class ClusterMember {
         process.signal(SIGHUP)
         guard
             poll(
-                within: .seconds(30), until: { process.errorText.dropFirst(before).contains("configuration read anew") }
+                within: .seconds(30), until: { process.errorText.dropFirst(before).contains("configuration reloaded") }
             )
         else { throw TestSupportError("\(name) did not reload: \(process.errorText.dropFirst(before))") }
         return String(process.errorText.dropFirst(before))

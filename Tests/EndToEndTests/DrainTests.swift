@@ -21,7 +21,7 @@ import Testing
         for (verb, expected) in [("drain", [4, 6]), ("undrain", [6, 6])] as [(String, [Int64?])] {
             try cluster.nodes[2].kill()
             let command = try run(cluster, verb, "broker-a")
-            #expect(command.status == .exit(0) && command.output.contains("ns-3: it is down"), "\(command)")
+            #expect(command.status == .exit(0) && command.output.contains("ns-3: down; it will receive"), "\(command)")
             #expect(try permissions(at: cluster.nodes[0]) == expected)
             try cluster.nodes[2].start()
             try cluster.wait("\(verb) at ns-3") { (try? permissions(at: cluster.nodes[2])) == expected }

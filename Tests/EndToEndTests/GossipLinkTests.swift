@@ -107,7 +107,8 @@ import Testing
         for (node, outcome, _) in stage.victims {
             let line = explained.text.split(separator: "\n").first { $0.hasPrefix("  \(node.name)") } ?? ""
             let words =
-                outcome.keeps ? ["yes", "protected: not heard here", "ns-1 heard it"] : ["no", "dropped", "silent"]
+                outcome.keeps
+                ? ["yes", "protected: not heard here", "ns-1 heard it"] : ["no", "dropped", "no heartbeat for"]
             for word in words { #expect(line.contains(word), "\(node.name): \(explained.text)") }
         }
 
@@ -130,8 +131,8 @@ import Testing
         #expect((eviction == nil) == outcome.keeps, "\(node.name): \(node.log)")
         if let alarm {
             let line = node.log[alarm]
-            #expect(line.contains(" warning ") && line.contains("has been silent here for"), "\(line)")
-            #expect(line.contains("while ns-1 heard it") && line.contains("Check the network from"), "\(line)")
+            #expect(line.contains(" warning ") && line.contains("this node has received no heartbeat from"), "\(line)")
+            #expect(line.contains("but ns-1 received one") && line.contains("Check the network from"), "\(line)")
             if let eviction { #expect(alarm < eviction, "\(node.log)") }
         }
         guard outcome.keeps else { return }

@@ -29,7 +29,10 @@ import Testing
         let line = try run.line { $0.contains(" DIVERGENCE late broker-a:0: ") ? $0 : nil }
         // In the words of a node, or of the comparison, whichever saw it first.
         #expect(line.contains("heck the network from"), "\(line)")
-        try run.line { $0.contains(" ns-2 broker-a:0 at ") && $0.contains(" stays without a heartbeat ") ? () : nil }
+        try run.line {
+            $0.contains(" ns-2 broker-a:0 at ") && $0.contains(" is kept although this node has received no heartbeat ")
+                ? () : nil
+        }
         link.heal()
         try run.line { $0.contains(" HEALED late broker-a:0, seen for ") ? () : nil }
         run.signal(SIGINT)

@@ -43,8 +43,8 @@ import class Foundation.FileManager
         ),
         Stranger(
             testDescription: "plain text", gossip: ["preSharedKeys: []"],
-            toldByOthers: "turn security on",
-            toldByItself: "speaks TLS and this node does not: give both the same gossip.preSharedKeys"),
+            toldByOthers: "configure keys or certificates",
+            toldByItself: "uses TLS and this node does not: give both the same gossip.preSharedKeys"),
     ]
 
     @Test(arguments: strangers) func aStrangerIsRefused(_ stranger: Stranger) throws {
@@ -157,7 +157,7 @@ import class Foundation.FileManager
         let uptime = try third.view().uptime
         try cluster.wait("a timeout passes") { try third.view().uptime > uptime + 3_500 }
         for watch in watches { #expect(watch.answers == [.brokers(["broker-a"])], "\(third.log)") }
-        for node in cluster.nodes { #expect(node.logCount("now compares with key") == 1, "\(node.log)") }
+        for node in cluster.nodes { #expect(node.logCount("now uses key") == 1, "\(node.log)") }
 
         // A node that starts with the new key alone fits in, also one of the last release.
         let released = try ReleasedProgram()
@@ -201,8 +201,8 @@ import class Foundation.FileManager
         try cluster.writeFiles()
         try stranger.kill()
         try stranger.start()
-        let advice = "have it issued by the authority"
-        try cluster.wait("the stranger is told") { says(stranger, "does not accept our certificate") }
+        let advice = "it must be issued by a CA"
+        try cluster.wait("the stranger is told") { says(stranger, "does not accept this node's certificate") }
         #expect(says(stranger, advice))
         for node in cluster.nodes.prefix(2) {
             try cluster.wait("\(node.name) says so") { says(node, "the peer's certificate is not accepted") }

@@ -36,7 +36,7 @@ import Testing
         let serving = try run(["serve", "--node", "ns-2", "-p"], cluster: file)
         #expect(serving.1.contains("cluster.yaml has no node 'ns-2'; it has ns-1"), "\(serving)")
         let broker = try run(["broker", "--group", "b"], cluster: file)
-        #expect(broker.1.contains("cluster.yaml has no brokers: add a section brokers"), "\(broker)")
+        #expect(broker.1.contains("cluster.yaml has no brokers: add a brokers section"), "\(broker)")
     }
 
     @Test func aTopicIsAWordOrAnOption() throws {
@@ -56,11 +56,11 @@ import Testing
     @Test(arguments: [
         (
             ["status", "-n", "http://127.0.0.1:9876"],
-            "--namesrv 'http://127.0.0.1:9876' is no host:port; write it as in"
+            "--namesrv 'http://127.0.0.1:9876' is not a valid host:port; example:"
         ),
-        (["status", "-n", "\"127.0.0.1\""], "is no host:port; write it as in 127.0.0.1:9876"),
+        (["status", "-n", "\"127.0.0.1\""], "is not a valid host:port; example: 127.0.0.1:9876"),
         (["updateKvConfig", "-s", "N"], "Unexpected argument 'updateKvConfig'. Did you mean 'admin kv put'?"),
-        (["serve", "--listen", "9876"], "--listen '9876' is no host:port; write it as in"),
+        (["serve", "--listen", "9876"], "--listen '9876' is not a valid host:port; example:"),
         (["status", "--timeout", "3min"], "write a number and ms, s, m, h or d, as in 500ms or 2m"),
         (["produce", "T", "--count", "1k"], "'--count <count>'; write a whole number"),
         (["produce", "T", "--rate", "fast"], "'--rate <rate>'; write a number, as in 0.5"),

@@ -33,7 +33,7 @@ import Testing
                 + "scanNotActiveBrokerInterval=5000\nserverSocketBacklog=7\nnamesrvAddr=127.0.0.1\n", to: "n.properties"
         )
         let made = try run("init", "-c", "n.properties")
-        #expect(made.lines.contains("not translated: serverSocketBacklog"), "\(made)")
+        #expect(made.lines.contains("not converted: serverSocketBacklog"), "\(made)")
         let node = ClusterMember(
             name: "a", reservation: ports.listen,
             arguments: [
@@ -48,7 +48,7 @@ import Testing
     }
 
     @Test(arguments: [
-        ("", ["init"], "name the hosts"), ("", ["init", "host1:x"], "is no address"),
+        ("", ["init"], "name the hosts"), ("", ["init", "host1:x"], "is not a valid address"),
         ("tls.protocols=TLSv1.3", ["init", "host1", "-c", "n.properties"], "no key for tls.protocols"),
         ("scanNotActiveBrokerInterval=1", ["init", "host1", "-c", "n.properties"], "timings.scan"),
     ]) func nothingIsWrittenForAMistake(properties: String, words: [String], message: String) throws {
@@ -68,7 +68,7 @@ import Testing
         if words[0] == "init" { #expect(try run("check").setting("nodes.gossip")?.last == "host1:9886") }
 
         try directory.write("edited", to: "controller.conf")
-        #expect(try run("check", "n.properties").output.contains("exists and differs"))
+        #expect(try run("check", "n.properties").output.contains("exists with different content"))
         #expect(text(of: directory.file("controller.conf")) == "edited")
     }
 }

@@ -173,7 +173,7 @@ private final class PeerCluster {
         }
         let differing = try run("export")
         #expect(
-            differing.status == .exit(1) && differing.errors.contains("\(cluster.nodes[1].address) lacks"),
+            differing.status == .exit(1) && differing.errors.contains("\(cluster.nodes[1].address) is missing"),
             "\(differing)")
         let backup = try run("export", at: [0])
         #expect(backup.status == .exit(0) && backup.output == differing.output && !backup.output.contains("\u{1B}"))

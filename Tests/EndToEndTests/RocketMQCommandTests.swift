@@ -30,7 +30,7 @@ import Testing
         #expect(process.outputLines.contains("listenPort=9876"))
         #expect(
             process.errorText.contains(
-                "words that mean nothing, to RocketMQ's NameServer neither: start autoCreate=true"))
+                "unknown arguments are ignored, as by Apache's NameServer: start autoCreate=true"))
     }
 
     /// `cd bin; sh mqnamesrv`, and through a link from elsewhere.

@@ -32,37 +32,40 @@ import struct Foundation.URL
 
     /// Each would leave a port open that its writer wants closed.
     @Test(arguments: [
-        ("tls.server.mode=enforced", "1: tls.server.mode='enforced' is none of disabled, permissive, enforcing"),
-        ("tls.server.mode=\"enforcing\"", "1: tls.server.mode='\"enforcing\"' is none of"),
-        ("a=b\ntls.server.mode=", "2: tls.server.mode='' is none of"),
+        ("tls.server.mode=enforced", "1: tls.server.mode='enforced' is not one of disabled, permissive, enforcing"),
+        ("tls.server.mode=\"enforcing\"", "1: tls.server.mode='\"enforcing\"' is not one of"),
+        ("a=b\ntls.server.mode=", "2: tls.server.mode='' is not one of"),
         (
             "tls.server.mod=enforcing",
-            "1: 'tls.server.mod' is no setting of TLS that is known here; did you mean tls.server.mode?"
+            "1: 'tls.server.mod' is not a known TLS setting; did you mean tls.server.mode?"
         ),
         ("tls.server.Mode=enforcing", "did you mean tls.server.mode?"),
         ("tsl.server.mode=enforcing", "did you mean tls.server.mode?"),
         ("tlsServerMode=enforcing", "did you mean tls.server.mode?"),
         ("tls_server_mode=enforcing", "did you mean tls.server.mode?"),
-        ("tls.hsm=on", "1: 'tls.hsm' is no setting of TLS"),
-        ("tls.server.need.client.auth=yes", "is none of none, optional, require"),
-        ("tls.server.authClient=1", "is none of true, false"),
-        ("tls.server.authClient=true", "1: tls.server.authClient needs tls.server.trustCertPath beside it"),
-        ("tls.server.certPath=/a.pem", "1: tls.server.certPath needs tls.server.keyPath beside it"),
-        ("tls.test.mode.enable=no", "is none of true, false"),
-        ("tls.protocols=TLSv1.4", "tls.protocols: 'TLSv1.4' is none of"),
-        ("tls.protocols=TLSv1,TLSv1.1", "tls.protocols: nothing is left to agree on"),
-        ("tls.ciphers=HIGH", "tls.ciphers: 'HIGH' is no cipher"),
+        ("tls.hsm=on", "1: 'tls.hsm' is not a known TLS setting"),
+        ("tls.server.need.client.auth=yes", "is not one of none, optional, require"),
+        ("tls.server.authClient=1", "is not one of true, false"),
+        ("tls.server.authClient=true", "1: tls.server.authClient also needs tls.server.trustCertPath"),
+        ("tls.server.certPath=/a.pem", "1: tls.server.certPath also needs tls.server.keyPath"),
+        ("tls.test.mode.enable=no", "is not one of true, false"),
+        ("tls.protocols=TLSv1.4", "tls.protocols: 'TLSv1.4' is not one of"),
+        ("tls.protocols=TLSv1,TLSv1.1", "tls.protocols: no usable protocol and cipher remain"),
+        ("tls.ciphers=HIGH", "tls.ciphers: 'HIGH' is not a known cipher"),
         ("tls.config.file=missing", "1: tls.config.file: open missing: No such file or directory"),
         ("tls.config.file=/tmp", "tls.config.file: read /tmp: Is a directory"),
-        ("tls.server.keyPassword=pa\\user", "ns.properties:1: \\u needs four hexadecimal digits"),
-        ("ssl.enabled=true", "1: 'ssl.enabled' is no setting of TLS"),
-        ("enableTls=true", "1: 'enableTls' is no setting of TLS"),
-        ("bindAddres=127.0.0.1", "1: 'bindAddres' is no setting; did you mean bindAddress?"),
+        ("tls.server.keyPassword=pa\\user", "ns.properties:1: \\u must be followed by four hexadecimal digits"),
+        ("ssl.enabled=true", "1: 'ssl.enabled' is not a known TLS setting"),
+        ("enableTls=true", "1: 'enableTls' is not a known TLS setting"),
+        ("bindAddres=127.0.0.1", "1: 'bindAddres' is not a known setting; did you mean bindAddress?"),
         ("bindIp=127.0.0.1", "did you mean bindAddress?"),
         ("listen=127.0.0.1", "did you mean bindAddress?"),
-        ("bindAddress=127.0.0.1 # here only", "bindAddress '127.0.0.1 # here only' is no host"),
+        ("bindAddress=127.0.0.1 # here only", "bindAddress '127.0.0.1 # here only' is not a valid host"),
         ("config.black.list=listenPort", "did you mean configBlackList?"),
-        ("\nconfigBlackList=listnPort", "2: 'listnPort' in configBlackList is no setting; did you mean listenPort?"),
+        (
+            "\nconfigBlackList=listnPort",
+            "2: 'listnPort' in configBlackList is not a known setting; did you mean listenPort?"
+        ),
     ])
     func whatIsNotUnderstoodEndsTheStart(text: String, fault: String) throws {
         let outcome = try printed(Array(text.utf8))
@@ -77,14 +80,18 @@ import struct Foundation.URL
             "# \\u is no escape here\ntls.server.mode=enforcing\ntls.x=\\\\ue\\u00e\n", to: "tls.properties")
         let outcome = try printed(Array("tls.config.file=tls.properties".utf8), in: directory)
         #expect(outcome.status == .exit(2))
-        #expect(outcome.errors.contains("tls.properties:3: \\u needs four hexadecimal digits"), "\(outcome.errors)")
+        #expect(
+            outcome.errors.contains("tls.properties:3: \\u must be followed by four hexadecimal digits"),
+            "\(outcome.errors)")
     }
 
     @Test func aFileThatIsNamedNamesNoOther() throws {
         let directory = TemporaryDirectory()
         try directory.write("tls.config.file=other.properties\n", to: "tls.properties")
         let outcome = try printed(Array("tls.config.file=tls.properties".utf8), in: directory)
-        #expect(outcome.status == .exit(2) && outcome.errors.contains("is read nowhere"), "\(outcome.errors)")
+        #expect(
+            outcome.status == .exit(2) && outcome.errors.contains("is not supported inside a TLS configuration file"),
+            "\(outcome.errors)")
     }
 
     /// The strictest word that stands anywhere counts.
@@ -95,13 +102,13 @@ import struct Foundation.URL
             let outcome = try printed(
                 nil, in: directory, ["JAVA_OPT_EXT": "-Dtls.server.\(option)"], "--config", "cluster.yaml", "--node",
                 "a")
-            #expect(outcome.status == .exit(2) && outcome.errors.contains("write \(key): "), "\(outcome.errors)")
+            #expect(outcome.status == .exit(2) && outcome.errors.contains("set \(key): "), "\(outcome.errors)")
         }
     }
 
     @Test(arguments: [
-        ("JAVA_OPT_EXT", "-Xmx1g -Dtls.server.mode=enforced", "JAVA_OPT_EXT: tls.server.mode='enforced' is none of"),
-        ("JAVA_OPT", "-Dtls.sever.mode=enforcing", "JAVA_OPT: 'tls.sever.mode' is no setting of TLS"),
+        ("JAVA_OPT_EXT", "-Xmx1g -Dtls.server.mode=enforced", "JAVA_OPT_EXT: tls.server.mode='enforced' is not one of"),
+        ("JAVA_OPT", "-Dtls.sever.mode=enforcing", "JAVA_OPT: 'tls.sever.mode' is not a known TLS setting"),
         ("JAVA_TOOL_OPTIONS", "-Dtls.config.file=/missing", "JAVA_TOOL_OPTIONS: tls.config.file: open /missing"),
     ])
     func javaOptionsAreReadAsStrictly(variable: String, options: String, fault: String) throws {
@@ -136,8 +143,8 @@ import struct Foundation.URL
         let before = try #require(text(of: file))
         try node.directory.write(before + "waitSecondsForService=7\ntls.server.mode=enforcd\n", to: "node.properties")
         node.process.signal(SIGHUP)
-        #expect(poll { node.process.errorText.contains("the configuration cannot be used; nothing has changed") })
-        #expect(node.process.errorText.contains("tls.server.mode='enforcd' is none of"))
+        #expect(poll { node.process.errorText.contains("the configuration is invalid; nothing has changed") })
+        #expect(node.process.errorText.contains("tls.server.mode='enforcd' is not one of"))
         #expect(try node.connect().call(319).bodyText.contains("waitSecondsForService=45\n"))
     }
 
@@ -146,7 +153,7 @@ import struct Foundation.URL
     @Test(arguments: [
         (
             "listenPort=9877 \n", "listenPort=9876",
-            "ns.properties:1: listenPort=9877  is no whole number of 32 bits (a blank stands behind it); as with RocketMQ, listenPort=9876 counts"
+            "ns.properties:1: listenPort=9877  is not a 32-bit integer (it has trailing whitespace); as in RocketMQ, listenPort=9876 is used"
         ),
         (
             "a=b\norderMessageEnable=true \n", "orderMessageEnable=false",
@@ -158,34 +165,40 @@ import struct Foundation.URL
         ),
         (
             "supportActingMastr=true", "supportActingMaster=false",
-            "ns.properties:1: 'supportActingMastr' is no setting and does nothing; did you mean supportActingMaster?"
+            "ns.properties:1: 'supportActingMastr' is not a known setting and is ignored; did you mean supportActingMaster?"
         ),
         (
             "brokerName=b\nmyid=0", "listenPort=9876",
-            "ns.properties: no settings of this NameServer, and without effect: brokerName, myid"
+            "ns.properties: unknown settings are ignored: brokerName, myid"
         ),
-        ("enableControllerInNamesrv = true", "enableControllerInNamesrv=true", "there is no embedded controller here"),
+        ("enableControllerInNamesrv = true", "enableControllerInNamesrv=true", "Hearsay has no embedded controller"),
         (
             "\u{FEFF}listenPort=9877", "listenPort=9877",
-            "ns.properties:1: listenPort=9877 counts, though RocketMQ's own NameServer would not see it"
+            "ns.properties:1: listenPort=9877 is applied, although Apache's NameServer would ignore it"
         ),
-        ("kvConfigPath=~/kv.json", "kvConfigPath=~/kv.json", "1: kvConfigPath=~/kv.json is taken letter by letter"),
-        ("kvConfigPath=$HOME/kv.json", "listenPort=9876", "1: kvConfigPath=$HOME/kv.json is taken letter by letter"),
+        (
+            "kvConfigPath=~/kv.json", "kvConfigPath=~/kv.json",
+            "1: kvConfigPath=~/kv.json is used literally, without expansion"
+        ),
+        (
+            "kvConfigPath=$HOME/kv.json", "listenPort=9876",
+            "1: kvConfigPath=$HOME/kv.json is used literally, without expansion"
+        ),
         (
             "listenPort=9878\nlistenPort=9877", "listenPort=9877",
-            "ns.properties:2: listenPort stands on line 1, too; the last one counts"
+            "ns.properties:2: listenPort is also set on line 1; the last value is used"
         ),
         ("order_message_enable=true", "orderMessageEnable=false", "did you mean orderMessageEnable?"),
         ("namesrv.orderMessageEnable=true", "orderMessageEnable=false", "did you mean orderMessageEnable?"),
         ("orderMesageEnabled=true", "orderMessageEnable=false", "did you mean orderMessageEnable?"),
         (
             "tls.server.mode=enforcing\ntls.test.mode.enable=false", "listenPort=9876",
-            "hearsay: TLS connections are closed, for there is no certificate"
+            "hearsay: TLS connections are closed because there is no certificate"
         ),
-        ("tls.enable=true", "listenPort=9876", "ns.properties:1: tls.enable is for clients"),
+        ("tls.enable=true", "listenPort=9876", "ns.properties:1: tls.enable applies only to clients"),
         (
             "tls.server.need.client.auth=require", "listenPort=9876",
-            "ns.properties:1: any certificate of a client will do, as with RocketMQ"
+            "ns.properties:1: any client certificate is accepted, as in RocketMQ"
         ),
     ])
     func whatHasNoEffectIsNamed(file: String, line: String, notice: String) throws {
@@ -227,7 +240,7 @@ import struct Foundation.URL
         }
         let (status, output) = try check("listenPort=9877\nfoo=1\n")
         #expect(status == .exit(0) && output.hasPrefix("ns.properties: ok (listens at 0.0.0.0:9877)\n"), "\(output)")
-        #expect(output.contains("without effect: foo"), "\(output)")
+        #expect(output.contains("unknown settings are ignored: foo"), "\(output)")
         #expect(try check("tls.server.mode=on").0 == .exit(2))
     }
 
@@ -284,7 +297,7 @@ import struct Foundation.URL
         try directory.write((text(of: file) ?? "") + "listenPort=9876\n", to: "ns.properties")
         let edited = try waitSeconds()
         #expect(edited.0 == "waitSecondsForService=45")
-        #expect(edited.1.contains("is not in force: waitSecondsForService=44"), "\(edited.1)")
+        #expect(edited.1.contains("are not applied: waitSecondsForService=44"), "\(edited.1)")
     }
 
     @Test func passwordsAreNotTold() throws {

@@ -92,7 +92,7 @@ import Testing
         arguments: [
             (Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8), "address of a proxy"),
             (Array("GET /metrics HTTP/1.1\r\n\r\n".utf8), "serve --http"),
-            (Array("PROXY TCP4 10.0.0.1 10.0.0.2 1 2\r\nGET / HTTP/1.1\r\n\r\n".utf8), "of 10.0.0.1:1: it speaks HTTP"),
+            (Array("PROXY TCP4 10.0.0.1 10.0.0.2 1 2\r\nGET / HTTP/1.1\r\n\r\n".utf8), "of 10.0.0.1:1: it uses HTTP"),
             ([1, 0, 0, 0, 0, 0, 0, 2], "16777216 bytes (limits.frameBytes)"),
             ([0, 0, 0, 6, 0, 0, 0, 9, 1, 2], "bad header size"),
         ] as [([UInt8], String)])

@@ -36,7 +36,7 @@ import Testing
         #expect(try check.waitForExit() == .exit(2))
         #expect(
             check.errorText.hasPrefix(
-                "cluster.yaml:3: nodes.dataDirectory: '\(folder)' is also that of node 'a' on line 2"))
+                "cluster.yaml:3: nodes.dataDirectory: '\(folder)' is also used by node 'a' on line 2"))
 
         let first = try start("a")
         try waitUntilServing(first)

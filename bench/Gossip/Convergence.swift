@@ -8,10 +8,10 @@ extension GossipBench {
     /// node serves it (mode replicate).
     public static func convergence(nodes: [Int], trials: Int, seed: UInt64 = 1) -> BenchSection {
         var section = BenchSection(
-            "convergence", "Periods (1 s) until all nodes know a registration that one node heard",
+            "convergence", "Periods (1 s) until all nodes know a registration that one node received",
             columns: [
-                "nodes", "loss", "trials", "known mean", "known p99", "known most", "served mean", "served p99",
-                "served most",
+                "nodes", "loss", "trials", "known mean", "known p99", "known max", "served mean", "served p99",
+                "served max",
             ])
         let losses: [(String, BenchLoss)] = [
             ("none", .none), ("20 % of frames", .frames(perMille: 200)), ("20 % of segments", .segments(perMille: 200)),
@@ -27,15 +27,16 @@ extension GossipBench {
                     .hundredths(times.served.max))
                 if count <= 7, case .none = loss {
                     section.goal(
-                        "G3 \(count) nodes know within periods, p99.9", times.known.quantile(0.999), atMost: 1.2)
+                        "G3 periods until \(count) nodes know, p99.9", times.known.quantile(0.999), atMost: 1.2)
                 }
             }
         }
         section.notes = [
-            "Full mesh: every node compares with every other one once a period, so what one node heard is known to all after one "
-                + "exchange, whatever their number; served needs a second exchange and the image.",
-            "There is no relay and no overlay (gossip-proofs.md says why): 64 nodes are what cluster.yaml allows; `mesh` shows what more cost.",
-            "Lost frames never arrive (harsher than TCP); lost segments are sent again after 200 ms, 400 ms and so on.",
+            "Full mesh: every node compares with every other node once per period, so all nodes know a "
+                + "registration after one exchange, at any cluster size. Serving it needs a second exchange and the "
+                + "registration data.",
+            "There is no relay or overlay network. cluster.yaml allows 64 nodes; `mesh` measures the cost of more.",
+            "Lost frames never arrive (worse than TCP); lost segments are retransmitted after 200 ms, 400 ms and so on.",
         ]
         return section
     }

@@ -19,7 +19,7 @@ extension GossipBench {
             "differences",
             "Finding the brokers that differ between two nodes of \(brokers) brokers (beyond the idle exchange)",
             columns: [
-                "differing", "trials", "B mean", "B p99", "B most", "RTT mean", "RTT p99", "naming B mean",
+                "differing", "trials", "B mean", "B p99", "B max", "RTT mean", "RTT p99", "naming B mean",
                 "naming RTT mean", "longest turn us", "whole list B",
             ])
         let cluster = pair(of: brokers, seed: seed)
@@ -49,10 +49,10 @@ extension GossipBench {
             }
         }
         section.notes = [
-            "One differing broker is one that only one node has; one whose registration differs counts as two. Each "
-                + "falls to either node by chance.",
-            "Counted for one of the two nodes; the other one finds out by itself and pays the same.",
-            "Naming: asking for names and ages of the brokers that only the peer has, 128 at a time.",
+            "A broker that only one node has counts as one difference; a broker whose registration differs "
+                + "counts as two. Each is assigned to a random node.",
+            "Counted for one of the two nodes; the other does the same work independently.",
+            "Naming: requesting the names and heartbeat ages of the brokers that only the peer has, 128 at a time.",
         ]
         return section
     }

@@ -32,12 +32,12 @@ extension GossipBench {
         }
         let (most, least) = (rates.max() ?? 0, rates.min() ?? 0)
         let spread = (most - least) / (most + least) * 100
-        section.goal("G1 bytes a second per link, with TCP/IP", rates.max() ?? 0, atMost: 500)
+        section.goal("G1 bytes per second per link, with TCP/IP", rates.max() ?? 0, atMost: 500)
         section.goal("G1 spread over the numbers of brokers, ± per cent", spread, atMost: 2)
         section.goal("G1 CPU per exchange and node, us", cpu.max() ?? 0, atMost: 30)
         section.notes = [
             "TCP/IP: 3 segments and 2 acknowledgements of 52 bytes per exchange, without TLS (which adds 22 bytes per frame).",
-            "CPU: thread time of everything the core did, watching for late brokers included; building frames, not sockets.",
+            "CPU: thread time of the core, including checks for late brokers and building frames, excluding sockets.",
             "Whole list: 16-byte rows, both ways, each second. Member digests: chitchat-like, 51 bytes per broker, both ways.",
         ]
         return section

@@ -27,7 +27,7 @@ extension GossipBench {
             section.goal("G8 longest turn, \(count) late brokers, us", Double(longest.longest) / 1_000, atMost: 1_000)
         }
         section.notes = [
-            "One node has lost the heartbeats of the brokers asked about; the other one answers with their ages."
+            "One node has lost the heartbeats of these brokers; the other answers with their heartbeat ages."
         ]
         return section
     }

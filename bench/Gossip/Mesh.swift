@@ -11,7 +11,7 @@ extension GossipBench {
         var section = BenchSection(
             "mesh", "A full mesh of many nodes (\(seconds) s of virtual time, \(trials) registrations)",
             columns: [
-                "nodes", "links per node", "known mean", "known most", "KB/s per node", "KB/s with TCP/IP",
+                "nodes", "links per node", "known mean", "known max", "KB/s per node", "KB/s with TCP/IP",
                 "CPU ms/s per node", "longest turn us",
             ])
         for count in nodes {
@@ -36,8 +36,9 @@ extension GossipBench {
                 .tenths(Double(busy) / span / Double(count) / 1_000_000), .tenths(Double(longest) / 1_000))
         }
         section.notes = [
-            "Known: periods (1 s) until every other node knows the difference, looked at every 10 ms.",
-            "KB/s: sent and received together. CPU: thread time of the core, building frames included, sockets and TLS not.",
+            "Known: periods (1 s) until every other node knows the difference, sampled every 10 ms.",
+            "KB/s: sent plus received. CPU: thread time of the core, including building frames, excluding "
+                + "sockets and TLS.",
         ]
         return section
     }

@@ -7,7 +7,7 @@
 #include "CCommandLine.h"
 
 static void end(int number) {
-    static const char text[] = "ended without waiting any longer: a disk or a host's name is not answered for\n";
+    static const char text[] = "forced exit: a disk operation or a DNS lookup did not finish\n";
     struct pollfd reader = {STDERR_FILENO, POLLOUT, 0};
     if (poll(&reader, 1, 0) > 0 && write(STDERR_FILENO, text, sizeof text - 1) < 0) {}
     _exit(0);

@@ -31,9 +31,9 @@ extension TCPStream {
         if now > core.pointee.nextOwnedWarning {
             core.pointee.nextOwnedWarning = now + Self.warningInterval
             loop.onWarning?(
-                "\(core.pointee.openStreams) connections hold more than \(core.pointee.ownedBytesLimit) bytes of partial "
-                    + "frames and unsent answers: closing those that hold most, for example \(remoteAddress)")
+                "\(core.pointee.openStreams) connections use more than \(core.pointee.ownedBytesLimit) bytes for "
+                    + "partial frames and unsent responses: closing the largest, for example \(remoteAddress)")
         }
-        finish(.system(PlatformError("hold bytes for \(remoteAddress)", errno: ENOMEM)))
+        finish(.system(PlatformError("buffer data for \(remoteAddress)", errno: ENOMEM)))
     }
 }

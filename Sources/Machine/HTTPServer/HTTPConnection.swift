@@ -14,8 +14,8 @@ final class HTTPConnection: StreamHandler {
     private static let chatterBytes = 8 << 10
 
     private static let misdirection =
-        "421 Misdirected Request: this server is not known by that name; ask it by its address, or name it in "
-        + "cluster.yaml's http.hosts (--http-host)"
+        "421 Misdirected Request: unknown host name; use the server's IP address, or add the name to http.hosts "
+        + "in cluster.yaml (--http-host)"
 
     /// What the connection is doing.
     enum Phase: Hashable {
@@ -103,7 +103,7 @@ final class HTTPConnection: StreamHandler {
         hasPart = false
         phase = .answering
         guard server.admits(stream.remoteAddress.host) else {
-            var response = HTTPResponse(.tooManyRequests, text: "429 Too Many Requests: come back in a second")
+            var response = HTTPResponse(.tooManyRequests, text: "429 Too Many Requests: retry in one second")
             response.fields = [("Retry-After", "1")]
             self.request?.keepsAlive = false
             return answer(response)
@@ -114,7 +114,7 @@ final class HTTPConnection: StreamHandler {
         }
         guard server.mayAnswer else {
             self.request?.keepsAlive = false
-            return answer(HTTPResponse(.serviceUnavailable, text: "503 Service Unavailable: too many unread answers"))
+            return answer(HTTPResponse(.serviceUnavailable, text: "503 Service Unavailable: too many unread responses"))
         }
         server.handler?.respond(to: request, HTTPReply(self))
         if phase == .answering { stream.pauseReading() }
@@ -198,7 +198,7 @@ final class HTTPConnection: StreamHandler {
         if waiting > 0, now - unsent.since >= options.writeTimeout { return stream.close() }
         guard phase == .reading else { return }
         if hasPart, now - waitsSince >= options.headTimeout {
-            refuse(HTTPRefusal(.requestTimeout, "the head of the request took too long"))
+            refuse(HTTPRefusal(.requestTimeout, "timed out reading the request header"))
         } else if !hasPart, now - waitsSince >= options.idleTimeout {
             stream.close()
         }

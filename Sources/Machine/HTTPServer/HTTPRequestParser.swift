@@ -71,14 +71,14 @@ struct HTTPRequestParser {
         searched = position
         if lineEnd == 0 { try checkLine(bytes.count - start) }
         if bytes.count >= options.headBytes {
-            throw HTTPRefusal(.headerFieldsTooLarge, "the head of a request may have \(options.headBytes) bytes")
+            throw HTTPRefusal(.headerFieldsTooLarge, "the request header is limited to \(options.headBytes) bytes")
         }
         return nil
     }
 
     private func checkLine(_ length: Int) throws(HTTPRefusal) {
         guard length > options.requestLineBytes else { return }
-        throw HTTPRefusal(.uriTooLong, "the request line may have \(options.requestLineBytes) bytes")
+        throw HTTPRefusal(.uriTooLong, "the request line is limited to \(options.requestLineBytes) bytes")
     }
 
     // MARK: The request line
@@ -86,19 +86,19 @@ struct HTTPRequestParser {
     private func request(_ line: Slice<UnsafeRawBufferPointer>) throws(HTTPRefusal) -> HTTPRequest {
         let parts = line.split(separator: .space, omittingEmptySubsequences: false)
         guard parts.count == 3, !parts[0].isEmpty, parts[0].allSatisfy(\.isTokenByte) else {
-            throw HTTPRefusal(.badRequest, "a request line is METHOD TARGET HTTP/1.1")
+            throw HTTPRefusal(.badRequest, "the request line must be METHOD TARGET HTTP/1.1")
         }
         guard parts[2].count == 8, parts[2].starts(with: "HTTP/".utf8) else {
-            throw HTTPRefusal(.badRequest, "a request line is METHOD TARGET HTTP/1.1")
+            throw HTTPRefusal(.badRequest, "the request line must be METHOD TARGET HTTP/1.1")
         }
         let version = String(decoding: parts[2], as: UTF8.self)
         guard version == "HTTP/1.1" || version == "HTTP/1.0" else {
-            throw HTTPRefusal(.versionNotSupported, "HTTP/1.1 and HTTP/1.0 are spoken here")
+            throw HTTPRefusal(.versionNotSupported, "only HTTP/1.1 and HTTP/1.0 are supported")
         }
         let isHead = parts[0].elementsEqual("HEAD".utf8)
         let isPost = options.takesPosts && parts[0].elementsEqual("POST".utf8)
         guard isHead || isPost || parts[0].elementsEqual("GET".utf8) else {
-            throw HTTPRefusal(.methodNotAllowed, "only \(options.methods) are served")
+            throw HTTPRefusal(.methodNotAllowed, "only \(options.methods) are supported")
         }
         var request = HTTPRequest(isPost: isPost, isHead: isHead, path: [])
         request.isVersion10 = version == "HTTP/1.0"
@@ -116,15 +116,17 @@ struct HTTPRequestParser {
             rest = rest.dropFirst(7)
             rest = rest[(rest.firstIndex { $0 == .slash || $0 == .questionMark } ?? rest.endIndex)...]
         } else if rest.first != .slash {
-            throw HTTPRefusal(.badRequest, "a target begins with /")
+            throw HTTPRefusal(.badRequest, "the request target must begin with /")
         }
         guard rest.allSatisfy({ $0 > 0x20 && $0 != 0x7F && $0 != UInt8(ascii: "#") }) else {
-            throw HTTPRefusal(.badRequest, "the target holds a character that must be percent-encoded")
+            throw HTTPRefusal(.badRequest, "the request target contains a character that must be percent-encoded")
         }
         let mark = rest.firstIndex(of: .questionMark) ?? rest.endIndex
         for part in rest[..<mark].split(separator: .slash) {
             let text = try PercentCoding.decode(part, plusIsSpace: false)
-            guard text != ".", text != ".." else { throw HTTPRefusal(.badRequest, "paths go down only") }
+            guard text != ".", text != ".." else {
+                throw HTTPRefusal(.badRequest, "the path must not contain dot segments")
+            }
             request.path.append(text)
         }
         guard mark < rest.endIndex else { return }
@@ -149,14 +151,14 @@ struct HTTPRequestParser {
             rest = rest[(end + 1)...]
             count += 1
             guard count <= options.fieldCount else {
-                throw HTTPRefusal(.headerFieldsTooLarge, "a request may have \(options.fieldCount) header fields")
+                throw HTTPRefusal(.headerFieldsTooLarge, "a request is limited to \(options.fieldCount) header fields")
             }
             let (name, value) = try Self.field(line)
             if name == "host" { hosts += 1 }
             if let first = request.fields[name] {
                 // Lists may be spread over several fields; a length may not.
                 if name == "content-length", first != value {
-                    throw HTTPRefusal(.badRequest, "two lengths of one body")
+                    throw HTTPRefusal(.badRequest, "conflicting Content-Length fields")
                 }
                 continue
             }
@@ -175,7 +177,7 @@ struct HTTPRequestParser {
     private static func field(_ line: Slice<UnsafeRawBufferPointer>) throws(HTTPRefusal) -> (String, String) {
         guard let colon = line.firstIndex(of: UInt8(ascii: ":")), colon > line.startIndex,
             line[..<colon].allSatisfy(\.isTokenByte)
-        else { throw HTTPRefusal(.badRequest, "a header field is NAME: VALUE, on one line") }
+        else { throw HTTPRefusal(.badRequest, "a header field must be NAME: VALUE, on one line") }
         var value = line[(colon + 1)...].drop { $0 == .space || $0 == .tab }
         while let last = value.last, last == .space || last == .tab { value = value.dropLast() }
         guard value.allSatisfy({ $0 >= 0x20 && $0 != 0x7F || $0 == .tab }) else {
@@ -186,14 +188,14 @@ struct HTTPRequestParser {
 
     private func checkBody(_ request: HTTPRequest) throws(HTTPRefusal) {
         if request.fields["transfer-encoding"] != nil {
-            throw HTTPRefusal(.contentTooLarge, "requests have no body here")
+            throw HTTPRefusal(.contentTooLarge, "request bodies are not supported")
         }
         guard let length = request.fields["content-length"] else { return }
         guard !length.isEmpty, length.utf8.allSatisfy({ (0x30...0x39).contains($0) }) else {
-            throw HTTPRefusal(.badRequest, "Content-Length is no number")
+            throw HTTPRefusal(.badRequest, "Content-Length is not a number")
         }
         if length.utf8.contains(where: { $0 != 0x30 }) {
-            throw HTTPRefusal(.contentTooLarge, "requests have no body here")
+            throw HTTPRefusal(.contentTooLarge, "request bodies are not supported")
         }
     }
 }

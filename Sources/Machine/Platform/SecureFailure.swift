@@ -52,27 +52,31 @@ extension SecureFailure: CustomStringConvertible {
     public var description: String {
         switch self {
         case .notTLS:
-            "the peer does not speak TLS: turn security on (or `insecure` off) on both nodes, and check the port"
-        case .handshakeTimeout: "the TLS handshake took too long: the peer accepts connections but does not answer"
+            "the peer does not use TLS: configure keys or certificates (and remove `insecure`) on both nodes, "
+                + "and check the port"
+        case .handshakeTimeout: "the TLS handshake timed out: the peer accepts connections but does not answer"
         case .handshakeTooLong: "the peer sent too many bytes before the TLS handshake was done"
-        case .peerLeft: "the peer closed the connection during the TLS handshake: its log says why"
+        case .peerLeft: "the peer closed the connection during the TLS handshake: see its log for the reason"
         case .unknownKey(let ids):
-            "we do not know the peer's key \(ids.joined(separator: ", ")); put the same preSharedKeys file on both nodes"
+            "this node does not have the peer's key \(ids.joined(separator: ", ")); put the same preSharedKeys "
+                + "file on both nodes"
         case .noKeyOffered:
             "the peer offered no pre-shared key: give both nodes preSharedKeys, or both a certificate"
         case .keyRefused(let id):
-            "the peer does not know our key \(id); put the same preSharedKeys file on both nodes"
+            "the peer does not have this node's key \(id); put the same preSharedKeys file on both nodes"
         case .certificateInsteadOfKey:
-            "the peer uses a certificate and we use pre-shared keys: give both nodes the same kind"
+            "the peer uses a certificate and this node uses pre-shared keys: configure the same method on both nodes"
         case .noPeerCertificate:
-            "the peer showed no certificate: give both nodes certificate, privateKey and authority, or both preSharedKeys"
+            "the peer presented no certificate: give both nodes certificate, privateKey and authority, or both "
+                + "preSharedKeys"
         case .peerCertificate(let reason):
-            "the peer's certificate is not accepted (\(reason)): have it issued by the authority that our file names"
+            "the peer's certificate is not accepted (\(reason)): it must be issued by a CA in this node's authority file"
         case .certificateRefused(let reason):
-            "the peer does not accept our certificate (\(reason)): have it issued by the authority that its file names"
-        case .version: "no common TLS version: the peer is too old, or no Hearsay node"
-        case .damaged: "bytes were damaged or injected on the way"
-        case .truncated: "the connection was cut: it ended without the peer closing it under TLS"
+            "the peer does not accept this node's certificate (\(reason)): it must be issued by a CA in the "
+                + "peer's authority file"
+        case .version: "no common TLS version: the peer is too old, or is not a Hearsay node"
+        case .damaged: "data was corrupted or modified in transit"
+        case .truncated: "the connection ended without a TLS close notification"
         case .tooMuchUnread: "the peer sent a frame that is too large"
         case .failed(let words): "TLS failed: \(words)"
         }

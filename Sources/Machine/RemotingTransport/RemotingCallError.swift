@@ -17,11 +17,11 @@ public enum RemotingCallError: Error, Hashable, Sendable, CustomStringConvertibl
         switch self {
         case .timeout: "no answer in time"
         case .closed(.system(let error)): error.description
-        case .closed(.connectTimeout): "connecting took too long"
+        case .closed(.connectTimeout): "timed out while connecting"
         case .closed(.endOfStream): "the peer closed the connection"
-        case .closed(.local): "the connection was closed here"
+        case .closed(.local): "the connection was closed locally"
         case .closed(.idle): "the connection was idle"
-        case .closed(.slowPeer): "the peer did not take its bytes"
+        case .closed(.slowPeer): "the peer stopped reading"
         case .closed(.secure(let failure)): failure.description
         case .malformed(let error): "malformed answer: \(error)"
         case .tooManyCalls: "too many calls are waiting"

@@ -46,7 +46,7 @@ extension TLSContext {
         let key = try readPrivateKey(privateKey, password: password)
         defer { EVP_PKEY_free(key) }
         guard SSL_CTX_use_PrivateKey(raw, key) == 1, SSL_CTX_check_private_key(raw) == 1 else {
-            throw refusal(privateKey, "it is not the key of the certificate in \(certificate.name)")
+            throw refusal(privateKey, "the key does not match the certificate in \(certificate.name)")
         }
     }
 
@@ -83,7 +83,7 @@ private func readCertificates(_ file: CredentialFile) throws(SecureTransportErro
     certificates.forEach(X509_free)
     throw refusal(
         file,
-        "\(isWhole ? "there is no certificate in it" : "a certificate in it cannot be read") (PEM expected)")
+        "\(isWhole ? "the file contains no certificate" : "a certificate in the file cannot be read") (PEM expected)")
 }
 
 /// OpenSSL's "digital envelope routines::unsupported".
@@ -112,11 +112,12 @@ private func readPrivateKey(
         if isCipherUnknown {
             throw refusal(
                 file,
-                "the key is encrypted with a cipher that OpenSSL 3 does not offer. Convert it: openssl pkcs8 -topk8 "
-                    + "-provider legacy -provider default -in \(file.name) -out new.key; then name new.key instead")
+                "the key is encrypted with a cipher that OpenSSL 3 does not support. Convert it: openssl pkcs8 "
+                    + "-topk8 -provider legacy -provider default -in \(file.name) -out new.key; then use new.key "
+                    + "instead")
         }
         let expected = password == nil ? "PEM without a password expected" : "PEM with the configured password expected"
-        throw refusal(file, "there is no private key in it that can be read (\(expected))")
+        throw refusal(file, "the file contains no readable private key (\(expected))")
     }
     return key
 }

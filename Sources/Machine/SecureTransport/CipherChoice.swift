@@ -21,7 +21,7 @@ public struct CipherChoice: Hashable, Sendable {
         if let protocols {
             let known = ["SSLv2Hello", "SSLv3", "TLSv1", "TLSv1.1", "TLSv1.2", "TLSv1.3"]
             if let unknown = protocols.first(where: { !known.contains($0) }) {
-                throw Self.refusal("tls.protocols", "'\(unknown)' is none of \(known.joined(separator: ", "))")
+                throw Self.refusal("tls.protocols", "'\(unknown)' is not one of \(known.joined(separator: ", "))")
             }
             if !protocols.contains("TLSv1.2") { served.remove(TLS1_2_VERSION) }
             if !protocols.contains("TLSv1.3") { served.remove(TLS1_3_VERSION) }
@@ -36,7 +36,7 @@ public struct CipherChoice: Hashable, Sendable {
         guard let oldest = served.min(), let newest = served.max() else {
             throw Self.refusal(
                 names == nil ? "tls.protocols" : "tls.ciphers",
-                "nothing is left to agree on; TLSv1.2 and TLSv1.3 are served, each with its own ciphers")
+                "no usable protocol and cipher remain; TLSv1.2 and TLSv1.3 are supported, each with its own ciphers")
         }
         (self.oldest, self.newest) = (oldest, newest)
     }
@@ -49,7 +49,9 @@ public struct CipherChoice: Hashable, Sendable {
     private static func openSSLName(of name: String) throws(SecureTransportError) -> String {
         let found = OPENSSL_cipher_name(name).map { String(cString: $0) } ?? "(NONE)"
         guard found != "(NONE)" else {
-            throw refusal("tls.ciphers", "'\(name)' is no cipher; write names as TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256")
+            throw refusal(
+                "tls.ciphers",
+                "'\(name)' is not a known cipher; use names such as TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256")
         }
         return found
     }

@@ -63,7 +63,7 @@ extension TLSEngine {
             TLS1_AD_DECRYPT_ERROR, TLS13_AD_CERTIFICATE_REQUIRED:
             return .certificateRefused(OpenSSLErrors.words())
         case SSL3_AD_HANDSHAKE_FAILURE where !isOpen && context.side == .client:
-            return .certificateRefused("handshake failure; perhaps it has pre-shared keys")
+            return .certificateRefused("handshake failure; the peer may be using pre-shared keys")
         default: return .failed(OpenSSLErrors.words())
         }
     }

@@ -39,7 +39,9 @@ public struct PreSharedKey: Sendable {
         var material: [UInt8] = []
         var high: UInt8?
         for byte in line {
-            guard let digit = hexadecimalDigit(byte) else { throw refuse("there is something else than digits") }
+            guard let digit = hexadecimalDigit(byte) else {
+                throw refuse("there are characters other than hexadecimal digits")
+            }
             if let upper = high {
                 material.append(upper << 4 | digit)
                 high = nil

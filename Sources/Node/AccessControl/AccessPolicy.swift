@@ -39,7 +39,7 @@ public struct AccessPolicy: Sendable {
         guard origin.portClasses.contains(RequestClasses(requestClass)) else {
             return refused(
                 requestClass, .network,
-                "this port is an address view, which does not allow the class \(requestClass): see views.allow")
+                "this port is an address view that does not allow \(requestClass) requests: see views.allow")
         }
         let (rule, isShared) = rule(for: header.code, of: requestClass, from: origin)
         guard rule.networks.contain(origin) else {
@@ -66,7 +66,8 @@ public struct AccessPolicy: Sendable {
         guard account.classes.contains(RequestClasses(requestClass)) else {
             return refused(
                 requestClass, .account, of: account,
-                "the account has not got the class \(requestClass): see its admin and classes in access.accountsFile")
+                "the account is not permitted to send \(requestClass) requests: see its admin and classes in "
+                    + "access.accountsFile")
         }
         guard account.networks.contain(origin) else {
             return refused(

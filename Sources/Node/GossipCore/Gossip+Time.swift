@@ -51,10 +51,10 @@ extension Gossip {
         if isAlone, mostAreLate {
             become(
                 .isolated,
-                "no peer answers and \(silent) of \(own.count) brokers are silent. Check this machine's network; clients should "
-                    + "use another node")
+                "no peer answers and \(silent) of \(own.count) brokers send no heartbeats. Check this host's "
+                    + "network; clients should use another node")
         } else if state == .isolated, !isAlone || silent * 2 < own.count {
-            become(.ready, "it hears the cluster again")
+            become(.ready, "a peer or most brokers are reachable again")
         }
     }
 

@@ -40,8 +40,8 @@ extension NameServerNode: ListenerHandler {
         tellsOfDisplacedAt = now + .seconds(10)
         log.write(
             .warning, "displaced",
-            "there is no room for more connections: those idle for longest are closed, brokers' excepted. Raise "
-                + "limits.connections (serve --connections)",
+            "the connection limit is reached: closing the longest-idle connections, except those of brokers. "
+                + "Raise limits.connections (serve --connections)",
             [
                 "event": "displaced", "limit": "\(room.limit)", "closed": "\(connectionCounts.displaced)",
                 "address": "\(peer)",

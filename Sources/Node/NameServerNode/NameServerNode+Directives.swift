@@ -116,7 +116,7 @@ extension GossipEvent {
         self.init(
             kind: .massSilence, level: isOver ? .info : .warning,
             text: isOver
-                ? "the outage is over: \(silent) of \(hosts) broker hosts are still silent"
-                : "\(silent) of \(hosts) broker hosts answer no node, \(advice)")
+                ? "the outage is over: \(silent) of \(hosts) broker hosts are still unreachable"
+                : "\(silent) of \(hosts) broker hosts are unreachable from all nodes, \(advice)")
     }
 }

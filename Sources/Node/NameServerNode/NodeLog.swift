@@ -44,8 +44,8 @@ final class NodeLog {
     func certificateGenerated() {
         logger.warning(
             """
-            a client uses TLS, and this node shows it a self-signed test certificate. Set tls.certificate and tls.privateKey \
-            in cluster.yaml, or tls.server.certPath, tls.server.keyPath and tls.test.mode.enable=false
+            a client uses TLS, and this node presents a self-signed test certificate. Set tls.certificate and \
+            tls.privateKey in cluster.yaml, or tls.server.certPath, tls.server.keyPath and tls.test.mode.enable=false
             """)
     }
 
@@ -58,8 +58,8 @@ final class NodeLog {
     func certificateRefused(_ error: SecureTransportError, isRenewal: Bool) {
         logger.error(
             isRenewal
-                ? "the changed certificate files cannot be used; the old certificate stays in use. Repair them"
-                : "no certificate could be made; TLS connections are closed", metadata: ["error": "\(error)"])
+                ? "the changed certificate files are invalid; the old certificate stays in use. Fix the files"
+                : "no certificate could be generated; TLS connections are closed", metadata: ["error": "\(error)"])
     }
 
     /// A change of the tables. A storm of one kind is cut down, and what was left out is counted.
@@ -105,14 +105,17 @@ final class NodeLog {
     func discoveryFailed(_ name: Address, _ error: PlatformError, now: Instant) {
         write(
             .warning, "gossip-discovery",
-            "gossip.discovery cannot be looked up; the peers found before stay. It is tried again",
+            "the DNS lookup of gossip.discovery failed; the known peers are kept, and the lookup will be retried",
             ["event": "discovery", "name": "\(name)", "error": "\(error)"], now, about: "\(name)")
     }
 
     /// Frames between nodes can be read and forged by others, because the operator wants it so.
     func gossipInsecure() {
         logger.warning(
-            "gossip is not encrypted (gossip.insecure: true): whoever reaches its port can keep dead brokers alive",
+            """
+            gossip is not encrypted (gossip.insecure: true): anyone who can reach the gossip port can keep dead \
+            brokers in the routes
+            """,
             metadata: ["event": "insecure"])
     }
 
@@ -139,7 +142,7 @@ final class NodeLog {
         let (passes, suppressed) = limiter.admit(kind, now: now)
         if suppressed > 0 {
             logger.log(
-                level: level, "more of the same were left out",
+                level: level, "similar messages were suppressed",
                 metadata: ["event": "\(kind)", "count": "\(suppressed)"])
         }
         guard passes else { return }

@@ -99,7 +99,7 @@ extension NodeOptions {
         stream.connectionLimit = max(1, min(wanted, rest - newcomerLimit))
         let probeText = probeFiles > 0 ? ", and for \(probeFiles) probe connections" : ""
         return
-            "this process may open \(allowed) files only (ulimit -n): there is room for \(stream.connectionLimit) connections "
-            + "instead of \(wanted)\(probeText). Allow \(needed) (systemd: LimitNOFILE)"
+            "the open file limit is \(allowed) (ulimit -n), which allows \(stream.connectionLimit) connections "
+            + "instead of \(wanted)\(probeText). Raise it to \(needed) (systemd: LimitNOFILE)"
     }
 }

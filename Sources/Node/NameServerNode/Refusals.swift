@@ -40,16 +40,17 @@ enum ConnectionRefusal {
             "its frame is not within the limit of \(options.frameLimit) bytes (limits.frameBytes): \(error.context)"
         case .malformed(let error): "it sent a frame that cannot be read: \(error)"
         case .grpc:
-            "it speaks gRPC (HTTP/2). RocketMQ's gRPC clients need the address of a proxy, usually port 8081, not of a NameServer"
+            "it uses gRPC (HTTP/2). RocketMQ's gRPC clients need the address of a proxy, usually port 8081, not "
+                + "of a NameServer"
         case .http:
-            "it speaks HTTP. Health checks and metrics have their own port (nodes.http, serve --http), and RocketMQ's gRPC "
-                + "clients need a proxy"
+            "it uses HTTP. Health checks and metrics have their own port (nodes.http, serve --http), and "
+                + "RocketMQ's gRPC clients need a proxy"
         case .plainText: "it does not use TLS, and tls.mode (tls.server.mode) is enforcing"
         case .tlsDisabled: "it uses TLS, and tls.mode (tls.server.mode) is disabled"
         case .noCertificate: "it uses TLS, and this node has no certificate: set tls.certificate (tls.server.certPath)"
         case .tlsFailed(let failure): "TLS failed: \(failure)"
         case .slowReader:
-            "more than \(options.stream.unsentLimit) bytes of answers wait for it to read them (limits.unsentBytes)"
+            "it left more than \(options.stream.unsentLimit) bytes of responses unread (limits.unsentBytes)"
         }
     }
 }
@@ -77,9 +78,9 @@ extension NameServerNode {
         _ = noticeStandstill()
         guard gossip?.core.pointee.canOrderWrites(at: platform.now) == false else { return false }
         let text =
-            "this node was paused and cannot tell whether the write is newer than those of its peers; send it again in a few seconds"
+            "this node was paused and cannot order this write against those of its peers; retry in a few seconds"
         log.write(
-            .warning, "writeRefused", "refused a write of \(connection.remoteAddress): \(text)",
+            .warning, "writeRefused", "refused a write from \(connection.remoteAddress): \(text)",
             ["event": "writeRefused"], platform.now, about: "")
         guard !hot.pointee.header.isOneway else { return true }
         let mark = ResponseFrame.begin(

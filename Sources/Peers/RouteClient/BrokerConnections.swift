@@ -82,7 +82,7 @@ final class BrokerConnections {
     private func link(to text: String) -> Result<Link, RouteClientError> {
         if isClosed { return .failure(.closed) }
         if let link = links[text] { return .success(link) }
-        guard let address = Address(text) else { return .failure(.limit("\(text) is no broker address")) }
+        guard let address = Address(text) else { return .failure(.limit("\(text) is not a valid broker address")) }
         guard links.count < options.brokerConnectionLimit else {
             return .failure(.limit("\(options.brokerConnectionLimit) broker connections"))
         }

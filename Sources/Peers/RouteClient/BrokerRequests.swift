@@ -42,7 +42,7 @@ enum BrokerRequests {
         guard let status = PullAnswer.Status(rawValue: command.code) else { return .failure(error(command, address)) }
         guard let suggested = command.integer("suggestWhichBrokerId"), let next = command.integer("nextBeginOffset"),
             let minimum = command.integer("minOffset"), let maximum = command.integer("maxOffset")
-        else { return .failure(.malformed("a pull answer without its four fields", from: address)) }
+        else { return .failure(.malformed("a pull response lacks required fields", from: address)) }
         do throws(StoredMessageError) {
             let messages = status == .found ? try messages(in: command.body) : []
             return .success(

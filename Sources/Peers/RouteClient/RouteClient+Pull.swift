@@ -88,7 +88,7 @@ extension RouteClient {
         guard answer.code == ResponseCode.success else { return .failure(.refused(answer, address)) }
         guard let offset = answer.integer("offset") else {
             return .failure(
-                ReadFailure(reason: .malformed("no offset in it", from: address), canTryAnother: false))
+                ReadFailure(reason: .malformed("the response has no offset", from: address), canTryAnother: false))
         }
         return .success(offset)
     }

@@ -96,7 +96,7 @@ extension RouteClient {
         case .accepted(let status):
             guard case .success(let (answer, address)) = result else { preconditionFailure("accepted without answer") }
             guard let offset = answer.integer("queueOffset") else {
-                return sending.fail(.malformed("a send answer without queueOffset", from: address))
+                return sending.fail(.malformed("a send response lacks queueOffset", from: address))
             }
             sending.succeed(status, messageID: answer["msgId"] ?? "", queue, offset: offset, now: now)
         }
@@ -144,7 +144,7 @@ private final class Sending {
 
     /// What a broker would refuse anyway.
     var problem: RouteClientError? {
-        if message.topic.isEmpty { return .limit("a topic has at least 1 byte") }
+        if message.topic.isEmpty { return .limit("the topic name is empty") }
         if message.topic.utf8.count > StoredMessage.topicLimit {
             return .limit("\(StoredMessage.topicLimit) bytes of topic")
         }

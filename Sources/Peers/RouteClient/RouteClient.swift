@@ -187,7 +187,7 @@ public final class RouteClient {
         case ResponseCode.success:
             do throws(RemotingError) {
                 guard let route = try TopicRouteData.decode(answer.body) else {
-                    return .failure(.malformed("a route that is no object", from: address))
+                    return .failure(.malformed("the route is not a JSON object", from: address))
                 }
                 return .success(route)
             } catch {

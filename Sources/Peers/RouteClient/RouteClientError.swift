@@ -26,7 +26,7 @@ public enum RouteClientError: Error, Hashable, Sendable, CustomStringConvertible
     /// One clause for a line of output.
     public var description: String {
         switch self {
-        case .noRoute(let topic): "no route of topic \(topic)"
+        case .noRoute(let topic): "no route for topic \(topic)"
         case .noQueue(let topic): "topic \(topic) has a route but no usable queue"
         case .noBroker(let name): "no usable address of broker \(name)"
         case .code(let code, let remark, let address):

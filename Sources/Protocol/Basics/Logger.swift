@@ -37,7 +37,8 @@ public struct LogEvent: Hashable, Sendable {
     /// That lines before it are missing, for there was nobody to take them.
     public static func linesLost(_ count: Int) -> LogEvent {
         LogEvent(
-            level: .warning, message: "log lines are missing here: nobody read them, or their disk was full",
+            level: .warning,
+            message: "log lines were dropped because the output was not being read or the disk was full",
             metadata: ["event": "linesLost", "count": "\(count)"])
     }
 }

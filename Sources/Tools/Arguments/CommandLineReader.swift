@@ -159,7 +159,7 @@ private struct CommandLineReader {
         var text = "The value '\(value)' is invalid for '\(synopsis)'"
         if !info.allValues.isEmpty {
             text += didYouMean(nearestName(to: value, among: info.allValues))
-            text += (text.hasSuffix("?") ? " " : ". ") + "It is one of " + info.allValues.joined(separator: ", ")
+            text += (text.hasSuffix("?") ? " " : ". ") + "It must be one of " + info.allValues.joined(separator: ", ")
         } else if !info.expectation.isEmpty {
             text += "; \(info.expectation)"
         }
@@ -179,7 +179,7 @@ private struct CommandLineReader {
         let name = name ?? Shell.bash.rawValue
         guard let shell = Shell(rawValue: name) else {
             let known = Shell.allCases.map(\.rawValue).joined(separator: ", ")
-            throw ValidationError("\(Shell.option) '\(name)' is none of \(known)")
+            throw ValidationError("\(Shell.option) '\(name)' is not one of \(known)")
         }
         return .completions(shell)
     }

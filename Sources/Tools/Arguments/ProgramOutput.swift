@@ -17,7 +17,9 @@ public enum ProgramOutput {
     ///
     /// - Parameter lost: a whole line that says how many lines are missing.
     public static func neverWait(
-        lost: @escaping @Sendable (Int) -> String = { "\($0) lines are missing here: nobody took them\n" }
+        lost: @escaping @Sendable (Int) -> String = {
+            "\($0) lines were dropped because the output was not being read\n"
+        }
     ) {
         if lostNotice == nil {
             guard lines_start() else { return }

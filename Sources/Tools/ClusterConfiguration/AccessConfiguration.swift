@@ -41,7 +41,7 @@ extension AccessConfiguration {
             if requestClass == .administer, section.keys.isEmpty { continue }
             rules[requestClass] = Self.rule(section, default: rules[requestClass])
             if rules[requestClass].needsAccount, !reader.isGiven(.accountsFile) {
-                section.report(.accounts, "true needs access.accountsFile, the file of those who can sign")
+                section.report(.accounts, "true needs access.accountsFile, which lists the accounts")
             }
         }
     }
@@ -64,33 +64,34 @@ extension AccessConfiguration {
             notices.append(
                 log.notice(
                     reader.line(of: .register),
-                    "access.register.accounts shuts out brokers of RocketMQ 4.9 and older, which never sign registrations: let them "
-                        + "in by network instead (access.register.networks)"))
+                    "access.register.accounts rejects brokers of RocketMQ 4.9 and older, which never sign "
+                        + "registrations: allow them by network instead (access.register.networks)"))
         }
         guard let exposed = nodes.first(where: { !$0.listen.isLoopback }) else { return notices }
-        let place = "node \(exposed.name) listens at \(exposed.listen)"
+        let place = "node \(exposed.name) listens on \(exposed.listen)"
         if !rules.sharesAdministration, rules.administer.networks.isLoopback, !rules.register.networks.isLoopback {
             notices.append(
                 log.notice(
                     reader.line(of: .administer),
-                    "access.administer lets nobody beyond this machine administer, and \(place): mqadmin and dashboards elsewhere "
-                        + "get code 16, and a topic that deleteTopic took from the brokers stays in the routes. Without "
-                        + "access.administer, topics, key-values and write permissions are changed from where brokers register"
+                    "access.administer allows administration only from this host, and \(place): mqadmin and "
+                        + "dashboards on other hosts get code 16, and a topic that deleteTopic removed from the "
+                        + "brokers stays in the routes. Without access.administer, topics, key-values and write "
+                        + "permissions can be changed from wherever brokers may register"
                 ))
         }
         if !rules.administer.networks.isLoopback, !rules.administer.needsAccount {
             notices.append(
                 log.notice(
                     reader.line(of: .administer),
-                    "access.administer is open to \(rules.administer.networks) without accounts, and \(place): whoever is there "
-                        + "can wipe permissions, delete topics and change settings"))
+                    "access.administer is open to \(rules.administer.networks) without accounts, and \(place): "
+                        + "anyone in these networks can wipe permissions, delete topics and change settings"))
         }
         if rules.register.networks.isEverywhere, !rules.register.needsAccount {
             notices.append(
                 log.notice(
                     reader.line(of: .register),
-                    "access.register is open to everybody without accounts, and \(place): whoever reaches it can register "
-                        + "brokers and unregister others"
+                    "access.register is open to everybody without accounts, and \(place): anyone who can reach "
+                        + "it can register and unregister brokers"
                         + (sharesFreely ? ", and change topics, key-values and write permissions" : "")))
         }
         return notices
@@ -112,8 +113,8 @@ extension MappingReader {
         values(key, limit: limit) { (text) throws(ValueFault) in
             guard let block = AddressBlock(networkOrHost: text) else {
                 throw ValueFault(
-                    "is no block of addresses; write address/prefix with no bits set beyond the prefix, "
-                        + "as in 10.0.0.0/8, fd00::/8 or 10.0.0.5/32")
+                    "is not a valid network; write address/prefix with no bits set beyond the prefix, as in "
+                        + "10.0.0.0/8, fd00::/8 or 10.0.0.5/32")
             }
             return block
         }

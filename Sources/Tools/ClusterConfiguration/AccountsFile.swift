@@ -65,7 +65,7 @@ public enum AccountsFile {
         let classes: [RequestClass] = reader.choices(.classes, limit: RequestClass.allCases.count)
         let networks = reader.allowedBlocks(.networks, limit: AccessConfiguration.networkLimit)
         if isAdmin, reader.isGiven(.classes) {
-            reader.report(.classes, "admin: true is all classes; leave one of the two out")
+            reader.report(.classes, "admin: true already includes all classes; remove admin or classes")
         }
         guard let accessKey, let secretKey else { return nil }
         var account = Account(
@@ -88,7 +88,7 @@ public enum AccountsFile {
             return nil
         }
         guard case .scalar(let text, _) = node.content, range.contains(text.utf8.count), !text.utf8.contains(0) else {
-            reader.report(key, "must be a text of \(range.lowerBound) to \(range.upperBound) bytes\(node.quotesHint)")
+            reader.report(key, "must be a string of \(range.lowerBound) to \(range.upperBound) bytes\(node.quotesHint)")
             return nil
         }
         return text

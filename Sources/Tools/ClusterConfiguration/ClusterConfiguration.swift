@@ -1,5 +1,5 @@
 // cluster.yaml as validated values. Bytes become a tree (YAMLParser), the tree is read by key and type (MappingReader,
-// driven by ClusterReader), and all faults are reported together. docs/configuration.md documents every key.
+// driven by ClusterReader), and all faults are reported together. docs/settings.md documents every key.
 
 import Basics
 
@@ -79,7 +79,8 @@ public struct ClusterConfiguration: Hashable, Sendable {
     ) throws(ConfigurationErrors) -> ClusterConfiguration {
         let log = FaultLog(file: fileName)
         if ConfigurationFile.isProperties(bytes) {
-            log.report(nil, "this is no cluster.yaml but RocketMQ's own file (key=value): give it to serve with -c")
+            log.report(
+                nil, "this is a RocketMQ properties file (key=value), not a cluster.yaml: pass it to serve with -c")
             try log.check()
         }
         var document = try ConfigurationFile.document(in: bytes, name: fileName)

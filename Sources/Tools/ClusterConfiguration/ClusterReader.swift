@@ -134,8 +134,9 @@ struct ClusterReader {
         conflicts.append(
             log.notice(
                 line,
-                "nodes.dataDirectory: \(quoted(folder)) is also that of node '\(first.value)' \(log.place(of: first.line)), on the same "
-                    + "machine: each would overwrite the key-values that the other stores"))
+                "nodes.dataDirectory: \(quoted(folder)) is also used by node '\(first.value)' "
+                    + "\(log.place(of: first.line)), on the same host: the nodes would overwrite each other's "
+                    + "key-values"))
     }
 
     /// Every address of a machine is this one of it, as far as clashes go.
@@ -148,7 +149,7 @@ struct ClusterReader {
     /// After all addresses that the file spells, so that the fault is told of the one that it does not.
     private mutating func claimDefaultGossip() {
         for address in defaultGossip {
-            claimAddress(address, as: "nodes.gossip: address \(address.value), the default beside listen,")
+            claimAddress(address, as: "nodes.gossip: address \(address.value), the default derived from listen,")
         }
     }
 

@@ -38,12 +38,14 @@ package enum ConfigurationFile {
             let content = line.drop { $0 == 0x20 }
             if content.first == 0x23 { continue }
             if content.starts(with: "```".utf8) {
-                return (index + 1, "``` belongs to a web page, not to the file: leave this line out")
+                return (index + 1, "``` is a Markdown code fence, not part of the file: remove this line")
             }
             // U+00A0.
             if zip(line, line.dropFirst()).contains(where: { $0 == (0xC2, 0xA0) }) {
                 return (
-                    index + 1, "a no-break space stands on this line, as copied from a web page: type the blanks anew"
+                    index + 1,
+                    "this line contains a no-break space, probably copied from a web page: replace it with a "
+                        + "normal space"
                 )
             }
         }

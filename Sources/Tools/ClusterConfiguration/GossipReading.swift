@@ -41,14 +41,14 @@ extension GossipConfiguration {
             gatesAfterRestart = gateUnknownTopics
         }
         if insecure, let key = GossipConfiguration.securityKeys.first(where: reader.isGiven) {
-            reader.report(.insecure, "true asks for plain text, but \(key.rawValue) for TLS; leave one of them out")
+            reader.report(.insecure, "true selects plaintext, but \(key.rawValue) selects TLS; remove one of them")
         }
     }
 
     private static func security(_ reader: Reader, _ files: RelativePaths) -> Security {
         let keys = reader.values(.preSharedKeys, limit: Counts.keys) { (text) throws(ValueFault) in
             if text == keyVariable { return text }
-            guard Reader.isPath(text) else { throw ValueFault("is no path") }
+            guard Reader.isPath(text) else { throw ValueFault("is not a valid path") }
             reader.remarkIfDoubtful(text, of: .preSharedKeys)
             return files.resolved(text)
         }
@@ -59,10 +59,11 @@ extension GossipConfiguration {
         }
         if reader.isGiven(.preSharedKeys) {
             reader.report(
-                .preSharedKeys, "cannot go with \(given.rawValue); give keys or certificate, privateKey and authority")
+                .preSharedKeys,
+                "cannot be combined with \(given.rawValue); use either keys, or certificate, privateKey and authority")
         }
         let missing = certificateKeys.filter { !reader.isGiven($0) }.map(\.rawValue)
-        if !missing.isEmpty { reader.report(given, "needs \(missing.joined(separator: " and ")) beside it") }
+        if !missing.isEmpty { reader.report(given, "also needs \(missing.joined(separator: " and "))") }
         guard let certificate = paths[0], let privateKey = paths[1], let authority = paths[2] else { return .plaintext }
         return .certificates(Certificates(certificate: certificate, privateKey: privateKey, authority: authority))
     }
@@ -88,7 +89,8 @@ extension GossipConfiguration {
             reader.report(.witnesses, "is \(witnesses), but \(found)")
         }
         if !replicate.isEmpty, !gossiping.contains(where: { $0.gossipMode == .replicate }) {
-            reader.report(.replicate, "has no effect, for no node is in mode replicate; set the mode or leave this out")
+            reader.report(
+                .replicate, "has no effect because no node is in mode replicate; set the mode or remove this key")
         }
     }
 
@@ -104,9 +106,10 @@ extension GossipConfiguration {
         }
         reader.report(
             .preSharedKeys,
-            "is needed, for \(exposed), beyond this machine: name a file that is the same on every node "
-                + "(openssl rand -hex 32 > gossip.key; also as HEARSAY_GOSSIP_KEY_FILE), or certificate, privateKey and authority; "
-                + "insecure: true does without, and everybody on the way can read and forge")
+            "is required because \(exposed), which is not on loopback: name a file that is the same on every "
+                + "node (openssl rand -hex 32 > gossip.key; also as HEARSAY_GOSSIP_KEY_FILE), or set certificate, "
+                + "privateKey and authority. With insecure: true no key is needed, but anyone on the network can read "
+                + "and forge gossip")
     }
 }
 

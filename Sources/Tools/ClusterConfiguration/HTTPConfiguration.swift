@@ -33,14 +33,15 @@ extension HTTPConfiguration {
         hosts = reader.values(.hosts, limit: 64) { (text) throws(ValueFault) in
             let isName = !text.contains(":") && Address(host: text, port: 80).listeningFault == nil
             guard text == "*" || isName else {
-                throw ValueFault("is no host name; write one without port, as in ns1.example, or * for every name")
+                throw ValueFault(
+                    "is not a valid host name; use a name without a port, such as ns1.example, or * for every name")
             }
             return text
         }
         if eventStreams > connections {
             reader.report(
                 .eventStreams,
-                "\(eventStreams) must not be more than http.connections (\(connections)), among which they count")
+                "\(eventStreams) must not be more than http.connections (\(connections)), which includes them")
         }
     }
 }

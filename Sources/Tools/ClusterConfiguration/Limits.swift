@@ -39,7 +39,8 @@ extension Limits {
         if unsentBytes < frameBytes {
             let (unsent, frame) = (ByteSize.text(unsentBytes), ByteSize.text(frameBytes))
             reader.report(
-                .unsentBytes, "\(unsent) must not be less than limits.frameBytes (\(frame)), one whole answer")
+                .unsentBytes,
+                "\(unsent) must not be less than limits.frameBytes (\(frame)), the size of the largest response")
         }
     }
 }

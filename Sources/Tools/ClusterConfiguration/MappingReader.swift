@@ -147,8 +147,8 @@ package struct MappingReader<Key: SectionKey> {
             report(key, "must be a list (- …), not \(node.kind)")
             return []
         }
-        if items.count > limit { report(key, "has \(items.count) entries; at most \(limit)") }
-        if items.isEmpty, required { report(key, "is empty; at least 1 entry") }
+        if items.count > limit { report(key, "has \(items.count) entries; at most \(limit) are allowed") }
+        if items.isEmpty, required { report(key, "is empty; at least 1 entry is required") }
         return Array(items.prefix(limit))
     }
 
@@ -168,7 +168,7 @@ package struct MappingReader<Key: SectionKey> {
     private func value<Value>(_ key: Key, _ expected: String, _ convert: (String) -> Value?) -> Value? {
         guard let text = text(key) else { return nil }
         guard let value = convert(text) else {
-            report(key, "\(quoted(text)) is no \(expected)")
+            report(key, "\(quoted(text)) is not a valid \(expected)")
             return nil
         }
         return value
@@ -196,7 +196,7 @@ package struct MappingReader<Key: SectionKey> {
     }
 
     package func integer(_ key: Key, in range: ClosedRange<Int>, default fallback: Int) -> Int {
-        ranged(key, value(key, "whole number", Self.wholeNumber), in: range, default: fallback) { String($0) }
+        ranged(key, value(key, "integer", Self.wholeNumber), in: range, default: fallback) { String($0) }
     }
 
     /// Helm writes a million as `1e+06`.
@@ -229,7 +229,7 @@ package struct MappingReader<Key: SectionKey> {
         if Self.booleans[text.lowercased()] == false, let value = Value(rawValue: "off") { return value }
         let known = Value.allCases.map(\.rawValue)
         let hint = nearestName(to: text, among: known).map { "; did you mean '\($0)'?" } ?? ""
-        throw ValueFault("is none of \(known.joined(separator: ", "))\(hint)")
+        throw ValueFault("is not one of \(known.joined(separator: ", "))\(hint)")
     }
 
     /// Any text that is not empty.
@@ -245,7 +245,7 @@ package struct MappingReader<Key: SectionKey> {
 
     /// Says so if a path looks as if a shell or a template should have replaced a part of it.
     func remarkIfDoubtful(_ text: String, of key: Key) {
-        if ConfigurationFile.isDoubtful(text) { remark(key, "\(quoted(text)) is taken letter by letter") }
+        if ConfigurationFile.isDoubtful(text) { remark(key, "\(quoted(text)) is used literally, without expansion") }
     }
 
     /// Says something about the value of `key` that is no fault.
@@ -282,7 +282,7 @@ package struct MappingReader<Key: SectionKey> {
     /// A host without a port, which may also be every address of the machine.
     func optionalHost(_ key: Key) -> String? {
         guard isGiven(key) else { return nil }
-        return value(key, "host; write an address or a name without port, as in 0.0.0.0") { text in
+        return value(key, "host; use an address or a name without a port, such as 0.0.0.0") { text in
             let address = Address(text + ":1") ?? Address("[\(text)]:1")
             return address?.listeningFault == nil ? address?.host : nil
         }
@@ -296,7 +296,7 @@ package struct MappingReader<Key: SectionKey> {
     }
 
     package func requiredInteger(_ key: Key, in range: ClosedRange<Int>) -> Located<Int>? {
-        guard isPresent(key), let number = value(key, "whole number", Self.wholeNumber) else { return nil }
+        guard isPresent(key), let number = value(key, "integer", Self.wholeNumber) else { return nil }
         let checked = ranged(key, number, in: range, default: range.upperBound) { String($0) }
         return range.contains(number) ? located(checked, key) : nil
     }
@@ -312,7 +312,7 @@ package struct MappingReader<Key: SectionKey> {
         }
         guard let text = text(key) else { return nil }
         guard let address = Address(text) else {
-            report(key, "\(quoted(text)) is no address; write host:port, as in 127.0.0.1:9876")
+            report(key, "\(quoted(text)) is not a valid address; write host:port, as in 127.0.0.1:9876")
             return nil
         }
         if let fault = fault(address) {

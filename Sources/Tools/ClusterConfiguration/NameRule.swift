@@ -44,14 +44,14 @@ extension UInt8 {
 extension Address {
     /// Why this cannot be an address that other processes, `dialers`, dial; nil when it can.
     func dialingFault(for dialers: String) -> String? {
-        if port == 0 { return "has port 0, which nobody can dial; choose 1 to 65535" }
-        if isEveryAddress { return "is every address; name the one that \(dialers) dial" }
+        if port == 0 { return "has port 0, which cannot be connected to; choose 1 to 65535" }
+        if isEveryAddress { return "is a wildcard address; use the address that \(dialers) connect to" }
         return listeningFault
     }
 
     /// Why this cannot be an address to listen at, on a port that is known beforehand; nil when it can.
     var listeningFault: String? {
-        if port == 0 { return "has port 0, which nobody can dial; choose 1 to 65535" }
+        if port == 0 { return "has port 0, which is not a fixed port; choose 1 to 65535" }
         return hasWellFormedHost ? nil : "has no IPv4 address, [IPv6 address] or DNS name before the port"
     }
 

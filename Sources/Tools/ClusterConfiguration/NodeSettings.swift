@@ -14,7 +14,8 @@ package struct NodeSettings {
     /// The node of that name in a cluster.yaml.
     package init(file path: String, node name: String, overrides: SettingOverrides) throws(ConfigurationErrors) {
         if let peers = overrides["peers"] {
-            throw ConfigurationErrors(peers.source, "a list of peers cannot go with \(path), which lists the nodes")
+            throw ConfigurationErrors(
+                peers.source, "a list of peers cannot be combined with \(path), which lists the nodes")
         }
         try self.init(bytes: try ConfigurationFile.read(path), fileName: path, node: name, overrides) { _, _ in }
     }

@@ -14,14 +14,14 @@ package struct PeerList {
         source = value.source
         for item in value.items() {
             guard let address = Address(item.lowercased(), defaultPort: Self.usualPort) else {
-                throw ConfigurationErrors(source, "\(quoted(item)) is no address; write host1:9876;host2:9876")
+                throw ConfigurationErrors(source, "\(quoted(item)) is not a valid address; write host1:9876;host2:9876")
             }
             if let fault = address.dialingFault(for: "the other nodes") {
                 throw ConfigurationErrors(source, "\(quoted(item)) \(fault)")
             }
             if !nodes.contains(where: { $0.address == address }) { nodes.append((Self.name(of: address), address)) }
         }
-        if nodes.isEmpty { throw ConfigurationErrors(source, "the list names no node") }
+        if nodes.isEmpty { throw ConfigurationErrors(source, "the list is empty") }
     }
 
     /// The same from the words of a command line.

@@ -37,10 +37,10 @@ package struct SettingOverrides {
         guard Self.names.contains(name) else {
             let hint =
                 name == "gossip.key"
-                ? "a key here could be read by others; use gossip.keyFile or the variable HEARSAY_GOSSIP_KEY"
+                ? "other users could read a key given here; use gossip.keyFile or the variable HEARSAY_GOSSIP_KEY"
                 : nearestName(to: name, among: Self.names).map { "did you mean \($0)?" }
                     ?? "hearsay check lists all settings"
-            throw ConfigurationErrors(source, "\(quoted(name)) is no setting; \(hint)")
+            throw ConfigurationErrors(source, "\(quoted(name)) is not a known setting; \(hint)")
         }
         let (key, text) = (Self.aliases[name] ?? name, unquoted(text))
         // Templates leave variables empty to mean "not set". That must not open what they were meant to close.
@@ -59,7 +59,7 @@ package struct SettingOverrides {
                 continue
             }
             if let other = own[Self.aliases[name] ?? name], !unquoted(text).isEmpty {
-                throw ConfigurationErrors(variable, "\(other.source) is set too, and means the same; set only one")
+                throw ConfigurationErrors(variable, "\(other.source) is also set and means the same; set only one")
             }
             let isKey = variable == keyVariable && !unquoted(text).isEmpty
             try own.add(name, isKey ? GossipConfiguration.keyVariable : text, source: variable)
@@ -94,7 +94,7 @@ package struct SettingOverrides {
         let slip = known.first { isSlip(variable, of: $0) }
         guard isInSection || slip != nil else { return }
         let meant = slip ?? nearestName(to: variable, among: known)
-        let message = "this is no setting" + (meant.map { "; did you mean \($0)?" } ?? "")
+        let message = "this is not a known setting" + (meant.map { "; did you mean \($0)?" } ?? "")
         let guards = ["HEARSAY_ACCESS_", "HEARSAY_TLS_", "HEARSAY_GOSSIP_ALLOW", "HEARSAY_NODES_BIND"]
         if guards.contains(where: (slip ?? variable).hasPrefix) { throw ConfigurationErrors(variable, message) }
         notices.append("\(variable): \(message)")

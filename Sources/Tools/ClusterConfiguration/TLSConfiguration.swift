@@ -61,10 +61,10 @@ extension TLSConfiguration {
         }
         for (given, missing) in [(Key.certificate, Key.privateKey), (.privateKey, .certificate)]
         where reader.isGiven(given) && !reader.isGiven(missing) {
-            reader.report(given, "needs \(missing.rawValue) beside it")
+            reader.report(given, "also needs \(missing.rawValue)")
         }
         if passwordFile != nil, !reader.isGiven(.privateKey) {
-            reader.report(.passwordFile, "needs certificate and privateKey beside it")
+            reader.report(.passwordFile, "also needs certificate and privateKey")
         }
         if authority == nil, clientCertificates != .none {
             reader.remark(.clientCertificates, "accepts any certificate, because tls.authority is not set")

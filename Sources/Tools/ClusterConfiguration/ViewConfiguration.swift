@@ -56,7 +56,7 @@ public struct ViewConfiguration: Hashable, Sendable {
         let highest = nodes.map { Int($0.listen.port) }.max() ?? 0
         portOffset = reader.integer(.portOffset, in: 1...max(1, 65_535 - highest), default: 0)
         if reader.isGiven(.port) == reader.isGiven(.portOffset) {
-            reader.report(.port, "give either port, or portOffset from each node's own port")
+            reader.report(.port, "give either port, or portOffset (relative to each node's own port)")
             return nil
         }
         if !reader.isGiven(.addresses), !reader.isGiven(.default), !reader.hasUnknownKeys {
@@ -82,7 +82,7 @@ public struct ViewConfiguration: Hashable, Sendable {
                 continue
             }
             guard case .scalar(let text, _) = entry.value.content, let address = Address(text) else {
-                report("\(entry.value.kind) is no address; write host:port")
+                report("\(entry.value.kind) is not a valid address; write host:port")
                 continue
             }
             if let fault = address.dialingFault(for: "clients") { report("\(quoted(text)) \(fault)") }
@@ -99,7 +99,9 @@ public struct ViewConfiguration: Hashable, Sendable {
             name: "broker", id: 0, advertised: "10.0.0.1:10911")
         let isBalanced = text.count { $0 == "{" } == text.count { $0 == "}" }
         guard isBalanced, let example, example.dialingFault(for: "clients") == nil else {
-            reader.report(.default, "\(quoted(text)) gives no host:port; it may use {name}, {id}, {host} and {port}")
+            reader.report(
+                .default,
+                "\(quoted(text)) does not expand to a valid host:port; it may use {name}, {id}, {host} and {port}")
             return nil
         }
         return text

@@ -78,7 +78,7 @@ struct YAMLParser: ~Copyable {
             switch try next() {
             case .streamEnd: return root
             case .streamStart, .documentEnd: continue
-            case .documentStart where root != nil: throw failure("a second document: one file holds one")
+            case .documentStart where root != nil: throw failure("only one YAML document is allowed in the file")
             default: root = try node(try next(), depth: 1)
             }
         }
@@ -137,7 +137,7 @@ struct YAMLParser: ~Copyable {
             let sources = if case .sequence(let items) = entry.value.content { items } else { [entry.value] }
             for source in sources {
                 guard case .mapping(let inherited) = source.content else {
-                    throw YAMLSyntaxError(line: entry.line, message: "<< merges mappings, not \(source.kind)")
+                    throw YAMLSyntaxError(line: entry.line, message: "<< can merge only mappings, not \(source.kind)")
                 }
                 result += inherited.filter { keys.insert($0.key).inserted }
             }
@@ -159,7 +159,9 @@ struct YAMLParser: ~Copyable {
         while true {
             let event = try next()
             if case .mappingEnd = event { return entries }
-            guard case .scalar(let key, _) = event else { throw failure("a key must be a word" + Self.quotesHint) }
+            guard case .scalar(let key, _) = event else {
+                throw failure("a key must be a single value" + Self.quotesHint)
+            }
             try grow(by: Size(bytes: key.utf8.count), at: depth)
             let keyLine = line
             entries.append(YAMLEntry(key: key, line: keyLine, value: try node(try next(), depth: depth + 1)))
@@ -206,7 +208,7 @@ struct YAMLParser: ~Copyable {
     private static let quotesHint = "; text that begins with one of * & ! % @ ` : [ { or contains \": \" needs quotes"
 
     private func refuseTag(_ tag: UnsafeMutablePointer<yaml_char_t>?) throws(YAMLSyntaxError) {
-        if tag != nil { throw failure("a tag (!name): types follow from the keys" + Self.quotesHint) }
+        if tag != nil { throw failure("YAML tags (!name) are not supported" + Self.quotesHint) }
     }
 
     private func failure(_ message: String) -> YAMLSyntaxError { YAMLSyntaxError(line: line, message: message) }
@@ -217,14 +219,14 @@ struct YAMLParser: ~Copyable {
         let problem = error.problem.map { String(cString: $0) } ?? "not enough memory"
         if error.error == YAML_READER_ERROR {
             let line = 1 + input.prefix(error.problem_offset).count { $0 == 0x0A }
-            return YAMLSyntaxError(line: line, message: "not UTF-8 text: \(problem)")
+            return YAMLSyntaxError(line: line, message: "not valid UTF-8: \(problem)")
         }
         let position = error.problem_mark
-        var message = "not YAML: \(problem)"
+        var message = "not valid YAML: \(problem)"
         if let context = error.context { message += " (\(String(cString: context)))" }
         if position.index < input.count, input[position.index] == 0x09 { message += "; indent with spaces, not tabs" }
         if let address = bareIPv6Address(before: position.line) {
-            message += "; \(address) needs quotes, for a bracket begins a list: \"\(address)\""
+            message += "; \(address) needs quotes, because a bracket begins a list: \"\(address)\""
         } else if mayNeedQuotes(line: position.line)
             || error.context != nil && mayNeedQuotes(line: error.context_mark.line)
         {

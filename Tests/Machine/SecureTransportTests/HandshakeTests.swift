@@ -245,7 +245,7 @@ private func expectGreeting(_ meeting: Meeting, sourceLocation: SourceLocation =
         #expect(one.client.opened == 0 && one.server.opened == 0)
         let other = try Meeting(keys(1), certificates)
         #expect(other.server.failure == .noKeyOffered)
-        #expect(other.client.failure == .certificateRefused("handshake failure; perhaps it has pre-shared keys"))
+        #expect(other.client.failure == .certificateRefused("handshake failure; the peer may be using pre-shared keys"))
         #expect(other.client.opened == 0 && other.server.opened == 0)
     }
 

@@ -69,8 +69,8 @@ private func bytes(_ digits: String) -> [UInt8] {
             ("777777777777777777777777777777", "there are 30 digits"),
             (String(repeating: "7", count: 2050), "there are 2050 digits"),
             ("7777777777777777\n7777777777777777", "there is more than one line"),
-            ("7777777777777777 7777777777777777", "there is something else than digits"),
-            ("0x777777777777777777777777777777777", "there is something else than digits"),
+            ("7777777777777777 7777777777777777", "there are characters other than hexadecimal digits"),
+            ("0x777777777777777777777777777777777", "there are characters other than hexadecimal digits"),
         ])
     func refusesOtherFiles(content: String, reason: String) {
         #expect {
@@ -164,16 +164,18 @@ private func bytes(_ digits: String) -> [UInt8] {
             }
             #expect(error?.description == text)
         }
-        expect("ns-1.pem: there is no certificate in it (PEM expected)") { $0.certificate.bytes = [1, 2, 3] }
-        expect("ns-1.pem: there is no certificate in it (PEM expected)") { $0.certificate.bytes = [] }
-        expect("ns-1.pem: a certificate in it cannot be read (PEM expected)") { $0.certificate.bytes.removeLast(60) }
-        expect("ns-1.key: there is no private key in it that can be read (PEM without a password expected)") {
+        expect("ns-1.pem: the file contains no certificate (PEM expected)") { $0.certificate.bytes = [1, 2, 3] }
+        expect("ns-1.pem: the file contains no certificate (PEM expected)") { $0.certificate.bytes = [] }
+        expect("ns-1.pem: a certificate in the file cannot be read (PEM expected)") {
+            $0.certificate.bytes.removeLast(60)
+        }
+        expect("ns-1.key: the file contains no readable private key (PEM without a password expected)") {
             $0.privateKey.bytes = good.certificate.bytes
         }
-        expect("ns-1.key: it is not the key of the certificate in ns-1.pem") {
+        expect("ns-1.key: the key does not match the certificate in ns-1.pem") {
             $0.privateKey.bytes = authority.issue("ns-2").privateKey.bytes
         }
-        expect("authority.pem: there is no certificate in it (PEM expected)") { $0.authority.bytes = [] }
+        expect("authority.pem: the file contains no certificate (PEM expected)") { $0.authority.bytes = [] }
         // A chain in the file is fine.
         var chain = good
         chain.certificate.bytes += authority.file.bytes

@@ -180,7 +180,8 @@ import Testing
         #expect(refused.accessKey == "reader")
         #expect(
             refused.remark
-                == "the account has not got the class administer: see its admin and classes in access.accountsFile")
+                == "the account is not permitted to send administer requests: see its admin and classes in access.accountsFile"
+        )
     }
 
     @Test func anAccountFromElsewhere() throws {

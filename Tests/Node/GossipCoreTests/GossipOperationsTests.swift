@@ -149,7 +149,7 @@ struct GossipOperationsTests {
         cluster.run(.seconds(60))
         #expect(values(cluster) == [expected, old, old])
         let shown = a.core.status(tables: a.tables, now: cluster.clock(a)).divergences
-        #expect(shown.contains { $0.isReported && $0.text.contains("value has no stamp") })
+        #expect(shown.contains { $0.isReported && $0.text.contains("value has no timestamp") })
         cluster.put("decided", at: "k", cluster["b"])
         cluster.run(.seconds(5))
         #expect(values(cluster) == Array(repeating: ["n/k": "decided", "n/l": "same"], count: 3))

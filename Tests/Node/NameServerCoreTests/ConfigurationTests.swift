@@ -196,17 +196,17 @@ import Testing
     @Test(
         "If any value is wrong nothing changes",
         arguments: [
-            ("listenPort=abc", "listenPort=abc is no whole number of 32 bits"),
-            ("serverWorkerThreads=14\u{20}", "serverWorkerThreads=14  is no whole number of 32 bits"),
+            ("listenPort=abc", "listenPort=abc is not a 32-bit integer"),
+            ("serverWorkerThreads=14\u{20}", "serverWorkerThreads=14  is not a 32-bit integer"),
             (
                 "scanNotActiveBrokerInterval=9223372036854775808",
-                "scanNotActiveBrokerInterval=9223372036854775808 is no whole number of 64 bits"
+                "scanNotActiveBrokerInterval=9223372036854775808 is not a 64-bit integer"
             ),
             ("clusterTest=true\u{20}", "clusterTest=true  is neither true nor false"),
             ("enableTopicList=", "enableTopicList= is neither true nor false"),
             (
                 "waitSecondsForService=\(String(repeating: "9", count: 1_000))",
-                "waitSecondsForService=\(String(repeating: "9", count: 40)) is no whole number of 32 bits"
+                "waitSecondsForService=\(String(repeating: "9", count: 40)) is not a 32-bit integer"
             ),
         ])
     func isAllOrNothing(line: String, fault: String) {
@@ -244,17 +244,17 @@ import Testing
         arguments: [
             (
                 "waitSecondsForService=7\norderMessageEnable=true\n", 0,
-                "until this node ends; to keep it, set nameserver.orderMessageEnable, nameserver.waitSecondsForService in c.yaml"
+                "in effect until this node stops; to keep it, set nameserver.orderMessageEnable, nameserver.waitSecondsForService in c.yaml"
             ),
             ("waitSecondsForService=45\n", 0, nil),
-            ("serverWorkerThreads=9\n", 0, "without effect at this server: serverWorkerThreads"),
+            ("serverWorkerThreads=9\n", 0, "no effect on this server: serverWorkerThreads"),
             (
                 "waitSecondsForService=7\nlistenPort=1\n", 1,
-                "listenPort would count after a restart, and this change ends with the node: set nodes.listen in c.yaml; nothing changed"
+                "listenPort would take effect only after a restart, but this node does not store the change: set nodes.listen in c.yaml; nothing changed"
             ),
             (
                 "serverSocketBacklog=1\n", 1,
-                "serverSocketBacklog would count after a restart, and this change ends with the node: c.yaml has no key for it; "
+                "serverSocketBacklog would take effect only after a restart, but this node does not store the change: c.yaml has no key for it; "
                     + "nothing changed"
             ),
         ] as [(String, Int64, String?)])

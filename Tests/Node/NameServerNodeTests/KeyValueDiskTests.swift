@@ -95,7 +95,7 @@ import Testing
         for code in [RequestCode.putKVConfig, RequestCode.deleteKVConfig] {
             let refusal = nodes.call(code, "k", "2", at: 0)
             #expect(refusal?.code == 1)
-            #expect(refusal?.remark?.contains("not in force") == true && refusal?.remark?.contains("ENOSPC") == true)
+            #expect(refusal?.remark?.contains("was not applied") == true && refusal?.remark?.contains("ENOSPC") == true)
         }
         #expect(nodes.value("k", at: 0) == "1")
         #expect(nodes.put("l", "3", at: 1) == 0)

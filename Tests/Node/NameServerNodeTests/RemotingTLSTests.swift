@@ -123,6 +123,6 @@ import Testing
         try stage.write(stage.authority.issue("ns-1"))
         try stage.write(stage.authority.issue("ns-1"), certificate: false)
         let error = #expect(throws: TestSupportError.self) { try stage.start() }
-        #expect(String(describing: error).contains("it is not the key of the certificate"))
+        #expect(String(describing: error).contains("the key does not match the certificate"))
     }
 }

@@ -150,8 +150,8 @@ import Testing
         }
         world.run()
         #expect(reasons["no master"] == "topic T has a route but no usable queue")
-        #expect(reasons["no route"] == "no route of topic U")
-        #expect(reasons["no topic"] == "limit reached: a topic has at least 1 byte")
+        #expect(reasons["no route"] == "no route for topic U")
+        #expect(reasons["no topic"] == "limit reached: the topic name is empty")
         #expect(reasons["too large"] == "limit reached: 4194304 bytes of body")
     }
 

@@ -46,16 +46,16 @@ import Testing
     @Test(arguments: [
         (#"{"x":1,"colour":"red""#, 21, "the text ends too early at byte 21"),
         (#"{"x":1 "colour":"red"}"#, 7, "expected a comma at byte 7"),
-        (#"{"x":"1","colour":"red"}"#, 5, "a number should be here"),
-        (#"{"x":1e999,"colour":"red"}"#, 5, "a number should be here"),
-        (#"{"x":{},"colour":"red"}"#, 5, "a number should be here"),
-        (#"{"x":1,"name":2,"colour":"red"}"#, 14, "a text should be here"),
-        (#"{"x":1,"x":2,"colour":"red"}"#, 11, "the key \"x\" is there twice"),
+        (#"{"x":"1","colour":"red"}"#, 5, "expected a number"),
+        (#"{"x":1e999,"colour":"red"}"#, 5, "expected a number"),
+        (#"{"x":{},"colour":"red"}"#, 5, "expected a number"),
+        (#"{"x":1,"name":2,"colour":"red"}"#, 14, "expected a string"),
+        (#"{"x":1,"x":2,"colour":"red"}"#, 11, "duplicate key \"x\""),
         (#"{"x":1}"#, 0, "\"colour\" is missing"),
-        (#"[{"x":1,"colour":"red"}]"#, 0, "an object should be here"),
+        (#"[{"x":1,"colour":"red"}]"#, 0, "expected an object"),
         (
             "{\"x\":1,\"name\":\"a\tb\",\"colour\":\"red\"}", 14,
-            "a string holds a control character; it must be escaped"
+            "a string contains an unescaped control character"
         ),
     ])
     func tellsWhatIsWrongAndWhere(_ text: String, _ offset: Int, _ reason: String) {

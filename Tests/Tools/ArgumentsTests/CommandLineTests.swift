@@ -35,10 +35,10 @@ import Testing
         ("send --count -3", "Missing value for '--count <count>'"), ("send -c", "Missing value for '-c <count>'"),
         ("send --into --count 3", "Missing value for '--into <into>'"),
         ("send --count x", "The value 'x' is invalid for '--count <count>'; write a whole number"),
-        ("send blue", "The value 'blue' is invalid for '<colour>'. It is one of red, green"),
+        ("send blue", "The value 'blue' is invalid for '<colour>'. It must be one of red, green"),
         (
             "send --speed Fast",
-            "The value 'Fast' is invalid for '--speed <speed>'. Did you mean 'fast'? It is one of slow, fast"
+            "The value 'Fast' is invalid for '--speed <speed>'. Did you mean 'fast'? It must be one of slow, fast"
         ),
         ("send --is-quiet=yes", "'--is-quiet' takes no value, but 'yes' was given"),
         ("send --cuont 3", "Unknown option '--cuont'. Did you mean '--count'?"),
@@ -53,7 +53,7 @@ import Testing
         ("fetch -x", "Unexpected argument 'fetch'. Did you mean 'store get'?"),
         ("store get", "Missing expected argument '<key>'"), ("store get a b", "Unexpected argument 'b'"),
         ("store add", "Missing expected argument '<files> ...'"), ("store help get", "Unexpected argument 'help'"),
-        ("--generate-completion-script tcsh", "--generate-completion-script 'tcsh' is none of bash, zsh, fish"),
+        ("--generate-completion-script tcsh", "--generate-completion-script 'tcsh' is not one of bash, zsh, fish"),
     ])
     func whatMeansNothingIsRefusedWithTheReason(line: String, reason: String) throws {
         guard case .refuse(let text) = Tool.request(line.words) else {

@@ -37,7 +37,7 @@ import Testing
     @Test(
         .enabled(if: FileManager.default.isExecutableFile(atPath: "/usr/bin/fish"), "fish is not installed"),
         arguments: [
-            ("hearsay serve --log-f", "--log-format\tHow log lines look."),
+            ("hearsay serve --log-f", "--log-format\tThe log format."),
             ("hearsay admin kv d", "delete\tDelete a key."),
             ("hearsay serve --log-format=j", "--log-format=json"), ("hearsay check clu", "cluster one.yaml"),
         ])

@@ -50,10 +50,10 @@ private let node = "nodes: [{name: a, listen: '10.0.0.1:1'}]\n"
     @Test(arguments: [
         WrongFile(
             "accounts without a file", node + "access:\n  lookup: {accounts: true}\n",
-            "c.yaml:3: access.lookup.accounts: true needs access.accountsFile, the file of those who can sign"),
+            "c.yaml:3: access.lookup.accounts: true needs access.accountsFile, which lists the accounts"),
         WrongFile(
             "no network", node + "access: {administer: {networks: [10.0.0.1/8]}}\n",
-            "c.yaml:2: access.administer.networks: '10.0.0.1/8' is no block of addresses; write address/prefix with no bits "
+            "c.yaml:2: access.administer.networks: '10.0.0.1/8' is not a valid network; write address/prefix with no bits "
                 + "set beyond the prefix, as in 10.0.0.0/8, fd00::/8 or 10.0.0.5/32"),
         WrongFile(
             "misspelt", node + "access: {admin: {}, register: {network: []}}\n",
@@ -69,32 +69,32 @@ private let node = "nodes: [{name: a, listen: '10.0.0.1:1'}]\n"
             (
                 "\n",
                 [
-                    "etc/c.yaml:1: access.register is open to everybody without accounts, and node a listens at 10.0.0.1:1: "
-                        + "whoever reaches it can register brokers and unregister others, and change topics, key-values and write "
+                    "etc/c.yaml:1: access.register is open to everybody without accounts, and node a listens on 10.0.0.1:1: "
+                        + "anyone who can reach it can register and unregister brokers, and change topics, key-values and write "
                         + "permissions"
                 ]
             ),
             (
                 "access:\n  register: {networks: [10.0.0.0/8]}\n  administer: {networks: [127.0.0.0/8, '::1/128']}\n",
                 [
-                    "etc/c.yaml:4: access.administer lets nobody beyond this machine administer, and node a listens at 10.0.0.1:1: "
-                        + "mqadmin and dashboards elsewhere get code 16, and a topic that deleteTopic took from the brokers stays in "
-                        + "the routes. Without access.administer, topics, key-values and write permissions are changed from where "
-                        + "brokers register"
+                    "etc/c.yaml:4: access.administer allows administration only from this host, and node a listens on 10.0.0.1:1: "
+                        + "mqadmin and dashboards on other hosts get code 16, and a topic that deleteTopic removed from the brokers stays in "
+                        + "the routes. Without access.administer, topics, key-values and write permissions can be changed from wherever "
+                        + "brokers may register"
                 ]
             ),
             (
                 "access:\n  register: {networks: [10.0.0.0/8]}\n  administer: {networks: [10.0.0.0/8]}\n",
                 [
-                    "etc/c.yaml:4: access.administer is open to 10.0.0.0/8 without accounts, and node a listens at 10.0.0.1:1: "
-                        + "whoever is there can wipe permissions, delete topics and change settings"
+                    "etc/c.yaml:4: access.administer is open to 10.0.0.0/8 without accounts, and node a listens on 10.0.0.1:1: "
+                        + "anyone in these networks can wipe permissions, delete topics and change settings"
                 ]
             ),
             (
                 "access: {accountsFile: a, register: {accounts: true}, administer: {networks: [10.0.0.0/8], accounts: true}}\n",
                 [
-                    "etc/c.yaml:2: access.register.accounts shuts out brokers of RocketMQ 4.9 and older, which never sign "
-                        + "registrations: let them in by network instead (access.register.networks)"
+                    "etc/c.yaml:2: access.register.accounts rejects brokers of RocketMQ 4.9 and older, which never sign "
+                        + "registrations: allow them by network instead (access.register.networks)"
                 ]
             ),
         ] as [(String, [String])])
@@ -199,8 +199,8 @@ private let node = "nodes: [{name: a, listen: '10.0.0.1:1'}]\n"
             (
                 "accounts:\n  - accessKey: ''\n    secretKey: secret\n",
                 [
-                    "a.yaml:2: accounts.accessKey: must be a text of 1 to 255 bytes",
-                    "a.yaml:3: accounts.secretKey: must be a text of 7 to 255 bytes",
+                    "a.yaml:2: accounts.accessKey: must be a string of 1 to 255 bytes",
+                    "a.yaml:3: accounts.secretKey: must be a string of 7 to 255 bytes",
                 ]
             ),
             (
@@ -210,17 +210,20 @@ private let node = "nodes: [{name: a, listen: '10.0.0.1:1'}]\n"
             (
                 "accounts: [{accessKey: a, secretKey: 12345678, admin: 1, classes: [admin], netwerks: []}]\n",
                 [
-                    "a.yaml:1: accounts.admin: '1' is no boolean; write true or false",
-                    "a.yaml:1: accounts.classes: 'admin' is none of lookup, register, administer; did you mean 'administer'?",
+                    "a.yaml:1: accounts.admin: '1' is not a valid boolean; write true or false",
+                    "a.yaml:1: accounts.classes: 'admin' is not one of lookup, register, administer; did you mean 'administer'?",
                     "a.yaml:1: unknown key 'netwerks' in accounts; did you mean 'networks'?",
                 ]
             ),
             (
                 "accounts: [{accessKey: a, secretKey: 12345678, admin: true, classes: [lookup]}]\n",
-                ["a.yaml:1: accounts.classes: admin: true is all classes; leave one of the two out"]
+                ["a.yaml:1: accounts.classes: admin: true already includes all classes; remove admin or classes"]
             ),
             ("account: []\n", ["a.yaml:1: unknown key 'account' in the file; did you mean 'accounts'?"]),
-            ("accounts: [\n", ["a.yaml:2: not YAML: did not find expected node content (while parsing a flow node)"]),
+            (
+                "accounts: [\n",
+                ["a.yaml:2: not valid YAML: did not find expected node content (while parsing a flow node)"]
+            ),
         ] as [(String, [String])])
     func isExplained(text: String, messages: [String]) { #expect(faults(text) == messages) }
 

@@ -58,7 +58,7 @@ import Testing
         "gossip: {preSharedKeys: ['{{ key }}']}", "tls: {certificate: <path>, privateKey: b}",
     ])
     func aPlaceholderInAPathIsReported(text: String) throws {
-        #expect(try parse(text).notices.map { $0.message.hasSuffix("is taken letter by letter") } == [true])
+        #expect(try parse(text).notices.map { $0.message.hasSuffix("is used literally, without expansion") } == [true])
     }
 
     @Test(arguments: [RequestClass.lookup, .register, .administer]) func aListWithoutEntriesAllowsNobody(

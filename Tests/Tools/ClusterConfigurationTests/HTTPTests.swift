@@ -55,15 +55,15 @@ struct HTTPTests {
         ),
         (
             "nodes: [{name: a, listen: 'h:1', http: 'h:0'}]",
-            "c.yaml:1: nodes.http: 'h:0' has port 0, which nobody can dial; choose 1 to 65535"
+            "c.yaml:1: nodes.http: 'h:0' has port 0, which is not a fixed port; choose 1 to 65535"
         ),
         (
             "nodes: [{name: a, listen: 'h:1', http: 80}]",
-            "c.yaml:1: nodes.http: '80' is no address; write host:port, as in 127.0.0.1:9876"
+            "c.yaml:1: nodes.http: '80' is not a valid address; write host:port, as in 127.0.0.1:9876"
         ),
         (
             "nodes: [{name: a, listen: 'h:1'}]\nhttp: {connections: 8, eventStreams: 9}",
-            "c.yaml:2: http.eventStreams: 9 must not be more than http.connections (8), among which they count"
+            "c.yaml:2: http.eventStreams: 9 must not be more than http.connections (8), which includes them"
         ),
         (
             "nodes: [{name: a, listen: 'h:1'}]\nhttp: {requestsPerSecond: 0}",
@@ -75,11 +75,11 @@ struct HTTPTests {
         ),
         (
             "nodes: [{name: a, listen: 'h:1'}]\nhttp: {hosts: ['ns1.example:80']}",
-            "c.yaml:2: http.hosts: 'ns1.example:80' is no host name; write one without port, as in ns1.example, or * for every name"
+            "c.yaml:2: http.hosts: 'ns1.example:80' is not a valid host name; use a name without a port, such as ns1.example, or * for every name"
         ),
         (
             "nodes: [{name: a, listen: 'h:1'}]\nhttp: {hosts: ['*.example']}",
-            "c.yaml:2: http.hosts: '*.example' is no host name; write one without port, as in ns1.example, or * for every name"
+            "c.yaml:2: http.hosts: '*.example' is not a valid host name; use a name without a port, such as ns1.example, or * for every name"
         ),
     ]
 

@@ -44,17 +44,20 @@ import Testing
     }
 
     @Test(arguments: [
-        (["HEARSAY_GOSSIP_PERIOD": "soon"], "HEARSAY_GOSSIP_PERIOD: gossip.period: 'soon' is no duration"),
+        (["HEARSAY_GOSSIP_PERIOD": "soon"], "HEARSAY_GOSSIP_PERIOD: gossip.period: 'soon' is not a valid duration"),
         (["HEARSAY_TLS_MODE": ""], "HEARSAY_TLS_MODE: tls.mode: must be a single value"),
-        (["HEARSAY_TLS_MOD": "enforcing"], "HEARSAY_TLS_MOD: this is no setting; did you mean HEARSAY_TLS_MODE?"),
+        (
+            ["HEARSAY_TLS_MOD": "enforcing"],
+            "HEARSAY_TLS_MOD: this is not a known setting; did you mean HEARSAY_TLS_MODE?"
+        ),
         (
             ["HEARSAY_GOSSIP_KEY": "01", "HEARSAY_GOSSIP_KEY_FILE": "a"],
-            "HEARSAY_GOSSIP_KEY_FILE: HEARSAY_GOSSIP_KEY is set too"
+            "HEARSAY_GOSSIP_KEY_FILE: HEARSAY_GOSSIP_KEY is also set"
         ),
-        (["HEARSAY_PEERS": "a:1;b:x"], "HEARSAY_PEERS: 'b:x' is no address"),
-        (["HEARSAY_PEERS": "0.0.0.0:9876"], "HEARSAY_PEERS: '0.0.0.0:9876' is every address"),
-        (["HEARSAY_PEERS": ";"], "HEARSAY_PEERS: the list names no node"),
-        (["HEARSAY_PEERS": "a;b"], "HEARSAY_PEERS: gossip.preSharedKeys: is needed"),
+        (["HEARSAY_PEERS": "a:1;b:x"], "HEARSAY_PEERS: 'b:x' is not a valid address"),
+        (["HEARSAY_PEERS": "0.0.0.0:9876"], "HEARSAY_PEERS: '0.0.0.0:9876' is a wildcard address"),
+        (["HEARSAY_PEERS": ";"], "HEARSAY_PEERS: the list is empty"),
+        (["HEARSAY_PEERS": "a;b"], "HEARSAY_PEERS: gossip.preSharedKeys: is required"),
         (["HEARSAY_PEERS": "127.0.0.1:9876;127.0.0.1:9877"], "HEARSAY_PEERS: nodes.gossip: address 127.0.0.1:9877"),
     ]) func aMistakeNamesItsVariable(variables: [String: String], message: String) {
         let error = #expect(throws: ConfigurationErrors.self) { try Self.read(variables) }
@@ -72,7 +75,7 @@ import Testing
         ])
         #expect(overrides.values.isEmpty && overrides.notices.isEmpty)
         try overrides.add(environment: ["HEARSAY_PEER": "a"])
-        #expect(overrides.notices == ["HEARSAY_PEER: this is no setting; did you mean HEARSAY_PEERS?"])
+        #expect(overrides.notices == ["HEARSAY_PEER: this is not a known setting; did you mean HEARSAY_PEERS?"])
     }
 
     @Test func overridesReplaceTheFileForOneNode() throws {

@@ -10,33 +10,34 @@ struct SyntaxTests {
     @Test(arguments: [
         WrongFile(
             "a tab", "a:\n\t- b\n",
-            "c.yaml:2: not YAML: found character that cannot start any token (while scanning for the next token); "
+            "c.yaml:2: not valid YAML: found character that cannot start any token (while scanning for the next token); "
                 + "indent with spaces, not tabs"),
         WrongFile(
             "an open list", "a: [1\n",
-            "c.yaml:2: not YAML: did not find expected ',' or ']' (while parsing a flow sequence)" + quotesHint),
+            "c.yaml:2: not valid YAML: did not find expected ',' or ']' (while parsing a flow sequence)" + quotesHint),
         WrongFile(
-            "two colons", "a: b: c\n", "c.yaml:1: not YAML: mapping values are not allowed in this context" + quotesHint
+            "two colons", "a: b: c\n",
+            "c.yaml:1: not valid YAML: mapping values are not allowed in this context" + quotesHint
         ),
         WrongFile(
             "an open quote", "a: 'b\n",
-            "c.yaml:2: not YAML: found unexpected end of stream (while scanning a quoted scalar)"),
+            "c.yaml:2: not valid YAML: found unexpected end of stream (while scanning a quoted scalar)"),
         WrongFile(
             "an alias", "a: &x 1\nb: *y\n", "c.yaml:2: an alias (*name) without an anchor before it" + quotesHint),
-        WrongFile("a standard tag", "a: !!int 1\n", "c.yaml:1: a tag (!name): types follow from the keys" + quotesHint),
+        WrongFile("a standard tag", "a: !!int 1\n", "c.yaml:1: YAML tags (!name) are not supported" + quotesHint),
         WrongFile(
-            "a tag of one's own", "a: !mine {}\n", "c.yaml:1: a tag (!name): types follow from the keys" + quotesHint),
+            "a tag of one's own", "a: !mine {}\n", "c.yaml:1: YAML tags (!name) are not supported" + quotesHint),
         WrongFile(
-            "a second document", "a: 1\n---\nb: 2\n", "c.yaml:2: a second document: one file holds one"),
+            "a second document", "a: 1\n---\nb: 2\n", "c.yaml:2: only one YAML document is allowed in the file"),
         WrongFile(
             "an IPv6 address without quotes in a list", "nodes: [{name: a, listen: [::1]:9876}]\n",
-            "c.yaml:1: not YAML: did not find expected node content (while parsing a flow node); "
-                + "[::1]:9876 needs quotes, for a bracket begins a list: \"[::1]:9876\""),
+            "c.yaml:1: not valid YAML: did not find expected node content (while parsing a flow node); "
+                + "[::1]:9876 needs quotes, because a bracket begins a list: \"[::1]:9876\""),
         WrongFile(
             "an IPv6 address without quotes", "nodes:\n  - name: a\n    listen: [fd00::3]:9876\n",
-            "c.yaml:3: not YAML: did not find expected key (while parsing a block mapping); "
-                + "[fd00::3]:9876 needs quotes, for a bracket begins a list: \"[fd00::3]:9876\""),
-        WrongFile("a list as a key", "? [a]\n: 1\n", "c.yaml:1: a key must be a word" + quotesHint),
+            "c.yaml:3: not valid YAML: did not find expected key (while parsing a block mapping); "
+                + "[fd00::3]:9876 needs quotes, because a bracket begins a list: \"[fd00::3]:9876\""),
+        WrongFile("a list as a key", "? [a]\n: 1\n", "c.yaml:1: a key must be a single value" + quotesHint),
     ])
     func isExplained(_ file: WrongFile) {
         #expect(faults(file.text) == file.messages)
@@ -55,7 +56,7 @@ struct SyntaxTests {
         let bytes = Array("a: 1\nb: 2\nc: ".utf8) + [0xFF, 0x0A]
         #expect(
             throws: ConfigurationErrors(errors: [
-                .init(file: "c.yaml", line: 3, message: "not UTF-8 text: invalid leading UTF-8 octet")
+                .init(file: "c.yaml", line: 3, message: "not valid UTF-8: invalid leading UTF-8 octet")
             ])
         ) { try ClusterConfiguration.parse(bytes: bytes, fileName: "c.yaml") }
     }

@@ -23,16 +23,16 @@ private let node = "nodes: [{name: a, listen: 'h:1'}]\n"
     @Test(arguments: [
         WrongFile(
             "half a pair", node + "tls: {certificate: a.pem}\n",
-            "c.yaml:2: tls.certificate: needs privateKey beside it"),
+            "c.yaml:2: tls.certificate: also needs privateKey"),
         WrongFile(
             "a password for nothing", node + "tls: {passwordFile: p}\n",
-            "c.yaml:2: tls.passwordFile: needs certificate and privateKey beside it"),
+            "c.yaml:2: tls.passwordFile: also needs certificate and privateKey"),
         WrongFile(
             "an authority for nobody", node + "tls: {authority: ca.pem}\n",
             "c.yaml:2: tls.authority: has no effect with clientCertificates: none; write optional or require"),
         WrongFile(
             "misspelt", node + "tls: {mode: enforce, clientCertificate: none}\n",
-            "c.yaml:2: tls.mode: 'enforce' is none of disabled, permissive, enforcing; did you mean 'enforcing'?",
+            "c.yaml:2: tls.mode: 'enforce' is not one of disabled, permissive, enforcing; did you mean 'enforcing'?",
             "c.yaml:2: unknown key 'clientCertificate' in tls; did you mean 'clientCertificates'?"),
     ])
     func isExplained(_ file: WrongFile) {

@@ -77,15 +77,15 @@ struct WrongFileTests {
         .init("a list as the file", "- a\n", "c.yaml:1: the file must be a mapping (key: value), not a list"),
         .init(
             "RocketMQ's own file", "# mine\n\n listenPort = 1\na=b\n",
-            "c.yaml: this is no cluster.yaml but RocketMQ's own file (key=value): give it to serve with -c"),
+            "c.yaml: this is a RocketMQ properties file (key=value), not a cluster.yaml: pass it to serve with -c"),
         .init(
             "a no-break space", "cluster:\u{A0}\n  name: x\nnodes: []\n",
-            "c.yaml:1: a no-break space stands on this line, as copied from a web page: type the blanks anew",
-            "c.yaml:2: not YAML: mapping values are not allowed in this context"),
+            "c.yaml:1: this line contains a no-break space, probably copied from a web page: replace it with a normal space",
+            "c.yaml:2: not valid YAML: mapping values are not allowed in this context"),
         .init(
             "a web page's frame", "```yaml\nnodes: []\n```\n",
-            "c.yaml:1: ``` belongs to a web page, not to the file: leave this line out",
-            "c.yaml:1: not YAML: found character that cannot start any token (while scanning for the next token)"
+            "c.yaml:1: ``` is a Markdown code fence, not part of the file: remove this line",
+            "c.yaml:1: not valid YAML: found character that cannot start any token (while scanning for the next token)"
                 + quotesHint),
         .init("a word as the file", "hello\n", "c.yaml:1: the file must be a mapping (key: value), not 'hello'"),
         .init(
@@ -116,61 +116,63 @@ struct WrongFileTests {
     static let values: [WrongFile] = [
         .init(
             "a unit that is none", node + "timings:\n  scan: 10sec\n",
-            "c.yaml:3: timings.scan: '10sec' is no duration; write a number and ms, s, m, h or d, as in 10s"),
+            "c.yaml:3: timings.scan: '10sec' is not a valid duration; write a number and ms, s, m, h or d, as in 10s"),
         .init(
             "a decimal comma", node + "timings:\n  expiry: 1,2s\n",
-            "c.yaml:3: timings.expiry: '1,2s' is no duration; write a number and ms, s, m, h or d, as in 2m"),
+            "c.yaml:3: timings.expiry: '1,2s' is not a valid duration; write a number and ms, s, m, h or d, as in 2m"),
         .init(
             "a negative duration", node + "timings:\n  expiry: -1s\n",
-            "c.yaml:3: timings.expiry: '-1s' is no duration; write a number and ms, s, m, h or d, as in 2m"),
+            "c.yaml:3: timings.expiry: '-1s' is not a valid duration; write a number and ms, s, m, h or d, as in 2m"),
         .init(
             "a duration beyond 64 bits", node + "timings:\n  expiry: 99999999999999999d\n",
-            "c.yaml:3: timings.expiry: '99999999999999999d' is no duration; "
+            "c.yaml:3: timings.expiry: '99999999999999999d' is not a valid duration; "
                 + "write a number and ms, s, m, h or d, as in 2m"),
         .init(
             "a duration out of range", node + "timings:\n  scan: 5ms\n",
             "c.yaml:3: timings.scan: 5ms is out of range; 10ms to 1h"),
         .init(
             "an ambiguous size", node + "limits:\n  frameBytes: 16MB\n",
-            "c.yaml:3: limits.frameBytes: '16MB' is no size; write a number and B, KiB, MiB or GiB, as in 16MiB"),
+            "c.yaml:3: limits.frameBytes: '16MB' is not a valid size; write a number and B, KiB, MiB or GiB, as in 16MiB"
+        ),
         .init(
             "a size out of range", node + "limits:\n  frameBytes: 1GiB\n",
             "c.yaml:3: limits.frameBytes: 1GiB is out of range; 64KiB to 64MiB"),
         .init(
             "a word for a number", node + "limits:\n  topics: many\n",
-            "c.yaml:3: limits.topics: 'many' is no whole number"),
+            "c.yaml:3: limits.topics: 'many' is not a valid integer"),
         .init("zero", node + "limits:\n  topics: 0\n", "c.yaml:3: limits.topics: 0 is out of range; 1 to 10000000"),
         .init(
             "no word for a boolean", node + "nameserver:\n  enableTopicList: si\n",
-            "c.yaml:3: nameserver.enableTopicList: 'si' is no boolean; write true or false"),
+            "c.yaml:3: nameserver.enableTopicList: 'si' is not a valid boolean; write true or false"),
         .init(
             "a property out of range", node + "nameserver:\n  waitSecondsForService: 4000\n",
             "c.yaml:3: nameserver.waitSecondsForService: 4000 is out of range; 0 to 3600"),
         .init(
             "an unknown level", node + "log: {level: waning, format: xml}\n",
-            "c.yaml:2: log.format: 'xml' is none of text, json",
-            "c.yaml:2: log.level: 'waning' is none of trace, debug, info, notice, warning, error, critical; "
+            "c.yaml:2: log.format: 'xml' is not one of text, json",
+            "c.yaml:2: log.level: 'waning' is not one of trace, debug, info, notice, warning, error, critical; "
                 + "did you mean 'warning'?"),
         .init(
             "a bad cluster name", node + "cluster: {name: 'a b'}\n",
-            "c.yaml:2: cluster.name: 'a b' is no name; write 1 to 64 letters, digits, '-', '_' or '.', a letter or digit first"
+            "c.yaml:2: cluster.name: 'a b' is not a valid name; write 1 to 64 letters, digits, '-', '_' or '.', a letter or digit first"
         ),
         .init(
             "a node name that climbs out of data/", "nodes: [{name: ../x, listen: 'h:1'}]\n",
-            "c.yaml:1: nodes.name: '../x' is no name; write 1 to 64 letters, digits, '-', '_' or '.', a letter or digit first"
+            "c.yaml:1: nodes.name: '../x' is not a valid name; write 1 to 64 letters, digits, '-', '_' or '.', a letter or digit first"
         ),
         .init(
             "an empty data folder", "nodes: [{name: a, listen: 'h:1', dataDirectory: ''}]\n",
-            "c.yaml:1: nodes.dataDirectory: '' is no path"),
+            "c.yaml:1: nodes.dataDirectory: '' is not a valid path"),
         .init(
             "a port alone", "nodes: [{name: a, listen: 9876}]\n",
-            "c.yaml:1: nodes.listen: '9876' is no address; write host:port, as in 127.0.0.1:9876"),
+            "c.yaml:1: nodes.listen: '9876' is not a valid address; write host:port, as in 127.0.0.1:9876"),
         .init(
             "port 0", "nodes: [{name: a, listen: 'h:0'}]\n",
-            "c.yaml:1: nodes.listen: 'h:0' has port 0, which nobody can dial; choose 1 to 65535"),
+            "c.yaml:1: nodes.listen: 'h:0' has port 0, which cannot be connected to; choose 1 to 65535"),
         .init(
             "every address", "nodes: [{name: a, listen: '0.0.0.0:9876'}]\n",
-            "c.yaml:1: nodes.listen: '0.0.0.0:9876' is every address; name the one that brokers and clients dial"),
+            "c.yaml:1: nodes.listen: '0.0.0.0:9876' is a wildcard address; use the address that brokers and clients connect to"
+        ),
         .init(
             "an octet above 255", "nodes: [{name: a, listen: '127.0.0.256:9876'}]\n",
             "c.yaml:1: nodes.listen: '127.0.0.256:9876' has no IPv4 address, [IPv6 address] or DNS name before the port"
@@ -181,11 +183,11 @@ struct WrongFileTests {
     ]
 
     static let lists: [WrongFile] = [
-        .init("no nodes", "nodes: []\n", "c.yaml:1: nodes: is empty; at least 1 entry"),
+        .init("no nodes", "nodes: []\n", "c.yaml:1: nodes: is empty; at least 1 entry is required"),
         .init("null nodes", "nodes:\n", "c.yaml:1: nodes is missing"),
         .init(
             "65 nodes", "nodes: [\((1...65).map { "{name: n\($0), listen: 'h:\($0)'}" }.joined(separator: ", "))]\n",
-            "c.yaml:1: nodes: has 65 entries; at most 64"),
+            "c.yaml:1: nodes: has 65 entries; at most 64 are allowed"),
         .init("a group without replicas", node + "brokers: [{group: g}]\n", "c.yaml:2: brokers.replicas is missing"),
         .init(
             "an id below 0", node + "brokers: [{group: g, replicas: [{id: -1, listen: 'h:2'}]}]\n",
@@ -194,7 +196,7 @@ struct WrongFileTests {
             "a topic with a dot",
             node
                 + "brokers: [{group: g, replicas: [{id: 0, listen: 'h:2'}], topics: [{name: a.b, readQueues: 0}]}]\n",
-            "c.yaml:2: brokers.topics.name: 'a.b' is no name; write 1 to 127 letters, digits, '-', '_', '%' or '|'",
+            "c.yaml:2: brokers.topics.name: 'a.b' is not a valid name; write 1 to 127 letters, digits, '-', '_', '%' or '|'",
             "c.yaml:2: brokers.topics.readQueues: 0 is out of range; 1 to 1024"),
     ]
 
@@ -238,7 +240,8 @@ struct WrongFileTests {
             "c.yaml:4: timings.expiry: 1200ms must not be shorter than timings.scan (10s)"),
         .init(
             "no room for one answer", node + "limits:\n  unsentBytes: 1MiB\n",
-            "c.yaml:3: limits.unsentBytes: 1MiB must not be less than limits.frameBytes (16MiB), one whole answer"),
+            "c.yaml:3: limits.unsentBytes: 1MiB must not be less than limits.frameBytes (16MiB), the size of the largest response"
+        ),
     ]
 
     /// Faults of all sections come together, in the file's order.

@@ -29,8 +29,9 @@ struct WrongGossipTests {
             "c.yaml:1: unknown key 'gossipmode' in nodes; did you mean 'gossipMode'?"),
         .init(
             "an unknown mode", "nodes: [{name: a, listen: 'h:1', gossipMode: on}]\ngossip: {mode: protected}\n",
-            "c.yaml:1: nodes.gossipMode: 'on' is none of off, observe, protect, replicate",
-            "c.yaml:2: gossip.mode: 'protected' is none of off, observe, protect, replicate; did you mean 'protect'?"),
+            "c.yaml:1: nodes.gossipMode: 'on' is not one of off, observe, protect, replicate",
+            "c.yaml:2: gossip.mode: 'protected' is not one of off, observe, protect, replicate; did you mean 'protect'?"
+        ),
         .init(
             "too often", pair + "  period: 50ms\n", "c.yaml:6: gossip.period: 50ms is out of range; 100ms to 1m"),
         .init("too seldom", pair + "  period: 2m\n", "c.yaml:6: gossip.period: 2m is out of range; 100ms to 1m"),
@@ -38,7 +39,7 @@ struct WrongGossipTests {
             "too patient", pair + "  closeGrace: 31s\n", "c.yaml:6: gossip.closeGrace: 31s is out of range; 0ms to 30s"),
         .init(
             "a label of 65 bytes", pair + "  label: \(String(repeating: "x", count: 65))\n",
-            "c.yaml:6: gossip.label: '\(String(repeating: "x", count: 60))…' is no name; "
+            "c.yaml:6: gossip.label: '\(String(repeating: "x", count: 60))…' is not a valid name; "
                 + "write 1 to 64 letters, digits, '-', '_' or '.', a letter or digit first"),
         .init(
             "more than all", pair + "  outageShare: 101\n",
@@ -53,9 +54,9 @@ struct WrongGossipTests {
         .init("17 witnesses", pair + "  witnesses: 17\n", "c.yaml:6: gossip.witnesses: 17 is out of range; 1 to 16"),
         .init(
             "words for booleans", pair + "  insecure: n\n  applyUnregister: 1\n  gateUnknownTopics: yes!\n",
-            "c.yaml:6: gossip.insecure: 'n' is no boolean; write true or false",
-            "c.yaml:7: gossip.applyUnregister: '1' is no boolean; write true or false",
-            "c.yaml:8: gossip.gateUnknownTopics: 'yes!' is no boolean; write true or false"),
+            "c.yaml:6: gossip.insecure: 'n' is not a valid boolean; write true or false",
+            "c.yaml:7: gossip.applyUnregister: '1' is not a valid boolean; write true or false",
+            "c.yaml:8: gossip.gateUnknownTopics: 'yes!' is not a valid boolean; write true or false"),
         .init(
             "no value where one is due", pair + "  period: ~\n",
             "c.yaml:6: gossip.period: must be a single value, not nothing; text that begins with # needs quotes"),
@@ -71,30 +72,30 @@ struct WrongGossipTests {
             "c.yaml:8: gossip.allow: must list single values, not nothing; text that begins with # needs quotes"),
         .init(
             "no blocks", pair + "  allow:\n    - 10.0.0\n    - 10.0.0.5/8\n",
-            "c.yaml:7: gossip.allow: '10.0.0' is no block of addresses; write address/prefix with no bits set beyond "
+            "c.yaml:7: gossip.allow: '10.0.0' is not a valid network; write address/prefix with no bits set beyond "
                 + "the prefix, as in 10.0.0.0/8, fd00::/8 or 10.0.0.5/32",
-            "c.yaml:8: gossip.allow: '10.0.0.5/8' is no block of addresses; write address/prefix with no bits set beyond "
+            "c.yaml:8: gossip.allow: '10.0.0.5/8' is not a valid network; write address/prefix with no bits set beyond "
                 + "the prefix, as in 10.0.0.0/8, fd00::/8 or 10.0.0.5/32"),
         .init(
             "one block in two spellings", pair + "  allow:\n    - fd00::/8\n    - FD00:0::/8\n",
             "c.yaml:8: gossip.allow: 'FD00:0::/8' is already given on line 7"),
         .init(
             "65 blocks", pair + "  allow: [\((1...65).map { "10.0.0.\($0)/32" }.joined(separator: ", "))]\n",
-            "c.yaml:6: gossip.allow: has 65 entries; at most 64"),
+            "c.yaml:6: gossip.allow: has 65 entries; at most 64 are allowed"),
         .init(
             "9 keys", pair + "  preSharedKeys: [a, b, c, d, e, f, g, h, i]\n",
-            "c.yaml:6: gossip.preSharedKeys: has 9 entries; at most 8"),
+            "c.yaml:6: gossip.preSharedKeys: has 9 entries; at most 8 are allowed"),
         .init(
             "one key twice, and no path", pair + "  preSharedKeys:\n    - a\n    - ''\n    - a\n",
-            "c.yaml:8: gossip.preSharedKeys: '' is no path",
+            "c.yaml:8: gossip.preSharedKeys: '' is not a valid path",
             "c.yaml:9: gossip.preSharedKeys: 'a' is already given on line 7"),
         .init(
             "words that cannot be replicated",
             "nodes: [{name: a, listen: '127.0.0.1:1'}]\n"
                 + "gossip:\n  mode: replicate\n  replicate: [perms, topics, kv]\n",
-            "c.yaml:4: gossip.replicate: 'perms' is none of kv, perm; did you mean 'perm'?",
-            "c.yaml:4: gossip.replicate: 'topics' is none of kv, perm",
-            "c.yaml:4: gossip.replicate: has 3 entries; at most 2"),
+            "c.yaml:4: gossip.replicate: 'perms' is not one of kv, perm; did you mean 'perm'?",
+            "c.yaml:4: gossip.replicate: 'topics' is not one of kv, perm",
+            "c.yaml:4: gossip.replicate: has 3 entries; at most 2 are allowed"),
         .init(
             "one word twice",
             "nodes: [{name: a, listen: '127.0.0.1:1'}]\n"
@@ -105,20 +106,20 @@ struct WrongGossipTests {
     static let security: [WrongFile] = [
         .init(
             "keys and certificates", pair + "  privateKey: k\n  certificate: c\n  authority: a\n  preSharedKeys: [k]\n",
-            "c.yaml:9: gossip.preSharedKeys: cannot go with certificate; "
-                + "give keys or certificate, privateKey and authority"),
+            "c.yaml:9: gossip.preSharedKeys: cannot be combined with certificate; "
+                + "use either keys, or certificate, privateKey and authority"),
         .init(
             "a certificate alone", pair + "  certificate: c\n",
-            "c.yaml:6: gossip.certificate: needs privateKey and authority beside it"),
+            "c.yaml:6: gossip.certificate: also needs privateKey and authority"),
         .init(
             "no authority", pair + "  certificate: c\n  privateKey: k\n  authority: ~\n",
-            "c.yaml:6: gossip.certificate: needs authority beside it"),
+            "c.yaml:6: gossip.certificate: also needs authority"),
         .init(
             "an empty path", pair + "  certificate: c\n  privateKey: ''\n  authority: a\n",
-            "c.yaml:7: gossip.privateKey: '' is no path"),
+            "c.yaml:7: gossip.privateKey: '' is not a valid path"),
         .init(
             "plain text and keys", pair + "  preSharedKeys: [k]\n  insecure: true\n",
-            "c.yaml:7: gossip.insecure: true asks for plain text, but preSharedKeys for TLS; leave one of them out"),
+            "c.yaml:7: gossip.insecure: true selects plaintext, but preSharedKeys selects TLS; remove one of them"),
         .init(
             "plain text between machines",
             "nodes:\n  - {name: a, listen: '127.0.0.1:1'}\n"
@@ -142,25 +143,26 @@ struct WrongGossipTests {
     ]
 
     private static func neededKeys(line: Int, _ exposed: String) -> String {
-        "c.yaml:\(line): gossip.preSharedKeys: is needed, for \(exposed), beyond this machine: "
+        "c.yaml:\(line): gossip.preSharedKeys: is required because \(exposed), which is not on loopback: "
             + "name a file that is the same on every node (openssl rand -hex 32 > gossip.key; also as HEARSAY_GOSSIP_KEY_FILE), "
-            + "or certificate, privateKey and authority; "
-            + "insecure: true does without, and everybody on the way can read and forge"
+            + "or set certificate, privateKey and authority. "
+            + "With insecure: true no key is needed, but anyone on the network can read and forge gossip"
     }
 
     static let addresses: [WrongFile] = [
         .init(
             "a port alone", "nodes: [{name: a, listen: 'h:1', gossip: 2}]\n",
-            "c.yaml:1: nodes.gossip: '2' is no address; write host:port, as in 127.0.0.1:9876"),
+            "c.yaml:1: nodes.gossip: '2' is not a valid address; write host:port, as in 127.0.0.1:9876"),
         .init(
             "every address", "nodes: [{name: a, listen: 'h:1', gossip: '0.0.0.0:2'}]\n",
-            "c.yaml:1: nodes.gossip: '0.0.0.0:2' is every address; name the one that the other nodes dial"),
+            "c.yaml:1: nodes.gossip: '0.0.0.0:2' is a wildcard address; use the address that the other nodes connect to"
+        ),
         .init(
             "discovery without a port", pair + "  discovery: localhost\n",
-            "c.yaml:6: gossip.discovery: 'localhost' is no address; write host:port, as in 127.0.0.1:9876"),
+            "c.yaml:6: gossip.discovery: 'localhost' is not a valid address; write host:port, as in 127.0.0.1:9876"),
         .init(
             "discovery at port 0", pair + "  discovery: localhost:0\n",
-            "c.yaml:6: gossip.discovery: 'localhost:0' has port 0, which nobody can dial; choose 1 to 65535"),
+            "c.yaml:6: gossip.discovery: 'localhost:0' has port 0, which cannot be connected to; choose 1 to 65535"),
         .init(
             "addresses twice, even where gossip is off",
             """
@@ -185,8 +187,8 @@ struct WrongGossipTests {
             gossip: {mode: observe}
             brokers: [{group: g, replicas: [{id: 0, listen: '127.0.0.1:5'}]}]
             """,
-            "c.yaml:2: nodes.gossip: address 127.0.0.1:2, the default beside listen, is already used on line 3",
-            "c.yaml:3: nodes.gossip: address 127.0.0.1:3, the default beside listen, is already used on line 4"),
+            "c.yaml:2: nodes.gossip: address 127.0.0.1:2, the default derived from listen, is already used on line 3",
+            "c.yaml:3: nodes.gossip: address 127.0.0.1:3, the default derived from listen, is already used on line 4"),
         .init(
             "one fault for one listen address twice",
             "nodes:\n  - {name: a, listen: '127.0.0.1:1'}\n  - {name: b, listen: '127.0.0.1:1'}\n"
@@ -210,7 +212,7 @@ struct WrongGossipTests {
             "c.yaml:2: gossip.witnesses: is 2, but no other node gossips"),
         .init(
             "operations that nobody replicates", pair + "  replicate:\n    - kv\n",
-            "c.yaml:6: gossip.replicate: has no effect, for no node is in mode replicate; "
-                + "set the mode or leave this out"),
+            "c.yaml:6: gossip.replicate: has no effect because no node is in mode replicate; "
+                + "set the mode or remove this key"),
     ]
 }

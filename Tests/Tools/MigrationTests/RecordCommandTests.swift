@@ -104,7 +104,7 @@ extension [RecordedEvent] {
         let words = try waitForWords(recorder) { $0.count(where: { $0.contains("closed") }) == 2 }
         #expect(words.contains { $0.hasPrefix("1 unreadable: bad frame length") }, "\(words)")
         #expect(
-            words.contains("1 closed by server") && words.contains("2 unreadable: the client speaks TLS"), "\(words)")
+            words.contains("1 closed by server") && words.contains("2 unreadable: the client uses TLS"), "\(words)")
     }
 
     /// Until the file shows it, since a client cannot know when its end has arrived.
@@ -135,7 +135,7 @@ extension [RecordedEvent] {
             return recorder.process.errorText.contains(words)
         }
         for _ in 0..<20 { #expect(try connection.call(9_999, [:], body: body).code == 3) }
-        #expect(recorder.process.errorText.contains("the recording has ended"))
+        #expect(recorder.process.errorText.contains("the recording has stopped"))
         #expect(try recorder.process.terminate() == .exit(status))
         let bytes = contents(of: recorder.file) ?? []
         let result = read(bytes)
@@ -204,8 +204,8 @@ extension [RecordedEvent] {
         let there = try directory.write("something of value", to: "there")
         for (arguments, words) in [
             (["--listen", "127.0.0.1:0", "--to", "127.0.0.1:1", "--output", there], "File exists"),
-            (["--listen", "nowhere", "--to", "127.0.0.1:1", "--output", "x"], "is no host:port"),
-            (["--listen", "127.0.0.1:0", "--to", "127.0.0.1:1", "--output", "x", "--limit", "0"], "--limit is"),
+            (["--listen", "nowhere", "--to", "127.0.0.1:1", "--output", "x"], "is not a valid host:port"),
+            (["--listen", "127.0.0.1:0", "--to", "127.0.0.1:1", "--output", "x", "--limit", "0"], "--limit must be"),
         ] {
             let process = try NodeProcess(
                 ProductsDirectory.executable("hearsay"), arguments: ["record"] + arguments, directory: directory)

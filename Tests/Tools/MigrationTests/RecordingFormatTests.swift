@@ -41,7 +41,7 @@ func read(_ bytes: [UInt8], piece: Int = 1 << 16) -> (events: [RecordedEvent], h
         RecordedEvent(connection: 1, microseconds: 7, kind: .toClient([])),
         RecordedEvent(connection: 1, microseconds: 8, kind: .closedByClient),
         RecordedEvent(connection: .max, microseconds: .max, kind: .closedByServer),
-        RecordedEvent(connection: 2, microseconds: 9, kind: .unreadable("the client speaks TLS")),
+        RecordedEvent(connection: 2, microseconds: 9, kind: .unreadable("the client uses TLS")),
         RecordedEvent(microseconds: 10, kind: .skipped(3)),
         RecordedEvent(microseconds: 11, kind: .ended("stöpped")),
     ]
@@ -93,7 +93,7 @@ func read(_ bytes: [UInt8], piece: Int = 1 << 16) -> (events: [RecordedEvent], h
     }
 
     @Test func noRecording() {
-        #expect(read([]).error?.reason == "this is no recording of hearsay record")
+        #expect(read([]).error?.reason == "this is not a file written by hearsay record")
         #expect(read(Array("HEARSAYRnothing of the kind".utf8)).error?.reason == "the file header is damaged")
         var newer = ByteWriter()
         newer.append("HEARSAYR")
@@ -147,7 +147,7 @@ func read(_ bytes: [UInt8], piece: Int = 1 << 16) -> (events: [RecordedEvent], h
 
     @Test(arguments: [1, 13, 1 << 16]) func whatIsNoFrameEndsIt(piece: Int) {
         let frame = Self.frames[1]
-        #expect(found([0x16, 3, 1, 0, 200, 1] + frame, piece: piece) == ["the client speaks TLS"])
+        #expect(found([0x16, 3, 1, 0, 200, 1] + frame, piece: piece) == ["the client uses TLS"])
         let broken = found(frame + [0xFF, 0xFF, 0xFF, 0xFF, 0, 0, 0, 0] + frame, piece: piece)
         #expect(broken.count == 2 && broken[0] == "frame of \(frame.count)" && broken[1].hasPrefix("bad frame length"))
         #expect(

@@ -50,7 +50,7 @@ private func capture(_ version: String) throws -> [UInt8] {
         let node = try NameServerProcess()
         let (ending, output) = try replay(try capture("5.3.3"), to: node.port)
         #expect(ending == .exit(0), "\(output)")
-        #expect(output.contains("all answers say what was recorded"))
+        #expect(output.contains("all answers match the recording"))
     }
 
     /// 4.9.8 has no switch that keeps the order configuration from brokers; that is the one thing that differs.
@@ -145,7 +145,7 @@ private func capture(_ version: String) throws -> [UInt8] {
         let (ending, output) = try replay(
             recording(events), to: silent.port, ["--speed", "max", "--timeout", "200ms"])
         #expect(ending == .exit(1) && output.contains("no answer in time"), "\(output)")
-        #expect(output.contains("does not say that it ended"))
+        #expect(output.contains("has no end marker"))
     }
 
     /// Time is kept, divided by the speed; at the greatest speed an hour passes at once.

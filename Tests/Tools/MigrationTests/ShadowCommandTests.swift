@@ -148,8 +148,8 @@ private func shadow(
     }
 
     @Test(arguments: [
-        (["--duration", "1s"], "--duration needs --every"), (["--rate", "0"], "--rate is"),
-        (["--every", "1ms"], "--every is"), (["--topics", ","], "names no topic"),
+        (["--duration", "1s"], "--duration needs --every"), (["--rate", "0"], "--rate must be"),
+        (["--every", "1ms"], "--every must be"), (["--topics", ","], "--topics is empty"),
     ])
     func wrongUsage(more: [String], words: String) throws {
         let (ending, output) = try shadow(1, 2, more)

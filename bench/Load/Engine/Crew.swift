@@ -67,7 +67,9 @@ struct Crew {
         let threads = members.dropFirst().compactMap { $0.start() }
         members[0].run(usage: server.usage)
         for thread in threads { pthread_join(thread, nil) }
-        guard threads.count == members.count - 1 else { throw LoadError(.machine, "no thread for another generator") }
+        guard threads.count == members.count - 1 else {
+            throw LoadError(.machine, "cannot start a thread for another generator")
+        }
         var outcome = try members[0].result.get()
         for member in members.dropFirst() { outcome.add(try member.result.get()) }
         return outcome

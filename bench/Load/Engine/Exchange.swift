@@ -19,7 +19,7 @@ final class Exchange {
         let answer = try answer(to: plan.book.frame(request), at: Endpoint(address))
         let header = Int(answer[5]) << 16 | Int(answer[6]) << 8 | Int(answer[7])
         guard 8 + header <= answer.count else {
-            throw LoadError(.garbage, "\(address): its answer is no RocketMQ frame")
+            throw LoadError(.garbage, "\(address): the response is not a RocketMQ frame")
         }
         return Array(answer[(8 + header)...])
     }
@@ -49,7 +49,7 @@ final class Exchange {
             let count = frame.withUnsafeBytes {
                 Glibc.send(descriptor, $0.baseAddress.map { $0 + sent }, frame.count - sent, Int32(MSG_NOSIGNAL))
             }
-            guard count > 0 else { throw failure("takes no request") }
+            guard count > 0 else { throw failure("does not accept the request") }
             sent += count
         }
     }
@@ -60,10 +60,10 @@ final class Exchange {
         guard receive(&answer, from: 0) else { throw failure("no answer") }
         let length = answer[..<4].reduce(0) { $0 << 8 | Int($1) } + 4
         guard length >= 8, length <= Self.sizeLimit else {
-            throw LoadError(.garbage, "\(endpoint.address): its answer is no RocketMQ frame")
+            throw LoadError(.garbage, "\(endpoint.address): the response is not a RocketMQ frame")
         }
         answer += [UInt8](repeating: 0, count: length - 8)
-        guard receive(&answer, from: 8) else { throw failure("half an answer") }
+        guard receive(&answer, from: 8) else { throw failure("incomplete response") }
         return answer
     }
 

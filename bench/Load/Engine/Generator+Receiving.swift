@@ -65,7 +65,7 @@ extension Generator {
                 try header.decode(frame)
                 answered(frame, index, now)
             } catch {
-                lost(index, .garbage, "what it sent is no RocketMQ frame: \(error)")
+                lost(index, .garbage, "the server sent an invalid RocketMQ frame: \(error)")
                 return bytes.count
             }
         }
@@ -76,7 +76,7 @@ extension Generator {
         // NOTIFY_MIN_BROKER_ID_CHANGE and other requests of the server's own.
         guard header.isResponse else { return }
         guard let request = inFlight.end(header.opaque, socket: Int32(index)) else {
-            return count(.wrongAnswer, "an answer that nobody waits for", traffic: lanes[index].traffic, at: now)
+            return count(.wrongAnswer, "an unexpected response", traffic: lanes[index].traffic, at: now)
         }
         let isRight = !plan.checksAnswers || check(frame, entries[Int(request.request)].expectation)
         if !isRight { complain(frame, request, now) }

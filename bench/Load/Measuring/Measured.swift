@@ -51,7 +51,7 @@ public struct Measured {
         if measurement.loop == "open", late > Self.lateLimit {
             note("\(Self.latePrefix) up to \((late / 1_000).short) ms late")
         }
-        if outcome.isOverloaded { note("overloaded: more requests waited than the generator keeps") }
+        if outcome.isOverloaded { note("overloaded: more requests were pending than the generator can track") }
     }
 
     /// Adds what was found out beside the runs.
@@ -60,8 +60,8 @@ public struct Measured {
         measurement.ceilingPerSecond = ceiling
         if measurement.isSaturated {
             note(
-                "saturated: \(measurement.perSecond.median.short) of \(measurement.pace.short) a second were answered; "
-                    + "latency then only says for how long it ran")
+                "saturated: \(measurement.perSecond.median.short) of \(measurement.pace.short) requests per "
+                    + "second were answered; latency then only reflects the length of the run")
         }
         if let ceiling, measurement.isNearCeiling {
             note("near the generator's own ceiling of \(ceiling.short)/s: try more --generators")

@@ -59,7 +59,7 @@ public struct Storm {
         var generator = try Generator(plan, to: server.address)
         let outcome = try generator.run(.once(limit: limit), usage: server.usage)
         guard outcome.isComplete else {
-            throw LoadError(.noAnswer, "\(server.label): the storm was not over after \(limit)")
+            throw LoadError(.noAnswer, "\(server.label): the registration storm did not finish within \(limit)")
         }
         let begin = monotonicTime() - outcome.lengths[0]
         let wrong = try sweep(server)

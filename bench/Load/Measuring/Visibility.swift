@@ -39,7 +39,7 @@ public struct Visibility {
                 try broker.send(tables[state % 2])
                 while shown == before {
                     guard monotonicTime() - start < Self.limit else {
-                        throw LoadError(.wrongAnswer, "\(server.label): a registration never shows in the routes")
+                        throw LoadError(.wrongAnswer, "\(server.label): a registration never appeared in the routes")
                     }
                     try client.send(lookup)
                     shown = Self.queues(in: try client.answer()) ?? before

@@ -6,7 +6,7 @@ public struct Curve {
 
         var title: String {
             switch self {
-            case .rate: "requests a second"
+            case .rate: "requests per second"
             case .topics: "topics of each broker"
             case .brokers, .connections: rawValue
             }
@@ -50,17 +50,17 @@ public struct Curve {
         var panels = [
             CurvePanel(
                 title: "latency, µs", lines: latencies, gaps: points.filter(\.measurement.isSaturated).map(\.value)),
-            CurvePanel(title: "server's CPU, µs an answer", lines: [line("") { $0.cpuMicroseconds }]),
+            CurvePanel(title: "server CPU, µs per response", lines: [line("") { $0.cpuMicroseconds }]),
         ]
         if axis != .rate {
             panels.append(
                 CurvePanel(
-                    title: "capacity, answers a second", lines: [line("") { Spread([$0.capacityPerSecond ?? 0]) }]))
+                    title: "capacity, responses per second", lines: [line("") { Spread([$0.capacityPerSecond ?? 0]) }]))
         }
         panels.removeAll { $0.gaps.isEmpty && $0.lines[0].points.isEmpty }
         var canvas = Canvas(
             width: CurvePanel.width, height: 90 + Double(panels.count) * CurvePanel.height, title: title,
-            subtitle: "Medians of the repetitions in a band from the lowest to the highest; all axes are logarithmic")
+            subtitle: "Median of the repetitions, with a band from lowest to highest; all axes are logarithmic")
         for (number, panel) in panels.enumerated() {
             panel.draw(over: points.map(\.value), top: 70 + Double(number) * CurvePanel.height, &canvas)
         }

@@ -16,7 +16,7 @@ struct RatePlot {
         let height = 70 + Double(workloads.count) * group + Double(reports.count) * 18 + 20
         var canvas = Canvas(
             width: 960, height: height, title: "Answers per second",
-            subtitle: "Bar: median; line: lowest to highest repetition; each workload has a scale of its own")
+            subtitle: "Bar: median; line: lowest to highest repetition; each workload has its own scale")
         for (row, workload) in workloads.enumerated() {
             let place = 70 + Double(row) * group
             canvas.text(

@@ -54,14 +54,14 @@ public struct Report: Codable, Sendable {
     /// Reads what `write` wrote.
     public static func read(_ path: String) throws(LoadError) -> Report {
         let text = TextFile.read(path, limit: sizeLimit)
-        guard !text.isEmpty else { throw LoadError(.usage, "\(path): not there, or empty") }
+        guard !text.isEmpty else { throw LoadError(.usage, "\(path): the file is missing or empty") }
         let decoder = JSONDecoder()
         decoder.nonConformingFloatDecodingStrategy = .convertFromString(
             positiveInfinity: "inf", negativeInfinity: "-inf", nan: "nan")
         do {
             return try decoder.decode(Report.self, from: Data(text.utf8))
         } catch {
-            throw LoadError(.usage, "\(path): no results of hearsay-bench")
+            throw LoadError(.usage, "\(path): not a hearsay-bench result file")
         }
     }
 }

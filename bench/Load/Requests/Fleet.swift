@@ -36,13 +36,13 @@ public struct Fleet: Hashable, Codable, Sendable {
     /// Says what is beyond its limit.
     public func check() throws(LoadError) {
         guard (1...Self.brokerLimit).contains(brokers) else {
-            throw LoadError(.usage, "\(brokers) brokers: 1 to \(Self.brokerLimit)")
+            throw LoadError(.usage, "\(brokers) brokers: must be 1 to \(Self.brokerLimit)")
         }
         guard (1...Self.topicLimit).contains(topics) else {
-            throw LoadError(.usage, "\(topics) topics: 1 to \(Self.topicLimit)")
+            throw LoadError(.usage, "\(topics) topics: must be 1 to \(Self.topicLimit)")
         }
         guard (1...Self.brokerLimit).contains(spread) else {
-            throw LoadError(.usage, "\(spread) brokers of one topic: 1 to \(Self.brokerLimit)")
+            throw LoadError(.usage, "\(spread) brokers per topic: must be 1 to \(Self.brokerLimit)")
         }
     }
 

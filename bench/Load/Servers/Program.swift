@@ -8,7 +8,7 @@ public struct Program: Hashable, Sendable {
     /// Names a file that must be there and executable.
     public init(_ path: String) throws(LoadError) {
         guard access(path, X_OK) == 0 else {
-            throw LoadError(.usage, "\(path): \(String(cString: strerror(errno))); build it, or say where it is")
+            throw LoadError(.usage, "\(path): \(String(cString: strerror(errno))); build it, or give its path")
         }
         self.path = path
     }

@@ -40,9 +40,9 @@ public final class ServerUnderTest {
     public static func running(
         at text: String, process: pid_t?, pinning: Pinning? = nil
     ) throws(LoadError) -> ServerUnderTest {
-        guard let address = Address(text) else { throw LoadError(.usage, "'\(text)' is no host:port") }
+        guard let address = Address(text) else { throw LoadError(.usage, "'\(text)' is not a valid host:port") }
         if let process, ServerUsage.read(process) == nil {
-            throw LoadError(.usage, "there is no process \(process), or it is not ours to look at")
+            throw LoadError(.usage, "process \(process) does not exist, or this user may not inspect it")
         }
         if let process, let pinning { try Pinning.pin(process: process, to: pinning.server) }
         return ServerUnderTest(
@@ -204,7 +204,7 @@ public final class ServerUnderTest {
     private static func temporaryFolder() throws(LoadError) -> String {
         var template = Array("/tmp/hearsay-bench-XXXXXX".utf8CString)
         guard mkdtemp(&template) != nil else {
-            throw LoadError(.machine, "make a folder in /tmp: \(String(cString: strerror(errno)))")
+            throw LoadError(.machine, "make a directory in /tmp: \(String(cString: strerror(errno)))")
         }
         return String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
     }

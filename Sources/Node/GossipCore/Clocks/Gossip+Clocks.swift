@@ -33,10 +33,11 @@ extension Gossip {
         peers[peer].clock.untold += loss
         if !planted(.ignorePeerStalls) { evidence.age(by: loss, from: peer) }
         ageHandedOn(by: loss, from: peer)
-        let text = "the clock of \(peers[peer].name) stood still for at most \(loss.wholeMilliseconds) ms, or runs slow"
+        let text = "the clock of \(peers[peer].name) paused for up to \(loss.wholeMilliseconds) ms, or runs slow"
         note(
             .clock, peer: peer, text: text,
-            advice: "Look for a paused virtual machine or a suspended host; ages it reports are made older by that",
+            advice: "Check for a paused virtual machine or a suspended host. The heartbeat ages from that node are "
+                + "corrected by this amount",
             now: now)
         reconsiderAll(now: now)
     }
@@ -56,8 +57,8 @@ extension Gossip {
             stallAlarmedAt = now
             log(
                 .stalled, .warning,
-                "this node's clock stood still for at most \(loss.wholeMilliseconds) ms, or runs slow (noticed by comparing "
-                    + "with \(observer)). Look for a paused virtual machine or a suspended host")
+                "this node's clock paused for up to \(loss.wholeMilliseconds) ms, or runs slow (compared with "
+                    + "\(observer)). Check for a paused virtual machine or a suspended host")
         }
         reconsiderAll(now: now)
     }

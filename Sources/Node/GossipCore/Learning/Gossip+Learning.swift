@@ -174,10 +174,10 @@ extension Gossip {
         } else if !planted(.learnedForEver) {
             let saidGoodbye = departures.tombstones[replica] != nil
             return unlearn(
-                replica, cause: saidGoodbye ? "it said goodbye to a peer" : "no peer vouches for it any more")
+                replica, cause: saidGoodbye ? "it unregistered at a peer" : "no peer reports it any more")
         }
         guard known.usableUntil > now || planted(.learnedForEver) else {
-            return unlearn(replica, cause: "no peer heard it within its timeout")
+            return unlearn(replica, cause: "no peer received a heartbeat within its timeout")
         }
         let old = learned.updateValue(known, forKey: replica)
         if old?.usableUntil != known.usableUntil || old?.isProvisional != known.isProvisional {
@@ -195,9 +195,9 @@ extension Gossip {
     mutating func pruneLearned(now: Instant) {
         for (replica, known) in learned.sorted(by: { $0.key < $1.key }) {
             if known.usableUntil <= now, !planted(.learnedForEver) {
-                unlearn(replica, cause: "no peer heard it within its timeout")
+                unlearn(replica, cause: "no peer received a heartbeat within its timeout")
             } else if known.isProvisional, now >= warmUp.provisionalEnd {
-                unlearn(replica, cause: "known from a snapshot only, and not heard of since")
+                unlearn(replica, cause: "it was known only from a snapshot, and no heartbeat has followed")
             } else if let item = known.handedItem, now - startedAt >= settings.brokersReturn {
                 // The broker has named all that it has by now: whatever else was handed over is to go with the next image.
                 learned[replica]?.item = item

@@ -41,7 +41,7 @@ extension Gossip {
                 planted(.provisionalForEver) ? .distantFuture : startedAt + settings.brokersReturnLate
             pullSnapshots(now: now)
         }
-        if isWarm(now: now) { become(.ready, "its table is complete as far as it can know") }
+        if isWarm(now: now) { become(.ready, "warm-up is complete") }
     }
 
     /// Every broker that this node had before its restart is back, so it need not wait for the slowest possible one.

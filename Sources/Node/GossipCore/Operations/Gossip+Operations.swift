@@ -254,8 +254,9 @@ extension Gossip {
         let lead = HybridClock.wallTime(of: ahead.stamp).milliseconds - wall.milliseconds
         note(
             .clock, peer: peer, subject: Self.wallClockSubject,
-            text: "a write made at \(ahead.node) bears a time \(lead) ms ahead of this node's wall clock",
-            advice: "Set the wall clocks of both (NTP). The write counts until a node that has it takes a later one",
+            text: "a write made at \(ahead.node) has a timestamp \(lead) ms ahead of this node's wall clock",
+            advice: "Synchronize the clocks of both nodes (NTP). The write stays in effect until a node that has it "
+                + "accepts a newer one",
             now: now)
     }
 
@@ -301,7 +302,7 @@ extension Gossip {
     }
 
     private static let settingAdvice =
-        "Set the key once more with hearsay admin kv put, at any node; both stay as they are until then"
+        "Set the key once more with hearsay admin kv put, at any node. Until then each node keeps its own value"
 
     private mutating func noteContested(_ key: OperationLog.Key, _ peer: Int, _ now: Instant) -> UInt64 {
         let subject = settings.hash.keyValue(key)
@@ -327,14 +328,14 @@ extension Gossip {
             note(
                 .keyValue, peer: peer, subject: subject,
                 text:
-                    "\(name) is \(own) here and \(other) at \(owner); this node's value has no stamp, so neither "
-                    + "is known to be newer", advice: Self.settingAdvice, now: now)
+                    "\(name) is \(own) here and \(other) at \(owner); this node's value has no timestamp, so "
+                    + "neither is known to be newer", advice: Self.settingAdvice, now: now)
             return subject
         }
         note(
             .keyValue, peer: peer, subject: subject,
-            text: "\(owner) has \(name) = '\(shown(operation.value ?? ""))', which is unknown here and older than "
-                + "deletions that are forgotten after 7 days: it is not taken over",
+            text: "\(owner) has \(name) = '\(shown(operation.value ?? ""))', which this node does not have. It is "
+                + "not replicated, because it is older than the 7 days for which deletions are remembered",
             advice: "Delete the key with hearsay admin kv delete at \(owner), or set it there once more to keep it",
             now: now)
         return subject

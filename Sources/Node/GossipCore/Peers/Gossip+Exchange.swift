@@ -97,7 +97,7 @@ extension Gossip {
         if !planted(.deadLinkKept) { peers[peer].session.missed += 1 }
         peers[peer].nextExchange = now
         guard peers[peer].session.missed >= GossipLimits.missedExchanges, let link = peers[peer].link else { return }
-        drop(link, "it has not answered \(peers[peer].session.missed) exchanges", now: now)
+        drop(link, "it has not answered \(peers[peer].session.missed) gossip exchanges", now: now)
     }
 
     mutating func startExchange(with peer: Int, _ tables: borrowing some FirstHandTables & ~Copyable, now: Instant) {

@@ -70,8 +70,8 @@ extension Gossip {
         let name = peers[peer].name
         log(
             .peerDown, isFarewell ? .info : .warning, peer: name,
-            "\(name) does not take part any more: \(peers[peer].problem ?? "its connection closed"). "
-                + "Differences with it are not seen until it is back")
+            "\(name) is disconnected from gossip: \(peers[peer].problem ?? "its connection closed"). Divergence "
+                + "from it is not detected until it reconnects")
         // Closed connections that wait for its answer need not.
         mustReconsider = true
     }
@@ -115,7 +115,7 @@ extension Gossip {
             let isOld = state.supersededAt.map { now - $0 > settings.oldLifeWatch } ?? false
             if isStuck || isOld { overdue.append(link) }
         }
-        for link in overdue.sorted() { drop(link, "its handshake took too long", now: now) }
+        for link in overdue.sorted() { drop(link, "its handshake timed out", now: now) }
     }
 
     mutating func drop(_ link: LinkID, _ problem: String, now: Instant) {
@@ -160,7 +160,7 @@ extension Gossip {
     /// The answer of a node that we dialled.
     mutating func received(_ answer: GossipMessage.HelloAck, on link: LinkID, now: Instant) {
         guard let state = links[link], let contact = state.contact, state.peer == nil else {
-            return refuseFrame(on: link, "an answer to no handshake", now: now)
+            return refuseFrame(on: link, "an unexpected handshake response", now: now)
         }
         let hello = answer.hello
         if hello.node == settings.node, hello.incarnation == incarnation {
@@ -224,31 +224,31 @@ extension Gossip {
         switch refusal {
         case .label:
             (
-                "its label is '\(hello.label)', this node's '\(settings.label)'",
-                "Give both nodes the same gossip.label, or take the other cluster's address off the list"
+                "its gossip label is '\(hello.label)', but this node's is '\(settings.label)'",
+                "Give both nodes the same gossip.label, or remove the other cluster's address from the list of nodes"
             )
         case .key:
             (
-                "it uses another gossip key than this node",
+                "it uses a different gossip key than this node",
                 "Give both nodes the same gossip.preSharedKeys, and reload both"
             )
         case .unknownNode:
             (
-                "it goes by the name '\(hello.node)', which one of the two does not list",
+                "it is named '\(hello.node)', and one of the two nodes does not list the other",
                 "Give both nodes the same list of nodes, and reload both (SIGHUP). Release 0.1.0 needs a restart instead"
             )
         case .version:
             (
-                "it speaks versions \(hello.protocols.lowerBound) to \(hello.protocols.upperBound) of the gossip protocol, "
-                    + "this node version \(GossipFrame.version)",
-                "Upgrade the older of the two; until then they do not compare"
+                "it supports versions \(hello.protocols.lowerBound) to \(hello.protocols.upperBound) of the "
+                    + "gossip protocol, but this node uses version \(GossipFrame.version)",
+                "Upgrade the older node; until then the two cannot gossip"
             )
         case .duplicate:
             (
-                "two nodes go by the name '\(hello.node)'",
-                "Start each node with a name of its own (--node); look for a second process of this name"
+                "two nodes are named '\(hello.node)'",
+                "Give each node a unique name (--node), and check for a second process with this name"
             )
-        case .busy: ("it prefers another connection", "It is tried again by itself")
+        case .busy: ("it prefers another connection", "The connection is retried automatically")
         }
     }
 
@@ -275,7 +275,7 @@ extension Gossip {
         compareTimings(hello, peer, now: now)
         if wasDown {
             dialOthersSoon(now: now)
-            log(.peerUp, peer: hello.node, "\(hello.node) takes part, mode \(hello.mode.name)")
+            log(.peerUp, peer: hello.node, "\(hello.node) is connected for gossip, mode \(hello.mode.name)")
         }
         sendTombstones(to: peer, now: now)
     }
@@ -323,8 +323,8 @@ extension Gossip {
         peers[peer].duplicateUntil = now + settings.duplicateMemory
         evidence.distrust(peer)
         let (text, advice) = (
-            "two live nodes go by the name '\(peers[peer].name)'; neither counts as a witness",
-            "Give each node a name of its own (--node)"
+            "two running nodes are named '\(peers[peer].name)'; the heartbeat reports of both are ignored",
+            "Give each node a unique name (--node)"
         )
         note(.duplicateID, peer: peer, text: text, advice: advice, now: now)
         reconsiderAll(now: now)
@@ -346,8 +346,8 @@ extension Gossip {
         } else {
             note(
                 .configuration, peer: peer, text: differences.joined(separator: "; "),
-                advice: "Give \(pair) the same timings in cluster.yaml, or they judge the same "
-                    + "silence differently", now: now)
+                advice: "Give \(pair) the same timings in cluster.yaml; otherwise they apply different timeouts to "
+                    + "the same broker", now: now)
         }
     }
 
@@ -366,8 +366,8 @@ extension Gossip {
         if counters.malformedFrames <= 10 || counters.malformedFrames.isMultiple(of: 1_000) {
             log(
                 .refused, .warning, peer: name,
-                "gossip connection of \(name ?? "an unknown peer") closed: \(what). Look for another program, or another "
-                    + "version, on that port")
+                "gossip connection of \(name ?? "an unknown peer") closed: \(what). Check whether another "
+                    + "program or version uses that port")
         }
         drop(link, what, now: now)
     }

@@ -11,8 +11,8 @@ extension Gossip {
             return
         }
         note(
-            .configuration, peer: peer, text: "\(name) is up and does not take part: \(problem)",
-            advice: "Look at the section gossip of both nodes, and at the files that it names", now: now)
+            .configuration, peer: peer, text: "\(name) is running but cannot gossip with this node: \(problem)",
+            advice: "Check the gossip settings of both nodes, and the key or certificate files", now: now)
     }
 
     /// Whether this node is on its own though others are up, for so long that nothing they ever said counts any more.

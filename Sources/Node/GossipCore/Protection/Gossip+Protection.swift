@@ -36,9 +36,11 @@ extension Gossip {
         let there = known.evidence.life.ageHi(at: now).wholeMilliseconds
         note(
             .lateHere, peer: peer, subject: entry.hash, identity,
-            text: "\(identity.label) has been silent here for \(silence) ms, while \(name) heard it \(there) ms ago",
+            text: "this node has received no heartbeat from \(identity.label) for \(silence) ms, but \(name) "
+                + "received one \(there) ms ago",
             advice:
-                "Check the network from \(identity.address) to \(node): the broker lives, only its heartbeats to this node are lost",
+                "Check the network from \(identity.address) to \(node): the broker is running, but its "
+                + "heartbeats do not reach this node",
             now: now)
     }
 

@@ -98,8 +98,8 @@ private struct PropertyKey: Sendable {
     func fault(in text: String) -> String? {
         switch kind {
         case .boolean: ["true", "false"].contains(text.lowercased()) ? nil : "is neither true nor false"
-        case .int: Int32(text) == nil ? "is no whole number of 32 bits" : nil
-        case .long: Int64(text) == nil ? "is no whole number of 64 bits" : nil
+        case .int: Int32(text) == nil ? "is not a 32-bit integer" : nil
+        case .long: Int64(text) == nil ? "is not a 64-bit integer" : nil
         case .string, .path: nil
         }
     }

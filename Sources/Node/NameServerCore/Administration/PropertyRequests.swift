@@ -38,8 +38,8 @@ extension NameServer {
         if properties.configStorePath.isEmpty, let origin = properties.origin, !later.isEmpty {
             let names = later.joined(separator: ", ")
             return fail(
-                "\(names) would count after a restart, and this change ends with the node: \(origin.advice(for: later)); "
-                    + "nothing changed", arrival, &output)
+                "\(names) would take effect only after a restart, but this node does not store the change: "
+                    + "\(origin.advice(for: later)); nothing changed", arrival, &output)
         }
         let remark = remark(on: changes)
         if changed != properties {
@@ -48,7 +48,7 @@ extension NameServer {
             propertiesChanged()
             let keys = text.entries.map(\.key).joined(separator: ", ")
             let forgets = properties.origin?.file == nil && properties.configStorePath.isEmpty
-            let end = forgets ? "this node forgets them when it ends" : remark
+            let end = forgets ? "they are lost when this node stops" : remark
             note(
                 .propertiesChanged, nil, "settings changed by request: \(keys)\(end.map { "; \($0)" } ?? "")", arrival,
                 &directives)
@@ -71,9 +71,9 @@ extension NameServer {
         if let origin = properties.origin, origin.file != nil {
             let changed = names(.atOnce)
             if properties.configStorePath.isEmpty, !changed.isEmpty {
-                parts.append("until this node ends; to keep it, \(origin.advice(for: changed))")
+                parts.append("in effect until this node stops; to keep it, \(origin.advice(for: changed))")
             }
-            if !idle.isEmpty { parts.append("without effect at this server: \(idle.joined(separator: ", "))") }
+            if !idle.isEmpty { parts.append("no effect on this server: \(idle.joined(separator: ", "))") }
         }
         return parts.isEmpty ? nil : parts.joined(separator: "; ")
     }
@@ -92,7 +92,7 @@ extension NameServer {
         completeSteps(of: nil, &directives)
         properties.update(former)
         propertiesChanged()
-        note(.propertiesChanged, nil, "settings are as before: \(refusal)", write.arrival, &directives)
+        note(.propertiesChanged, nil, "the settings change was rolled back: \(refusal)", write.arrival, &directives)
         fail("nothing changed: \(refusal)", write.arrival, &output)
     }
 

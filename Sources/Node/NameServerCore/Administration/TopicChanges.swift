@@ -90,7 +90,7 @@ extension NameServer {
         guard changed > 0 else { return }
         note(
             .topicRegistered, nil,
-            "topic \(String(decoding: name, as: UTF8.self)) put on \(changed) broker groups by request", arrival,
+            "topic \(String(decoding: name, as: UTF8.self)) added to \(changed) broker groups by request", arrival,
             &directives)
     }
 }

@@ -7,7 +7,8 @@ extension NameServer {
     mutating func routeInView(_ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter) {
         let name = header.string("view") ?? ""
         guard let index = views.firstIndex(where: { $0.name == name }) else {
-            let known = views.isEmpty ? "it has none" : "it has \(views.map(\.name).joined(separator: ", "))"
+            let known =
+                views.isEmpty ? "this node has no views" : "this node has \(views.map(\.name).joined(separator: ", "))"
             counters.errors += 1
             return output.answer(arrival, code: ResponseCode.queryNotFound, remark: "no such view; \(known)")
         }

@@ -16,7 +16,7 @@ extension HTTPShell {
         text.single("hearsay_accounts", .gauge, access.policy.accounts.count, "Accounts that can sign requests.")
         text.family(
             "hearsay_audit_lines_total", .counter,
-            "Lines of the audit log: in it, or in the node's log because it could not be written.")
+            "Audit records, by whether they were written to the audit log or, after a write error, to the node's log.")
         text.sample(access.audit.written, ["result": "written"])
         text.sample(access.audit.diverted, ["result": "diverted"])
     }

@@ -65,12 +65,12 @@ final class AccountsWatch {
 
 extension NodeLog {
     func accountsRead(_ path: String, count: Int) {
-        logger.notice("accounts read anew", metadata: ["file": "\(path)", "accounts": "\(count)"])
+        logger.notice("accounts reloaded", metadata: ["file": "\(path)", "accounts": "\(count)"])
     }
 
     func accountsRefused(_ error: PlatformError) {
         logger.error(
-            "the changed accounts file cannot be used; the old accounts stay. Repair it",
+            "the changed accounts file is invalid; the previous accounts stay in effect. Fix the file",
             metadata: ["error": "\(error.message)"])
     }
 }

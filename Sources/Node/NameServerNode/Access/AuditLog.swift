@@ -65,7 +65,7 @@ final class AuditLog {
     func hasRoomForRefusal() -> Bool {
         let (passes, suppressed) = limiter.admit("refused", now: platform.now)
         if suppressed > 0 {
-            put(["event": "audit", "reason": "more refused requests were left out", "count": "\(suppressed)"])
+            put(["event": "audit", "reason": "further refused requests were not logged", "count": "\(suppressed)"])
         }
         return passes
     }
@@ -79,7 +79,8 @@ final class AuditLog {
 
     private func gather(_ line: String) {
         if hangs {
-            fail(PlatformError(operation: "append to \(path ?? "")", name: "ETIMEDOUT", message: "it takes no line"))
+            fail(
+                PlatformError(operation: "append to \(path ?? "")", name: "ETIMEDOUT", message: "the write is blocked"))
             flush()
             return divert([line])
         }
@@ -134,7 +135,10 @@ final class AuditLog {
 extension NodeLog {
     func auditFailed(_ path: String, _ error: PlatformError) {
         logger.error(
-            "the audit log cannot be written; requests are served, and their audit lines stand here until it can",
+            """
+            the audit log cannot be written; requests are still served, and audit records go to this log until it is \
+            writable
+            """,
             metadata: ["file": "\(path)", "error": "\(error)"])
     }
 

@@ -228,10 +228,10 @@ final class GossipShell {
 
     private static func words(for reason: CloseReason) -> String {
         switch reason {
-        case .local: "closed here"
+        case .local: "closed by this node"
         case .endOfStream: "its connection closed"
         case .connectTimeout: "no connection within \(connectTimeout.wholeMilliseconds) ms"
-        case .slowPeer: "it does not read"
+        case .slowPeer: "it stopped reading"
         case .idle: "its connection was idle"
         case .system(let error): error.message
         case .secure(let failure): "\(failure)"
@@ -370,8 +370,8 @@ extension GossipShell: ListenerHandler {
             log.gossipRefused(
                 stream.remoteAddress,
                 mayTalk(to: host)
-                    ? "gossip.allow does not name its address"
-                    : "plaintext gossip is refused beyond this machine; configure gossip.preSharedKeys or certificates",
+                    ? "its address is not in gossip.allow"
+                    : "plaintext gossip is allowed only on loopback; configure gossip.preSharedKeys or certificates",
                 now: now)
             return nil
         }

@@ -180,14 +180,14 @@ final class KeyValueKeeper {
     private func journalWritten(_ error: PlatformError?) {
         journal.end(hasFailed: error != nil, now: node.platform.now)
         note(error)
-        refusal = error.map { "the change is not on disk and not in force: \($0)" }
+        refusal = error.map { "the change could not be written to disk and was not applied: \($0)" }
         done = underWay[...]
         underWay = []
         takeTurn()
     }
 
     private func refuse() {
-        refusal = trouble.map { "the change is not in force, since the disk takes no more: \($0)" }
+        refusal = trouble.map { "the change was not applied because the disk cannot be written: \($0)" }
         done = requested[...]
         requested = []
     }

@@ -16,8 +16,8 @@ extension NodeLog {
     func keyValuesSetAside(path: String, aside: String, error: RemotingError) {
         logger.error(
             """
-            the key-value file cannot be read and was set aside; starting without it. Repair it and put it back, or delete it; \
-            its content before may be in the file's .bak
+            the key-value file cannot be read and was set aside; starting without it. Repair and restore it, or delete \
+            it. The .bak file may have its previous content
             """,
             metadata: ["file": "\(path)", "aside": "\(aside)", "error": "\(error)"])
     }
@@ -25,26 +25,29 @@ extension NodeLog {
     func keyValuesNotText(path: String, aside: String, byte: Int) {
         logger.warning(
             """
-            the key-value file is not UTF-8: in values that were saved in another encoding the characters concerned are lost. \
-            Set these anew; the file as it was is kept aside
+            the key-value file is not UTF-8, so characters in another encoding are lost. Set the affected values \
+            again. A copy of the original file was kept
             """,
             metadata: ["file": "\(path)", "aside": "\(aside)", "error": "not UTF-8 at byte \(byte)"])
     }
 
     func keyValuesChanged(path: String) {
         logger.warning(
-            "the key-value file is not as this node left it: somebody changed it, or the node ended while writing it. It is used",
+            """
+            the key-value file differs from what this node last wrote: it was edited, or the node stopped during a \
+            write. The node uses it as it is
+            """,
             metadata: ["file": "\(path)"])
     }
 
     /// - Parameter keys: those whose writes are not in the file; nil if the file was deleted.
     func journalSetAside(path: String, aside: String, keys: [String]?) {
         let text = keys.map {
-            "another program wrote the key-value file after this node's journal, so the journal is not replayed. Its writes "
-                + "of \(Self.named($0)) are not in force: set them again if they are still wanted"
+            "another program wrote the key-value file after this node's journal, so the journal is not replayed. "
+                + "The journal's writes of \(Self.named($0)) are not applied: set them again if you need them"
         }
         logger.warning(
-            text ?? "the key-value file was deleted; what was written after it is not used either, and was set aside",
+            text ?? "the key-value file was deleted, so its journal is not replayed and was set aside",
             metadata: ["file": "\(path)", "aside": "\(aside)"])
     }
 
@@ -54,13 +57,14 @@ extension NodeLog {
 
     func journalDamaged(path: String) {
         logger.error(
-            "the journal of key-values is damaged: changes of the last seconds before the end may be missing",
+            "the key-value journal is damaged: changes from the last seconds before the node stopped may be missing",
             metadata: ["file": "\(path)"])
     }
 
     func stampsUnreadable(path: String, error: PlatformError) {
         logger.error(
-            "the stamps of replicated key-values cannot be read", metadata: ["file": "\(path)", "error": "\(error)"])
+            "the timestamps of replicated key-values cannot be read",
+            metadata: ["file": "\(path)", "error": "\(error)"])
     }
 
     func stampsLost(of keys: [String], aside: String?) {
@@ -68,18 +72,19 @@ extension NodeLog {
         if let aside { metadata["aside"] = "\(aside)" }
         logger.warning(
             """
-            these key-values have no stamps: they were written without replication or by hand, or the stamps are lost. If a peer \
-            has another value for one of them, hearsay status reports it, and both stay until you set the key again
+            these key-values have no timestamps: they were written without replication or by hand, or the timestamps \
+            were lost. If a peer has a different value, hearsay status reports it, and each node keeps its own until \
+            you set the key again
             """, metadata: metadata)
     }
 
     func keyValuesNotWritten(_ error: PlatformError) {
         logger.error(
-            "key-values cannot be written; changes that do not get to the disk are refused",
+            "key-values cannot be written to disk; changes are refused until they can",
             metadata: ["event": "storage", "error": "\(error)"])
     }
 
     func keyValuesWritten() {
-        logger.notice("key-values are written again", metadata: ["event": "storage"])
+        logger.notice("key-values can be written again", metadata: ["event": "storage"])
     }
 }

@@ -67,7 +67,7 @@ public struct MasterCopy: Sendable {
     /// The NameServers named another master, or none.
     public mutating func follow(_ address: Address?, now: Instant, directives: inout [Directive]) {
         guard address != master else { return }
-        leave(reason: "the NameServers name \(address.map { "\($0)" } ?? "no master")", &directives)
+        leave(reason: "the NameServers report \(address.map { "\($0)" } ?? "no master")", &directives)
         master = address
         failures = 0
         nextAttach = nil
@@ -194,7 +194,7 @@ public struct MasterCopy: Sendable {
             let told = TopicTableBody(answer.body, receivedAt: wallTime)
         else {
             fail(
-                "the master answers code \(answer.code) to the question for its topics", now: now, random: &random,
+                "the master answered the request for its topics with code \(answer.code)", now: now, random: &random,
                 &directives)
             return
         }

@@ -7,14 +7,14 @@ import TerminalText
 struct AdminCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "admin",
-        abstract: "Administer the nodes of a cluster: key-values, write permissions, topics, settings.",
+        abstract: "Manage key-values, write permissions, topics and settings on all nodes.",
         discussion: """
-            Each command goes to every node that is named, at the same time, and says what each answered; Apache's \
-            NameServers take it, too. By default a node accepts changes of key-values, permissions and topics from every \
-            address that may register brokers, and changes of settings from its own host only (access.administer in \
-            cluster.yaml).
+            Each command is sent to all given nodes at the same time, and prints the result of each. It also works \
+            with Apache's NameServers. By default a node accepts changes to key-values, permissions and topics from \
+            every address that may register brokers, and changes to settings only from its own host (access.administer \
+            in cluster.yaml).
 
-            Exits with 0 when every node did it, with 1 when one refused or did not answer, with 2 for wrong usage.
+            Exits with 0 if every node succeeded, 1 if a node refused or did not answer, 2 for a usage error.
 
               hearsay admin kv put ORDER_TOPIC_CONFIG orders broker-a:8 --config cluster.yaml
               hearsay admin perm wipe broker-a --namesrv '10.0.0.1:9876;10.0.0.2:9876'
@@ -25,12 +25,12 @@ struct AdminCommand: ParsableCommand {
     /// `mqadmin updateKvConfig`, `deleteKvConfig`.
     struct KeyValues: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "kv", abstract: "The key-value store.",
+            commandName: "kv", abstract: "Read and change key-values.",
             subcommands: [Get.self, Put.self, Delete.self, List.self, Export.self, Import.self])
 
         struct Get: ParsableCommand {
             static let configuration = CommandConfiguration(abstract: "Print the value of a key.")
-            @Argument(help: "The namespace, as ORDER_TOPIC_CONFIG.") var namespace: String
+            @Argument(help: "The namespace, such as ORDER_TOPIC_CONFIG.") var namespace: String
             @Argument(help: "The key.") var key: String
             @OptionGroup var admin: AdminOptions
 
@@ -43,7 +43,7 @@ struct AdminCommand: ParsableCommand {
 
         struct Put: ParsableCommand {
             static let configuration = CommandConfiguration(abstract: "Set the value of a key.")
-            @Argument(help: "The namespace, as ORDER_TOPIC_CONFIG.") var namespace: String
+            @Argument(help: "The namespace, such as ORDER_TOPIC_CONFIG.") var namespace: String
             @Argument(help: "The key.") var key: String
             @Argument(help: "The value.") var value: String
             @OptionGroup var admin: AdminOptions
@@ -58,7 +58,7 @@ struct AdminCommand: ParsableCommand {
 
         struct Delete: ParsableCommand {
             static let configuration = CommandConfiguration(abstract: "Delete a key.")
-            @Argument(help: "The namespace, as ORDER_TOPIC_CONFIG.") var namespace: String
+            @Argument(help: "The namespace, such as ORDER_TOPIC_CONFIG.") var namespace: String
             @Argument(help: "The key.") var key: String
             @OptionGroup var admin: AdminOptions
 
@@ -72,7 +72,7 @@ struct AdminCommand: ParsableCommand {
 
         struct List: ParsableCommand {
             static let configuration = CommandConfiguration(abstract: "Print all keys of a namespace.")
-            @Argument(help: "The namespace, as ORDER_TOPIC_CONFIG.") var namespace: String
+            @Argument(help: "The namespace, such as ORDER_TOPIC_CONFIG.") var namespace: String
             @OptionGroup var admin: AdminOptions
 
             func run() throws {
@@ -86,12 +86,12 @@ struct AdminCommand: ParsableCommand {
     /// `mqadmin wipeWritePerm`, `addWritePerm`.
     struct Permissions: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "perm", abstract: "Write permissions of a broker's topics.",
+            commandName: "perm", abstract: "Remove or restore a broker's write permission.",
             subcommands: [Wipe.self, Add.self])
 
         struct Wipe: ParsableCommand {
             static let configuration = CommandConfiguration(
-                abstract: "Take a broker's topics out of what producers write to, for example before it is stopped.")
+                abstract: "Remove the write permission from a broker's topics, for example before you stop it.")
             @Argument(help: "The broker's name.") var broker: String
             @OptionGroup var admin: AdminOptions
 
@@ -120,15 +120,16 @@ struct AdminCommand: ParsableCommand {
     /// The NameServers' part of `mqadmin deleteTopic`.
     struct Topics: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "topic", abstract: "Topics.", subcommands: [Delete.self])
+            commandName: "topic", abstract: "Delete topics.", subcommands: [Delete.self])
 
         struct Delete: ParsableCommand {
             static let configuration = CommandConfiguration(
-                abstract: "Drop a topic from the routes.",
-                discussion: "Brokers that still have it bring it back with their next registration that tells a change."
+                abstract: "Delete a topic from the routes.",
+                discussion: "If a broker still has the topic, it returns with that broker's next changed registration."
             )
             @Argument(help: "The topic.") var topic: String
-            @Option(parsing: .list, help: "Only where brokers of this RocketMQ cluster have it.") var cluster: String?
+            @Option(parsing: .list, help: "Delete it only from the brokers of this RocketMQ cluster.") var cluster:
+                String?
             @OptionGroup var admin: AdminOptions
 
             func run() throws {
@@ -146,11 +147,12 @@ struct AdminCommand: ParsableCommand {
     /// `mqadmin getNamesrvConfig`, `updateNamesrvConfig`.
     struct Settings: ParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "config", abstract: "RocketMQ's settings of the nodes.", subcommands: [Get.self, Set.self])
+            commandName: "config", abstract: "Read and change the nodes' RocketMQ settings.",
+            subcommands: [Get.self, Set.self])
 
         struct Get: ParsableCommand {
-            static let configuration = CommandConfiguration(abstract: "Print the settings in force.")
-            @Argument(help: "Just this setting. Default: all.") var key: String?
+            static let configuration = CommandConfiguration(abstract: "Print the current settings.")
+            @Argument(help: "Print only this setting. Default: all.") var key: String?
             @OptionGroup var admin: AdminOptions
 
             func run() throws {
@@ -165,11 +167,11 @@ struct AdminCommand: ParsableCommand {
             static let configuration = CommandConfiguration(
                 abstract: "Change settings while the nodes run.",
                 discussion: """
-                    A node that was started with -c stores the change, and says which settings only count after a restart. \
-                    One with a cluster.yaml forgets it when it ends or is told to read its configuration anew: it says which \
-                    key to set there, and refuses what would only count after a restart.
+                    A node that was started with -c stores the change and reports which settings need a restart. A \
+                    node with a cluster.yaml loses the change when it stops or reloads. It reports which key to set in \
+                    the file, and refuses settings that need a restart.
                     """)
-            @Argument(help: "key=value, once or more.") var settings: [String]
+            @Argument(help: "One or more key=value pairs.") var settings: [String]
             @OptionGroup var admin: AdminOptions
 
             func run() throws {

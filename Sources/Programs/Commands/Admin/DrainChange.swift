@@ -29,7 +29,9 @@ struct DrainChange {
 
     /// Ends with exit status 2 if no node knows the broker or has a mark of it.
     init(broker: String, admin: AdminOptions) throws {
-        guard !broker.isEmpty, broker.utf8.count <= 1_024 else { throw failUsage("a broker has 1 to 1024 bytes") }
+        guard !broker.isEmpty, broker.utf8.count <= 1_024 else {
+            throw failUsage("a broker name must have 1 to 1024 bytes")
+        }
         self.admin = admin
         report = Report(broker: broker)
         readings = try admin.readings()
@@ -95,7 +97,7 @@ struct DrainChange {
         for node in report.nodes where !admin.json {
             switch node.result {
             case "done": say("\(node.node): done")
-            case "byGossip": say("\(node.node): it is down, and gets the change from its peers when it is back")
+            case "byGossip": say("\(node.node): down; it will receive the change from its peers when it is back")
             default: printError(printable("\(node.node): not done: \(node.remark ?? "no reason given")"))
             }
         }
@@ -117,7 +119,8 @@ struct DrainChange {
                 let answer: NodeAnswer<NodeDrain> = try admin.ask(request, at: [index])[0]
                 guard let state = answer.content, state.isFull != true, state.uptimeMillis >= since[index] ?? 0 else {
                     let reason = answer.problem ?? "it has restarted, or has reached its limit of remembered lookups"
-                    printError(printable("\(answer.node): cannot tell who has the new routes: \(reason)"))
+                    printError(
+                        printable("\(answer.node): cannot determine which clients have the new routes: \(reason)"))
                     return false
                 }
                 since[index] = since[index] ?? state.uptimeMillis + 1

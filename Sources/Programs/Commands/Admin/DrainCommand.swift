@@ -7,13 +7,14 @@ import Remoting
 /// `hearsay drain BROKER`: stops sending producers to a broker.
 struct DrainCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "drain", abstract: "Stop sending producers to a broker, until hearsay undrain.",
+        commandName: "drain", abstract: "Stop routing producers to a broker, until hearsay undrain.",
         discussion: """
-            The broker's queues lose the write permission in every route, also in those of new topics, whatever registers or \
-            restarts. Consumers read on. Retries and delayed messages still arrive at the broker.
+            The broker's queues lose the write permission in every route, including those of new topics. This survives \
+            registrations and restarts. Consumers continue to read. Retries and delayed messages still arrive at the \
+            broker.
 
-            Exits with 0 when every node has the change, or will get it by gossip; with 1 when one has not; with 2 for wrong \
-            usage, or when no node knows the broker.
+            Exits with 0 if every node has the change or will receive it by gossip, 1 if not, 2 for a usage error or \
+            if no node knows the broker.
 
               hearsay drain broker-a --dry-run --config cluster.yaml
               hearsay drain broker-a --wait --namesrv '10.0.0.1:9876;10.0.0.2:9876'
@@ -22,11 +23,11 @@ struct DrainCommand: ParsableCommand {
     @Argument(help: "The broker's name.") var broker: String
     @Flag(help: "Also drain topics that have no other writable broker. Sends to them will fail.") var force = false
     @Flag(help: "Show what would happen, and change nothing.") var dryRun = false
-    @Flag(help: "End when every known client has fetched the new routes.") var wait = false
+    @Flag(help: "Wait until every known client has fetched the new routes.") var wait = false
     @OptionGroup var admin: AdminOptions
 
     func run() throws {
-        guard !dryRun || !wait else { throw failUsage("--dry-run and --wait exclude each other") }
+        guard !dryRun || !wait else { throw failUsage("--dry-run and --wait cannot be used together") }
         var change = try DrainChange(broker: broker, admin: admin)
         var mark = DrainMark(since: try EventLoop().wallTime, isForced: force)
         // A repeated drain keeps its time, and so its place among the drained brokers of a topic.
@@ -40,11 +41,11 @@ struct DrainCommand: ParsableCommand {
 /// `hearsay undrain BROKER`.
 struct UndrainCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "undrain", abstract: "Send producers to a drained broker again.",
-        discussion: "Exits as hearsay drain does.")
+        commandName: "undrain", abstract: "Route producers to a drained broker again.",
+        discussion: "The exit status is the same as for hearsay drain.")
 
     @Argument(help: "The broker's name.") var broker: String
-    @Flag(help: "End when every known client has fetched the new routes.") var wait = false
+    @Flag(help: "Wait until every known client has fetched the new routes.") var wait = false
     @OptionGroup var admin: AdminOptions
 
     func run() throws {

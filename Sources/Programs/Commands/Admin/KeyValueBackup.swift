@@ -10,10 +10,10 @@ import TerminalText
 extension AdminCommand.KeyValues {
     struct Export: ParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Print the key-values of all namespaces, in the form of kvConfig.json.",
+            abstract: "Print the key-values of all namespaces, in the format of kvConfig.json.",
             discussion: """
-                Asks every node, and prints every key that any of them has. Exits with 1 if a node does not answer or the \
-                nodes differ; of two values, that of the node listed first is printed.
+                Queries every node and prints every key that any node has. If two values differ, the value of the node \
+                listed first is printed. Exits with 1 if a node does not answer or the nodes differ.
 
                   hearsay admin kv export --config cluster.yaml >backup.json
                 """)
@@ -27,7 +27,7 @@ extension AdminCommand.KeyValues {
 
         func run() throws {
             let namespaces = namespace.map { namesListed(in: $0) }
-            guard namespaces != [] else { throw failUsage("--namespace names no namespace") }
+            guard namespaces != [] else { throw failUsage("--namespace is empty") }
             for name in namespaces ?? [] { try admin.checkKnown(namespace: name) }
             let requests =
                 namespaces?.map {
@@ -73,14 +73,14 @@ extension AdminCommand.KeyValues {
             }.sorted()
             guard !keys.isEmpty else { return nil }
             let more = keys.count > 5 ? " and \(keys.count - 5) more" : ""
-            return "\(node) lacks or has another value for \(keys.prefix(5).joined(separator: ", "))\(more)"
+            return "\(node) is missing or has a different value for \(keys.prefix(5).joined(separator: ", "))\(more)"
         }
     }
 
     struct Import: ParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Set all key-values of an export, or of a kvConfig.json, at every node.",
-            discussion: "Keys that are not in the file stay as they are. Repeating an import does no harm.")
+            abstract: "Set all key-values from an export or a kvConfig.json on every node.",
+            discussion: "Keys that are not in the file are unchanged. It is safe to repeat an import.")
         @Argument(help: "The file; - for standard input.", completion: .file) var file: String
         @OptionGroup var admin: AdminOptions
 
@@ -111,7 +111,7 @@ extension AdminCommand.KeyValues {
             do {
                 return try KVConfigFile(decoding: bytes).configTable
             } catch {
-                throw failUsage("\(file) is not in the form of kvConfig.json (\(error)). Nothing was imported")
+                throw failUsage("\(file) is not in the format of kvConfig.json (\(error)). Nothing was imported")
             }
         }
     }

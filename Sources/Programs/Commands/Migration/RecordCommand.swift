@@ -10,33 +10,36 @@ import RemotingTransport
 /// `hearsay record`: a proxy that writes down what brokers and clients say to a NameServer.
 struct RecordCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "record", abstract: "Pass traffic to a NameServer through, and write it to a file.",
+        commandName: "record", abstract: "Proxy traffic to a NameServer and record it in a file.",
         discussion: """
-            Brokers and clients are given this address instead of the NameServer's, or beside it. Every byte is passed on \
-            unchanged; requests and answers are written down with their times, for hearsay replay. Connections that speak TLS \
-            are passed on, and cannot be written down. Whatever happens to the file, traffic goes on. The NameServer sees it \
-            come from here: on the NameServer's own machine everybody who reaches this address may administer a Hearsay node.
+            Give brokers and clients this address instead of the NameServer's, or in addition to it. All bytes are \
+            forwarded unchanged. Requests and responses are recorded with their times, for hearsay replay. TLS \
+            connections are forwarded but not recorded. Forwarding continues even if recording fails. The NameServer \
+            sees this host as the source of the traffic: if you record on a Hearsay node's own host, anyone who can \
+            reach this address can administer that node.
 
-            The file holds topics, addresses, KV values and NameServer settings, and only its owner may read it; signatures \
-            and security tokens are masked. It ends with Ctrl-C or SIGTERM, at --limit, or when it cannot be written; \
-            a file that ended otherwise is good up to its last whole record.
+            The file contains topics, addresses, key-values and NameServer settings, and only its owner can read it. \
+            Signatures and security tokens are masked. Recording stops at Ctrl-C, SIGTERM, --limit or a write error. \
+            After a crash the file is valid up to its last complete record.
 
-            Exits with 0; with 1 when the file could not be written to its end; with 2 for wrong usage or a port in use.
+            Exits with 0 on success, 1 if the file could not be written completely, 2 for a usage error or a port in \
+            use.
 
               hearsay record --listen 0.0.0.0:9877 --to 10.0.0.1:9876 --output monday.recording
             """)
 
-    @Option(help: "Listen at this host:port; port 0 lets the system choose.") var listen: String
+    @Option(help: "Listen on this host:port; port 0 picks a free port.") var listen: String
     @Option(help: "The NameServer: host or host:port (default port 9876).") var to: String
-    @Option(help: "The file to write; it must not be there yet.", completion: .file) var output: String
-    @Option(help: "Largest file in MiB; traffic goes on when it is reached.") var limit = SizeArgument(mebibytes: 1_024)
-    @Option(help: "End after this time.") var duration: TimeArgument?
+    @Option(help: "The file to write; it must not exist.", completion: .file) var output: String
+    @Option(help: "Maximum file size in MiB; forwarding continues when it is reached.") var limit = SizeArgument(
+        mebibytes: 1_024)
+    @Option(help: "Stop after this time.") var duration: TimeArgument?
 
     func run() throws {
         ProgramOutput.neverWait()
         let listen = try address(listen, "--listen")
         let target = try nameServer(to, "--to")
-        guard (1 << 20...1 << 40).contains(limit.bytes) else { throw failUsage("--limit is 1 to 1048576 MiB") }
+        guard (1 << 20...1 << 40).contains(limit.bytes) else { throw failUsage("--limit must be 1 to 1048576 MiB") }
         allowOpenFiles(65_536)
         do {
             let loop = try EventLoop()
@@ -55,7 +58,7 @@ struct RecordCommand: ParsableCommand {
             watch(loop, writer, proxy, target)
             let timer = loop.makeTimer { stop(loop, writer, proxy) }
             if let duration { timer.start(at: loop.now + duration.duration) }
-            printLine("recording \(proxy.address) to \(target) into \(output); Ctrl-C ends it")
+            printLine("recording \(proxy.address) to \(target) into \(output); press Ctrl-C to stop")
             loop.run()
             withExtendedLifetime(timer) {}
             try report(writer, proxy)
@@ -77,7 +80,7 @@ struct RecordCommand: ParsableCommand {
                 case .failed(let error): "\(error)"
                 case .recording, .finished: ""
                 }
-            printError("\(utcTimestamp()) warning the recording has ended: \(why); traffic goes on")
+            printError("\(utcTimestamp()) warning the recording has stopped: \(why); traffic is still forwarded")
         }
         for signal in [SIGINT, SIGTERM, SIGHUP] { loop.onSignal(signal) { stop(loop, writer, proxy) } }
     }
@@ -94,7 +97,7 @@ struct RecordCommand: ParsableCommand {
             "\(counters.connections) connections, \(counters.requests) requests, \(counters.answers) answers; "
                 + "\(writer.records) records, \(writer.bytes) bytes in \(output)")
         if counters.unreadable > 0 {
-            printLine("\(counters.unreadable) connections could not be read, and were passed on")
+            printLine("\(counters.unreadable) connections could not be decoded, and were only forwarded")
         }
         if case .failed = writer.state { throw ExitCode(1) }
     }

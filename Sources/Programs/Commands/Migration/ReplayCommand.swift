@@ -9,18 +9,19 @@ import TerminalText
 /// `hearsay replay`: tells a recording again to a NameServer, and compares the answers.
 struct ReplayCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "replay", abstract: "Send recorded traffic to a NameServer, and compare its answers.",
+        commandName: "replay", abstract: "Replay recorded traffic to a NameServer and compare its responses.",
         discussion: """
-            Sends the requests of a hearsay record file over as many connections and in the same order: none goes out before \
-            what was answered before it is answered again. Answers are compared as values: the code, the fields, and what the \
-            body says; not opaque, version, remarks or the order of lists, and not what a NameServer says of itself.
+            Sends the requests from a hearsay record file over the same number of connections and in the same order. \
+            Each request waits for the responses that preceded it in the recording. Responses are compared by code, \
+            fields and body content. The comparison ignores opaque, version, remarks, the order of lists, and a \
+            NameServer's information about itself.
 
-            Recorded signatures are masked; requests are signed anew with --access-key. \
-            It changes the tables of the NameServer, so give it an empty one. The recorded one may have known brokers from \
-            before: --skip 31s leaves out what was answered until they had all registered again.
+            Recorded signatures are masked; use --access-key to sign the requests again. Replay changes the \
+            NameServer's tables, so use an empty NameServer. If the recorded NameServer already knew brokers, --skip \
+            31s ignores the responses until all of them have registered again.
 
-            Exits with 0 when all answers say what was recorded; with 1 when one does not, or does not come; with 2 for wrong \
-            usage, a file that is no recording, or when the NameServer cannot be reached.
+            Exits with 0 if all responses match, 1 if one differs or is missing, 2 for a usage error, an invalid \
+            recording or an unreachable NameServer.
 
               hearsay replay monday.recording --to 127.0.0.1:9876 --speed max --skip 31s
             """)
@@ -49,15 +50,15 @@ struct ReplayCommand: ParsableCommand {
 
     @Argument(help: "The recording.", completion: .file) var file: String
     @Option(help: "The NameServer: host or host:port (default port 9876).") var to: String
-    @Option(help: "How many times as fast as recorded, 0.01 to 1000, or max: as fast as answers come.")
+    @Option(help: "Speed factor, 0.01 to 1000, or max for no delays.")
     var speed = Speed.times(1)
-    @Option(help: "Do not compare what was answered in the first so much of the recording.")
+    @Option(help: "Do not compare responses from this initial part of the recording.")
     var skip = TimeArgument(.zero)
-    @Option(help: "How long to wait for an answer.") var timeout = TimeArgument(.seconds(3))
+    @Option(help: "How long to wait for a response.") var timeout = TimeArgument(.seconds(3))
     @OptionGroup var tls: TLSClientOptions
     @OptionGroup var signing: SigningOptions
     @Flag(help: "Print JSON.") var json = false
-    @Flag(help: "No progress on standard error.") var quiet = false
+    @Flag(help: "Do not print progress on standard error.") var quiet = false
 
     func run() throws {
         let target = try nameServer(to, "--to")

@@ -10,41 +10,41 @@ import TerminalText
 /// `hearsay shadow`: whether one NameServer may take another's place.
 struct ShadowCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "shadow", abstract: "Compare what two NameServers answer, and report differences that last.",
+        commandName: "shadow", abstract: "Compare the responses of two NameServers and report lasting differences.",
         discussion: """
-            For moving from one NameServer to another: brokers register with both, and this tells when clients may be \
-            switched. It reads what clients and admin tools read (broker groups and clusters, the list of topics, every \
-            topic's route in the two dialects that clients of 4.9 and 5.3 and those in C++ and Go use, ORDER_TOPIC_CONFIG), \
-            and compares values: order never counts. It changes nothing, works with Apache's NameServers and with ours, and \
-            asks gently (--rate).
+            Use this during a migration, while brokers register with both NameServers, to see when clients can be \
+            switched. It reads what clients and admin tools read: broker groups, clusters, the topic list, \
+            ORDER_TOPIC_CONFIG, and every topic's route in both JSON formats (that of 4.9 and 5.3 clients, and that of \
+            C++ and Go clients). Order is ignored. It changes nothing, works with Apache's NameServer and with \
+            Hearsay, and limits its request rate (--rate).
 
-            A difference counts when every reading shows it for longer than a broker's heartbeat (--settle).
+            A difference is reported when it lasts longer than a broker's heartbeat interval (--settle).
 
-            Exits with 0 when they are equal; with 1 when they differ or not everything could be compared; with 2 for wrong \
-            usage, or when one does not answer.
+            Exits with 0 if they are equal, 1 if they differ or the comparison is incomplete, 2 for a usage error or \
+            if one does not answer.
 
               hearsay shadow --reference 10.0.0.1:9876 --candidate 10.0.0.7:9876
               hearsay shadow --reference 10.0.0.1:9876 --candidate 10.0.0.7:9876 --every 1m --duration 24h
             """)
 
-    @Option(help: "The NameServer that is trusted: host or host:port (default port 9876).") var reference: String
-    @Option(help: "The NameServer that shall take its place.") var candidate: String
-    @Option(help: "Read everything again and again, beginning this long apart. Default: once.") var every: TimeArgument?
-    @Option(help: "With --every: end after this time. Default: on Ctrl-C.") var duration: TimeArgument?
-    @Option(help: "How long every reading must show a difference before it counts.")
+    @Option(help: "The trusted NameServer: host or host:port (default port 9876).") var reference: String
+    @Option(help: "The NameServer that will replace it.") var candidate: String
+    @Option(help: "Repeat the comparison at this interval. Default: compare once.") var every: TimeArgument?
+    @Option(help: "With --every: stop after this time. Default: at Ctrl-C.") var duration: TimeArgument?
+    @Option(help: "How long a difference must last before it is reported.")
     var settle = TimeArgument(ShadowOptions.defaultSettle)
-    @Option(help: "Requests a second to each of the two.") var rate = ShadowOptions.defaultRate
+    @Option(help: "Requests per second to each NameServer.") var rate = ShadowOptions.defaultRate
     @Option(parsing: .list, help: "Topics whose routes are compared: all, none, or names separated by commas.")
     var topics = "all"
     @Option(
         name: .customLong("namespace"), help: "A KV namespace to compare besides ORDER_TOPIC_CONFIG; may be repeated.")
     var namespaces: [String] = []
-    @Flag(help: "Also tell where values are equal and bytes are not.") var bytes = false
-    @Option(help: "How long to wait for an answer.") var timeout = TimeArgument(.seconds(3))
+    @Flag(help: "Also report responses with equal values but different bytes.") var bytes = false
+    @Option(help: "How long to wait for a response.") var timeout = TimeArgument(.seconds(3))
     @OptionGroup var tls: TLSClientOptions
     @OptionGroup var signing: SigningOptions
-    @Flag(help: "Print JSON: one report a line, after each reading of everything and at the end.") var json = false
-    @Flag(help: "No progress on standard error.") var quiet = false
+    @Flag(help: "Print JSON: one report per line, after each comparison and at the end.") var json = false
+    @Flag(help: "Do not print progress on standard error.") var quiet = false
 
     func run() throws {
         let options = try options()
@@ -106,10 +106,10 @@ struct ShadowCommand: ParsableCommand {
 
     private func options() throws -> ShadowOptions {
         var options = ShadowOptions()
-        guard rate >= 1, rate <= 100_000 else { throw failUsage("--rate is 1 to 100000 requests a second") }
+        guard rate >= 1, rate <= 100_000 else { throw failUsage("--rate must be 1 to 100000 requests per second") }
         guard timeout.duration > .zero else { throw failUsage("--timeout must be above 0") }
         if let every {
-            guard every.duration >= .milliseconds(100) else { throw failUsage("--every is 100ms or more") }
+            guard every.duration >= .milliseconds(100) else { throw failUsage("--every must be at least 100ms") }
         }
         if duration != nil, every == nil { throw failUsage("--duration needs --every") }
         options.rate = rate

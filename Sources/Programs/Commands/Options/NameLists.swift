@@ -25,14 +25,16 @@ func nameServersListed(in text: String, _ source: String) throws -> [Address] {
 /// One NameServer.
 func nameServer(_ text: String, _ source: String) throws -> Address {
     let address = try address(text, source, defaultPort: 9876)
-    guard address.port != 0 else { throw failUsage("\(source) '\(printable(text))' has port 0, which nobody can dial") }
+    guard address.port != 0 else {
+        throw failUsage("\(source) '\(printable(text))' has port 0, which cannot be connected to")
+    }
     return address
 }
 
 /// An address of an option or a variable, which messages call `source`; else exit status 2.
 func address(_ text: String, _ source: String, defaultPort: UInt16? = nil) throws -> Address {
     guard let address = Address(text.trimmed, defaultPort: defaultPort), isHost(address.host) else {
-        throw failUsage("\(source) '\(printable(text))' is no host:port; write it as in 127.0.0.1:9876")
+        throw failUsage("\(source) '\(printable(text))' is not a valid host:port; example: 127.0.0.1:9876")
     }
     return address
 }

@@ -9,13 +9,13 @@ struct NameServerOptions: ParsableArguments {
         name: [.customShort("n"), .long], parsing: .list,
         help: """
             NameServers: host or host:port (default port 9876), separated by semicolons or commas. Default: the \
-            environment variable NAMESRV_ADDR, as RocketMQ's clients, or else those of a cluster.yaml, or else HEARSAY_PEERS.
+            environment variable NAMESRV_ADDR, then the nodes of a cluster.yaml, then HEARSAY_PEERS.
             """)
     var namesrv: String?
     @Option(
         help: """
-            Take the NameServers from this cluster.yaml. Default: without NAMESRV_ADDR, the one of this folder, or else of \
-            /etc/hearsay.
+            Take the NameServers from this cluster.yaml. Default, if NAMESRV_ADDR is not set: cluster.yaml in the \
+            current directory, then in /etc/hearsay.
             """, completion: .file)
     var config: String?
     @OptionGroup var tls: TLSClientOptions
@@ -31,7 +31,7 @@ struct NameServerOptions: ParsableArguments {
 
     /// At least one address, or exit status 2.
     func addresses() throws -> [Address] {
-        guard namesrv == nil || config == nil else { throw failUsage("--namesrv and --config exclude each other") }
+        guard namesrv == nil || config == nil else { throw failUsage("--namesrv and --config cannot be used together") }
         if let clusterFile {
             return try ClusterConfiguration.loadOrExit(path: clusterFile, isOnlyAsked: true).nodes.map(\.listen)
         }
@@ -40,7 +40,7 @@ struct NameServerOptions: ParsableArguments {
             throw failUsage("no NameServer: give --namesrv host:port, --config cluster.yaml or set NAMESRV_ADDR")
         }
         let addresses = try nameServersListed(in: text, source)
-        guard !addresses.isEmpty else { throw failUsage("\(source) names no NameServer") }
+        guard !addresses.isEmpty else { throw failUsage("\(source) contains no NameServer address") }
         return addresses
     }
 }
@@ -48,12 +48,12 @@ struct NameServerOptions: ParsableArguments {
 /// The value of `--topics` when it is neither `all` nor `none`; ends with exit status 2 when it names nothing.
 func topicsListed(in text: String) throws -> [String] {
     let names = namesListed(in: text)
-    guard !names.isEmpty else { throw failUsage("--topics names no topic") }
+    guard !names.isEmpty else { throw failUsage("--topics is empty") }
     for name in names { try checkTopic(name) }
     return names
 }
 
 /// Refuses what no topic can be called, with exit status 2.
 func checkTopic(_ topic: String) throws {
-    guard !topic.isEmpty, topic.utf8.count <= 255 else { throw failUsage("a topic has 1 to 255 bytes") }
+    guard !topic.isEmpty, topic.utf8.count <= 255 else { throw failUsage("a topic name must have 1 to 255 bytes") }
 }

@@ -24,10 +24,11 @@ struct SigningOptions: ParsableArguments {
         guard let key, let file else {
             if key == nil, file == nil { return nil }
             throw failUsage(
-                "--access-key and --secret-key-file (HEARSAY_ACCESS_KEY and HEARSAY_SECRET_KEY_FILE) need each other")
+                "--access-key and --secret-key-file (HEARSAY_ACCESS_KEY and HEARSAY_SECRET_KEY_FILE) must be "
+                    + "used together")
         }
         guard (1...Accounts.Limits.keyBytes).contains(key.utf8.count) else {
-            throw failUsage("an access key has 1 to \(Accounts.Limits.keyBytes) bytes")
+            throw failUsage("an access key must have 1 to \(Accounts.Limits.keyBytes) bytes")
         }
         let line: String
         do {
@@ -36,7 +37,7 @@ struct SigningOptions: ParsableArguments {
         } catch {
             throw failUsage(error)
         }
-        guard !line.isEmpty else { throw failUsage("\(file): its first line is empty and should be a secret key") }
+        guard !line.isEmpty else { throw failUsage("\(file): the first line is empty; it must contain the secret key") }
         let secretKey = SecretKey(line)
         return { RequestSignature.sign(&$0, accessKey: key, secretKey: secretKey) }
     }

@@ -4,21 +4,21 @@ import SecureTransport
 
 /// Whether and how a command's connections speak TLS, with NameServers and brokers alike, as RocketMQ's `tls.enable`.
 struct TLSClientOptions: ParsableArguments {
-    @Flag(help: "Speak TLS with NameServers and brokers.") var tls = false
+    @Flag(help: "Use TLS for connections to NameServers and brokers.") var tls = false
     @Option(
-        help: "PEM file of the authorities to trust. Default: any certificate will do, as in RocketMQ.",
+        help: "PEM file with the trusted CAs. Default: accept any certificate, as RocketMQ does.",
         completion: .file)
     var tlsAuthority: String?
-    @Option(help: "PEM file of the certificate to show; needs --tls-key.", completion: .file) var tlsCertificate:
+    @Option(help: "PEM file with the client certificate; needs --tls-key.", completion: .file) var tlsCertificate:
         String?
-    @Option(help: "PEM file of its key.", completion: .file) var tlsKey: String?
+    @Option(help: "PEM file with the client certificate's private key.", completion: .file) var tlsKey: String?
 
     func validate() throws {
         guard tls || (tlsAuthority == nil && tlsCertificate == nil && tlsKey == nil) else {
             throw ValidationError("--tls-authority, --tls-certificate and --tls-key need --tls")
         }
         guard (tlsCertificate == nil) == (tlsKey == nil) else {
-            throw ValidationError("--tls-certificate and --tls-key need each other")
+            throw ValidationError("--tls-certificate and --tls-key must be used together")
         }
     }
 

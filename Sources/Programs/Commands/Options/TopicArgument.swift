@@ -11,7 +11,7 @@ struct TopicArgument: ParsableArguments {
     func validate() throws {
         if word == nil, option == nil { throw ValidationError("Missing expected argument '<topic>'") }
         if let word, let option {
-            throw ValidationError("Two topics are given, '\(word)' and --topic '\(option)'; leave one out")
+            throw ValidationError("Two topics are given, '\(word)' and --topic '\(option)'; remove one")
         }
     }
 }

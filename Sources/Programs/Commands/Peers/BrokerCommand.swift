@@ -13,40 +13,44 @@ struct BrokerCommand: ParsableCommand {
         commandName: "broker", abstract: "Run one stand-in broker, which keeps messages in memory only.",
         discussion: """
             For demonstrations and experiments: real RocketMQ clients can use it, but it stores nothing on disk. It \
-            registers with all NameServers, and a slave copies its master's messages. Either a replica of a \
-            cluster.yaml (--config, --group, --id), or everything by options:
+            registers with all NameServers, and a slave copies its master's messages. Configure it as a replica from a \
+            cluster.yaml (--config, --group, --id), or with options:
 
               hearsay broker --name broker-a --listen 127.0.0.1:10911 --namesrv 127.0.0.1:9876,127.0.0.1:9886
             """)
 
     @Option(
-        help: "A cluster.yaml; needs --group. Default: with --group, the one of this folder, or else of /etc/hearsay.",
+        help: """
+            A cluster.yaml; needs --group. Default with --group: cluster.yaml in the current directory, then in \
+            /etc/hearsay.
+            """,
         completion: .file)
     var config: String?
-    @Option(help: "Which broker group of the cluster.yaml this is.") var group: String?
-    @Option(help: "Which replica: 0 is the master, above 0 a slave.") var id: Int64 = 0
+    @Option(help: "The broker group in the cluster.yaml.") var group: String?
+    @Option(help: "The broker id: 0 for the master, above 0 for a slave.") var id: Int64 = 0
     @Option(help: "Without --config: the broker's name.") var name: String?
     @Option(help: "Without --config: the RocketMQ cluster it belongs to.") var cluster = "DefaultCluster"
-    @Option(help: "Listen at this host:port, and register it; port 0 lets the system choose.") var listen: String?
-    @Option(help: "Register this host:port instead of the one it listens at.") var advertise: String?
+    @Option(help: "Listen on this host:port and register it; port 0 picks a free port.") var listen: String?
+    @Option(help: "Register this host:port instead of the listen address.") var advertise: String?
     @Option(
         name: [.customShort("n"), .long], parsing: .list,
         help: "NameServers: host:port, separated by commas or semicolons.")
     var namesrv: String?
-    @Option(help: "Time between registrations. Default: as the cluster.yaml, else 30s.") var heartbeat: TimeArgument?
-    @Option(help: "Time between light heartbeats (904) besides. Default: none.") var lightHeartbeat: TimeArgument?
-    @Option(help: "Silence after which NameServers shall drop it. Default: theirs, 120s.")
+    @Option(help: "Time between registrations. Default: from the cluster.yaml, or 30s.") var heartbeat: TimeArgument?
+    @Option(help: "Time between additional lightweight heartbeats (code 904). Default: none.") var lightHeartbeat:
+        TimeArgument?
+    @Option(help: "Heartbeat timeout to register with the NameServers. Default: their own, 120s.")
     var expiry: TimeArgument?
-    @Flag(help: "Offer itself as acting master, as RocketMQ's enableSlaveActingMaster.") var actingMaster = false
-    @Option(help: "Behave on its connections as the brokers of RocketMQ 4 or 5.") var release = 5
-    @Option(name: .customLong("topic"), help: "A topic it has from the start: name, or name:readQueues:writeQueues.")
+    @Flag(help: "Allow acting as master, like RocketMQ's enableSlaveActingMaster.") var actingMaster = false
+    @Option(help: "Imitate the network behavior of RocketMQ 4 or 5 brokers.") var release = 5
+    @Option(name: .customLong("topic"), help: "A topic to create at startup: name, or name:readQueues:writeQueues.")
     var topics: [String] = []
-    @Flag(help: "Sending to an unknown topic does not create it.") var noAutoCreate = false
-    @Option(help: "Seed of all chance. Default: another one each time.") var seed: UInt64?
+    @Flag(help: "Do not create unknown topics when a message is sent to them.") var noAutoCreate = false
+    @Option(help: "Random seed. Default: a new one each time.") var seed: UInt64?
     @OptionGroup var tls: TLSClientOptions
     @OptionGroup var signing: SigningOptions
-    @Flag(help: "Print JSON, one object a line.") var json = false
-    @Flag(help: ArgumentHelp("End when the parent process has ended.", visibility: .hidden))
+    @Flag(help: "Print JSON, one object per line.") var json = false
+    @Flag(help: ArgumentHelp("Exit when the parent process exits.", visibility: .hidden))
     var exitWithParent = false
 
     func run() throws {
@@ -91,7 +95,7 @@ struct BrokerCommand: ParsableCommand {
                 cluster: cluster, name: name, brokerID: id, address: try address(listen, "--listen"))
             options = StandInBroker.Options(identity: identity, nameServers: [], seed: chosenSeed)
         }
-        guard id >= 0, id <= Int64(Int32.max) else { throw failUsage("--id \(id) is not 0 to \(Int32.max)") }
+        guard id >= 0, id <= Int64(Int32.max) else { throw failUsage("--id \(id) must be 0 to \(Int32.max)") }
         if let listen {
             options.listenAddress = try address(listen, "--listen")
             options.identity.address = try address(listen, "--listen")
@@ -104,7 +108,7 @@ struct BrokerCommand: ParsableCommand {
         options.identity.heartbeatTimeout = try period(expiry, "--expiry")
         options.identity.enableActingMaster = actingMaster
         guard let generation = BrokerRelease(rawValue: release) else {
-            throw failUsage("--release \(release) is not 4 or 5")
+            throw failUsage("--release \(release) must be 4 or 5")
         }
         guard generation == .v5 || !actingMaster else { throw failUsage("--acting-master needs --release 5") }
         options.identity.release = generation
@@ -117,11 +121,12 @@ struct BrokerCommand: ParsableCommand {
     }
 
     private func configured(_ path: String) throws -> StandInBroker.Options {
-        guard name == nil else { throw failUsage("--config and --name exclude each other") }
+        guard name == nil else { throw failUsage("--config and --name cannot be used together") }
         let configuration = try ClusterConfiguration.loadOrExit(path: path)
         guard !configuration.brokers.isEmpty else {
             throw failUsage(
-                "\(path) has no brokers: add a section brokers, or give --name, --listen and --namesrv instead of --config"
+                "\(path) has no brokers: add a brokers section, or give --name, --listen and --namesrv instead "
+                    + "of --config"
             )
         }
         let names = configuration.brokers.map(\.name).joined(separator: ", ")
@@ -149,7 +154,7 @@ struct BrokerCommand: ParsableCommand {
     private func period(_ time: TimeArgument?, _ option: String) throws -> Duration? {
         guard let time else { return nil }
         guard (.milliseconds(10) ... .seconds(86_400)).contains(time.duration) else {
-            throw failUsage("\(option) \(time.defaultValueDescription) is not 10ms to 24h")
+            throw failUsage("\(option) \(time.defaultValueDescription) must be 10ms to 24h")
         }
         return time.duration
     }

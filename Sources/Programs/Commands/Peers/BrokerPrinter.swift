@@ -90,7 +90,7 @@ struct BrokerPrinter {
 
     /// Says that lines before it are missing.
     func lost(_ count: Int) -> String {
-        text(of: Line(event: "linesLost", text: "\(count) lines are missing here: nobody took them"))
+        text(of: Line(event: "linesLost", text: "\(count) lines were dropped because the output was not being read"))
     }
 
     private func write(_ line: Line) { writeAll(1, text(of: line)) }

@@ -11,12 +11,14 @@ import TerminalText
 struct ConsumeCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "consume",
-        abstract: "Read the messages of a topic, from masters, or from slaves while their master is gone.",
+        abstract: "Consume a topic's messages, from a slave if the master is down.",
         discussion: """
-            Without --group it reads all queues and leaves no trace. With --group it shares the queues with the \
-            group's other consumers, goes on where the group stopped, and commits what it has read; messages may come \
-            twice when a consumer joins or leaves. Ctrl-C prints the summary. Exits with 0, with 1 when --count \
-            messages did not come before --idle-exit, with 2 for wrong usage. Waits for a route when the topic has none.
+            Without --group it reads all queues and commits no offsets. With --group it shares the queues with the \
+            group's other consumers, resumes at the group's offsets, and commits what it has read; messages may be \
+            delivered twice when a consumer joins or leaves. If the topic has no route, it waits for one. Ctrl-C \
+            prints the summary.
+
+            Exits with 0 on success, 1 if --count messages did not arrive before --idle-exit, 2 for a usage error.
 
               hearsay consume Orders --from first --idle-exit 5s --print --namesrv 127.0.0.1:9876
             """)
@@ -26,24 +28,26 @@ struct ConsumeCommand: ParsableCommand {
     @Option(help: "The consumer group.") var group: String?
     @Option(help: "Where to begin when the group has no offset: first or last.") var from = StartingPoint.first
     @Option(help: "Stop after this many messages.") var count: Int?
-    @Option(help: "Stop when no message has come for so long, for example 5s.") var idleExit: TimeArgument?
-    @Option(help: "How long a broker may hold a pull when there is nothing.") var hold = TimeArgument(
+    @Option(help: "Stop when no message has arrived for this long, for example 5s.") var idleExit: TimeArgument?
+    @Option(help: "Long-polling timeout of a pull request.") var hold = TimeArgument(
         .seconds(15))
     @Option(help: "Time between two route queries.") var poll = TimeArgument(.seconds(30))
     @Flag(help: "Print every message: broker, queue, offset and body.") var print = false
-    @Flag(help: "No progress lines.") var quiet = false
-    @Flag(help: "Print JSON, one object a line.") var json = false
+    @Flag(help: "Do not print progress.") var quiet = false
+    @Flag(help: "Print JSON, one object per line.") var json = false
 
     var topic: String { topicArgument.name }
 
     func run() throws {
         try checkTopic(topic)
         if let group {
-            guard !group.isEmpty, group.utf8.count <= 255 else { throw failUsage("a group has 1 to 255 bytes") }
+            guard !group.isEmpty, group.utf8.count <= 255 else {
+                throw failUsage("a group name must have 1 to 255 bytes")
+            }
         }
-        if let count { guard count > 0 else { throw failUsage("--count \(count) is below 1") } }
+        if let count { guard count > 0 else { throw failUsage("--count \(count) must be at least 1") } }
         guard hold.duration <= .seconds(60), poll.duration >= .milliseconds(10) else {
-            throw failUsage("--hold is at most 60s, --poll at least 10ms")
+            throw failUsage("--hold must be at most 60s, and --poll at least 10ms")
         }
         var options = RouteClientOptions()
         options.pollInterval = poll.duration
@@ -97,7 +101,7 @@ private final class ConsumeSession {
         consumer.onMessages = { [unowned self] in received($2, from: $0, by: $1) }
         consumer.onCorrection = { [unowned self] queue, from, to in
             ledger.recordCorrection(of: queue, to: to)
-            note("\(queue) has no offset \(from), reading on at \(to)")
+            note("\(queue) has no offset \(from), continuing at \(to)")
         }
         consumer.onError = { [unowned self] in note("\($0)") }
         loop.onSignal(SIGINT) { [unowned self] in interrupted() }

@@ -10,11 +10,12 @@ import RouteClient
 struct ProduceCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "produce",
-        abstract: "Send messages to a topic, through whatever brokers its route names.",
+        abstract: "Send messages to a topic through the brokers in its route.",
         discussion: """
-            A message that a broker does not take is retried on another one; slow and failing brokers are avoided for \
-            a while. Ctrl-C ends it early, after the messages under way. Exits with 0 when every message was taken, \
-            with 1 when one finally failed, with 2 for wrong usage. Brokers that allow it create a topic that does not exist.
+            A failed send is retried on another broker, and slow or failing brokers are avoided for a while. Brokers \
+            that allow it create a topic that does not exist. Ctrl-C stops after the sends in progress.
+
+            Exits with 0 if every message was accepted, 1 if a message failed after all retries, 2 for a usage error.
 
               hearsay produce Orders --count 10000 --rate 500 --namesrv 127.0.0.1:9876
             """)
@@ -22,18 +23,18 @@ struct ProduceCommand: ParsableCommand {
     @OptionGroup var topicArgument: TopicArgument
     @OptionGroup var nameServers: NameServerOptions
     @Option(help: "Messages to send; 0 = until Ctrl-C.") var count = 1_000
-    @Option(help: "Messages per second. Default: as fast as answers come.") var rate: Double?
-    @Option(help: "Bytes of each body, which begins with the message's number.") var size = 128
+    @Option(help: "Messages per second. Default: as fast as possible.") var rate: Double?
+    @Option(help: "Body size in bytes. Each body begins with the message's number.") var size = 128
     @Option(help: "The body of every message, instead of --size.") var text: String?
     @Option(help: "The tag of every message.") var tag: String?
-    @Option(help: "Sends under way at the same time.") var concurrency = 16
-    @Option(help: "How long one message may take, retries included.") var timeout = TimeArgument(.seconds(3))
-    @Option(help: "How long one attempt may take.") var attemptTimeout = TimeArgument(.seconds(1))
-    @Option(help: "Attempts after the first.") var retries = 2
+    @Option(help: "Number of concurrent sends.") var concurrency = 16
+    @Option(help: "Timeout for one message, including retries.") var timeout = TimeArgument(.seconds(3))
+    @Option(help: "Timeout for one attempt.") var attemptTimeout = TimeArgument(.seconds(1))
+    @Option(help: "Retries after the first attempt.") var retries = 2
     @Option(help: "Time between two route queries.") var poll = TimeArgument(.seconds(30))
-    @Option(help: "Seed of all chance. Default: another one each time.") var seed: UInt64?
+    @Option(help: "Random seed. Default: a new one each time.") var seed: UInt64?
     @Flag(help: "Do not avoid slow and failing brokers.") var noAvoidance = false
-    @Flag(help: "No progress lines.") var quiet = false
+    @Flag(help: "Do not print progress.") var quiet = false
     @Flag(help: "Print the summary as JSON.") var json = false
 
     private var topic: String { topicArgument.name }
@@ -93,15 +94,15 @@ struct ProduceCommand: ParsableCommand {
 
     private func check() throws {
         try checkTopic(topic)
-        guard count >= 0 else { throw failUsage("--count \(count) is below 0") }
+        guard count >= 0 else { throw failUsage("--count \(count) must not be negative") }
         if let rate {
-            guard rate > 0, rate <= 1e6 else { throw failUsage("--rate \(rate) is not above 0, up to 1000000") }
+            guard rate > 0, rate <= 1e6 else { throw failUsage("--rate \(rate) must be above 0 and at most 1000000") }
         }
         guard (0...OutgoingMessage.bodyLimit).contains(text?.utf8.count ?? size) else {
-            throw failUsage("a body has 0 to \(OutgoingMessage.bodyLimit) bytes")
+            throw failUsage("a body must have 0 to \(OutgoingMessage.bodyLimit) bytes")
         }
-        guard (1...65_536).contains(concurrency) else { throw failUsage("--concurrency is 1 to 65536") }
-        guard (0...100).contains(retries) else { throw failUsage("--retries is 0 to 100") }
+        guard (1...65_536).contains(concurrency) else { throw failUsage("--concurrency must be 1 to 65536") }
+        guard (0...100).contains(retries) else { throw failUsage("--retries must be 0 to 100") }
         guard timeout.duration > .zero, attemptTimeout.duration > .zero, poll.duration >= .milliseconds(10) else {
             throw failUsage("--timeout and --attempt-timeout must be above 0, --poll at least 10ms")
         }
@@ -162,7 +163,7 @@ struct ProducePrinter {
     static func progress(_ load: ProduceRun, after elapsed: Duration) -> String {
         let summary = load.summary
         return "\(oneDecimal(elapsed.seconds)) s: sent \(summary.sent), retried \(summary.retried), failed "
-            + "\(summary.failed), under way \(load.underWay)"
+            + "\(summary.failed), in flight \(load.underWay)"
     }
 
     func print(_ summary: ProduceSummary) {

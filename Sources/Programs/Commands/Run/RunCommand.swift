@@ -11,12 +11,12 @@ import Supervisor
 /// `hearsay run`: a whole cluster on this machine, with its demonstration brokers and a live screen.
 struct RunCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "run", abstract: "Run all nodes and brokers of a cluster.yaml here and watch them.",
+        commandName: "run", abstract: "Run all nodes and brokers of a cluster.yaml on this host, with a live view.",
         discussion: """
             Starts one process per node and per broker replica, then shows what each node knows. On a terminal the \
-            screen is redrawn; otherwise events are printed as plain lines. Ctrl-C stops everything within 2 s. \
-            Output of the processes goes to files in --logs. A page for browsers, which only this machine reaches, shows \
-            the cluster and has switches that cut links and pause, kill and start processes.
+            screen is redrawn; otherwise events are printed as plain lines. Ctrl-C stops everything within 2 s. Output \
+            of the processes goes to files in --logs. A web page, reachable only from this host, shows the cluster and \
+            lets you cut links and pause, kill and start processes.
             """)
 
     static let usualFile = "cluster.yaml"
@@ -28,16 +28,16 @@ struct RunCommand: ParsableCommand {
     @Option(help: "The cluster to run.", completion: .file) var config = usualFile
     @Option(help: "Directory for the output of the processes.", completion: .directory) var logs = "data/logs"
     @Option(help: "Stop everything after this time. Default: at Ctrl-C.") var duration: TimeArgument?
-    @Flag(help: "Plain lines even on a terminal.") var plain = false
-    @Flag(help: "Only the nodes, no demonstration brokers.") var noBrokers = false
+    @Flag(help: "Print plain lines even on a terminal.") var plain = false
+    @Flag(help: "Run only the nodes, without stand-in brokers.") var noBrokers = false
     @Option(
-        help: "Where the page with switches is: host:port on loopback. Default: 127.0.0.1:9870, or the next free port.")
+        help: "Address of the web page: host:port on loopback. Default: 127.0.0.1:9870, or the next free port.")
     var page: String?
-    @Flag(help: "No page, and no proxies on the links.") var noPage = false
+    @Flag(help: "Run without the web page and without the proxies that cut links.") var noPage = false
     @OptionGroup var signing: SigningOptions
 
     func validate() throws {
-        if noPage, page != nil { throw ValidationError("--page and --no-page exclude each other") }
+        if noPage, page != nil { throw ValidationError("--page and --no-page cannot be used together") }
     }
 
     /// Where the page is wanted: all addresses to try. Whoever reaches it can pull switches, so it is on loopback only.
@@ -52,7 +52,7 @@ struct RunCommand: ParsableCommand {
         let address = try address(page, "--page")
         guard address.isLoopback else {
             throw failUsage(
-                "--page '\(page)' is not on loopback: whoever reached it could cut links and kill processes")
+                "--page '\(page)' is not on loopback: anyone who could reach it could cut links and kill processes")
         }
         return [address]
     }
@@ -60,7 +60,8 @@ struct RunCommand: ParsableCommand {
     func run() throws {
         ProgramOutput.neverWait()
         if config == Self.usualFile, access(config, F_OK) != 0, let shipped = installedPath("demonstration.yaml") {
-            throw failUsage("there is no \(config) here; to see a cluster run: cp \(shipped) \(config) && hearsay run")
+            throw failUsage(
+                "\(config) was not found; to run an example cluster: cp \(shipped) \(config) && hearsay run")
         }
         let cluster = try ClusterConfiguration.loadOrExit(path: config)
         try cluster.exitOnConflicts()

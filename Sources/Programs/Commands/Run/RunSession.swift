@@ -96,7 +96,9 @@ final class RunSession {
         poller.onRound = { [weak self] events in self?.show(events) }
         poller.start()
         let pages = cluster.nodes.compactMap { node in node.http.map { "\(node.name) http://\($0)/" } }
-        if page == nil, !command.noPage { poller.note("no page: its usual ports are taken; --page names another") }
+        if page == nil, !command.noPage {
+            poller.note("the web page is off because its default ports are in use; choose another with --page")
+        }
         if let address = page?.address { poller.note("cut links and kill processes in a browser: http://\(address)/") }
         if !pages.isEmpty { poller.note("each node's page, metrics and tables: \(pages.joined(separator: ", "))") }
         if let time = command.duration { durationTimer.start(at: loop.now + time.duration) }

@@ -22,7 +22,7 @@ extension AccessOptions {
         let blocks = try networks.flatMap { namesListed(in: $0) }.map { text in
             guard let block = AddressBlock(networkOrHost: text) else {
                 throw ConfigurationFailure(
-                    "--allow-admin '\(text)' is no block of addresses; write 10.0.0.0/8, fd00::/8 or 10.0.0.5")
+                    "--allow-admin '\(text)' is not a valid network; examples: 10.0.0.0/8, fd00::/8, 10.0.0.5")
             }
             return block
         }

@@ -101,7 +101,7 @@ final class ConfigurationReload {
         if let before = first?.certificates?.authority, let authority = next?.certificates?.authority,
             before.bytes != authority.bytes
         {
-            note("gossip.authority", "\(before.name) as at the start", authority.name, needsRestart: true)
+            note("gossip.authority", "\(before.name) as read at startup", authority.name, needsRestart: true)
         }
     }
 
@@ -109,18 +109,18 @@ final class ConfigurationReload {
         for change in changes {
             logger.log(
                 level: change.needsRestart ? .warning : .notice,
-                change.needsRestart ? "a changed key needs a restart" : "a changed key is in force",
+                change.needsRestart ? "a changed setting needs a restart" : "a changed setting was applied",
                 metadata: ["event": "reload", "key": "\(change.key)", "from": "\(change.old)", "to": "\(change.new)"])
         }
         let waiting = changes.count { $0.needsRestart }
         logger.notice(
-            "configuration read anew",
+            "configuration reloaded",
             metadata: ["event": "reload", "changed": "\(changes.count - waiting)", "restart": "\(waiting)"])
     }
 
     private func refused(_ faults: [String]) {
         for fault in faults { logger.error("\(fault)", metadata: ["event": "reload"]) }
-        logger.error("the configuration cannot be used; nothing has changed", metadata: ["event": "reload"])
+        logger.error("the configuration is invalid; nothing has changed", metadata: ["event": "reload"])
     }
 }
 

@@ -32,10 +32,11 @@ struct ControllerFile {
     func write(into directory: String) -> [String] {
         let (path, content) = (directory + "controller.conf", text.escaped())
         let command = "sh \"$ROCKETMQ_HOME/bin/mqcontroller\" -c \(shellWord(absolutePath(path)))"
-        let start = "Start RocketMQ's controller beside the node; it keeps its port and its data:\n  \(command)"
+        let start = "Start RocketMQ's controller as a separate process; it keeps its port and its data:\n  \(command)"
         if let present = try? readFile(path, limit: 1 << 20) {
             return [
-                present == content ? "\(path) is up to date" : "\(path) exists and differs; it is left as it is", start,
+                present == content
+                    ? "\(path) is up to date" : "\(path) exists with different content; it was not changed", start,
             ]
         }
         do {

@@ -32,7 +32,7 @@ struct NamesrvSettings {
         let file = isNamedYAML ? nil : try path.map { try PropertiesFile(named: $0) }
         if let path, isNamedYAML || file?.text["nodes"] != nil {
             throw ConfigurationFailure(
-                "-c takes RocketMQ's own .properties; a cluster.yaml goes with --config \(path) --node NAME")
+                "-c takes a RocketMQ .properties file; for a cluster.yaml, use --config \(path) --node NAME")
         }
         self.file = file
         if let file {
@@ -49,15 +49,15 @@ struct NamesrvSettings {
         hasOwnStore = properties.kvConfigPath != usualStore
         if properties.kvConfigPath.isEmpty {
             notices.append(
-                "key-values are kept in memory and lost when this node ends, for the account has no home folder: set HOME, or "
-                    + "kvConfigPath in a file for -c")
+                "key-values are kept in memory and lost when this node stops, because the user has no home "
+                    + "directory: set HOME, or set kvConfigPath in the properties file (-c)")
         } else if !hasOwnStore,
             let home = JavaOptions.fromEnvironment.properties.last(where: { $0.key == "user.home" }),
             !usualStore.hasPrefix(home.value)
         {
             notices.append(
-                "\(home.variable): user.home=\(home.value) does nothing here, and key-values are kept in \(usualStore): to have them "
-                    + "there, set HOME, or kvConfigPath in a file for -c")
+                "\(home.variable): user.home=\(home.value) has no effect here, and key-values are kept in "
+                    + "\(usualStore): to move them, set HOME, or set kvConfigPath in the properties file (-c)")
         }
         options = NodeOptions(properties: properties)
         tls = try TLSProperties(file: file)
@@ -74,7 +74,7 @@ struct NamesrvSettings {
         let properties = options.properties
         guard let port = UInt16(exactly: properties.listenPort) else {
             throw ConfigurationFailure(
-                "\(place(of: "listenPort") ?? ""): listenPort=\(properties.listenPort) is no port")
+                "\(place(of: "listenPort") ?? ""): listenPort=\(properties.listenPort) is not a valid port")
         }
         let place = place(of: "bindAddress").map { "\($0): " } ?? ""
         options.listen = Address(host: try hostName(properties.bindAddress, "\(place)bindAddress"), port: port)
@@ -113,12 +113,14 @@ extension PropertiesFile {
     fileprivate func checkGuards(of properties: NamesrvProperties) throws {
         for key in properties.unknownKeys.keys.sorted() where !key.hasPrefix(SettingOverrides.propertyPrefix) {
             guard let meant = Self.guarding(key) else { continue }
-            throw ConfigurationFailure("\(place(of: key)): '\(printable(key))' is no setting; did you mean \(meant)?")
+            throw ConfigurationFailure(
+                "\(place(of: key)): '\(printable(key))' is not a known setting; did you mean \(meant)?")
         }
         for name in namesListed(in: properties.configBlackList) where !NamesrvProperties.hasSetting(name) {
             guard let meant = NamesrvProperties.settingNames.first(where: { isSlip(name, of: $0) }) else { continue }
             throw ConfigurationFailure(
-                "\(place(of: "configBlackList")): '\(printable(name))' in configBlackList is no setting; did you mean \(meant)?"
+                "\(place(of: "configBlackList")): '\(printable(name))' in configBlackList is not a known "
+                    + "setting; did you mean \(meant)?"
             )
         }
     }
@@ -141,36 +143,38 @@ extension PropertiesFile {
         if isMarked, let first = text.entries.first {
             let isShown = NamesrvProperties.hasSetting(first.key)
             notices.append(
-                "\(place(of: first.key)): \(first.key)\(isShown ? "=\(first.value)" : "") counts, though RocketMQ's own "
-                    + "NameServer would not see it behind the mark that begins this file; save it as UTF-8 without a BOM"
+                "\(place(of: first.key)): \(first.key)\(isShown ? "=\(first.value)" : "") is applied, although "
+                    + "Apache's NameServer would ignore it because the file begins with a byte order mark; save it as "
+                    + "UTF-8 without a BOM"
             )
         }
         for key in text.entries.map(\.key)
         where NamesrvProperties.hasSetting(key) || TLSProperties.Key(rawValue: key) != nil {
             let lines = lines(of: key)
             if let last = lines.last, lines.count > 1 {
-                notices.append("\(path):\(last): \(key) stands on line \(lines[0]), too; the last one counts")
+                notices.append("\(path):\(last): \(key) is also set on line \(lines[0]); the last value is used")
             }
         }
         for (key, fault) in NamesrvProperties.faults(in: text) {
-            let blank = text[key].map { $0 != $0.trimmed } ?? false ? " (a blank stands behind it)" : ""
+            let blank = text[key].map { $0 != $0.trimmed } ?? false ? " (it has trailing whitespace)" : ""
             let value = properties.value(of: key) ?? ""
-            notices.append("\(place(of: key)): \(fault)\(blank); as with RocketMQ, \(key)=\(value) counts")
+            notices.append("\(place(of: key)): \(fault)\(blank); as in RocketMQ, \(key)=\(value) is used")
         }
         for key in ["kvConfigPath", "configStorePath"] {
             guard let path = text[key], ConfigurationFile.isDoubtful(path) else { continue }
-            notices.append("\(place(of: key)): \(key)=\(path) is taken letter by letter")
+            notices.append("\(place(of: key)): \(key)=\(path) is used literally, without expansion")
         }
         notices += unknownNames(
             Set(properties.unknownKeys.keys.filter { !$0.hasPrefix(SettingOverrides.propertyPrefix) }))
         if properties.enableControllerInNamesrv {
             notices.append(
-                "\(place(of: "enableControllerInNamesrv")): there is no embedded controller here, and brokers will not find "
-                    + "one: start RocketMQ's own (mqcontroller), for which hearsay check writes a controller.conf")
+                "\(place(of: "enableControllerInNamesrv")): Hearsay has no embedded controller, so brokers will "
+                    + "not find one: run RocketMQ's mqcontroller separately; hearsay check writes a controller.conf "
+                    + "for it")
         }
         if properties.clusterTest {
             notices.append(
-                "\(place(of: "clusterTest")): there is no cluster test mode here; clusterTest=true does nothing")
+                "\(place(of: "clusterTest")): Hearsay has no cluster test mode; clusterTest=true has no effect")
         }
         return notices.map(printable)
     }
@@ -188,7 +192,8 @@ extension PropertiesFile {
             let name = key.split(separator: ".").last.map { String($0) } ?? key
             let known = NamesrvProperties.settingNames
             if let meant = known.first(where: { isSlip(letters(key), of: $0) }) ?? nearestName(to: name, among: known) {
-                notices.append("\(place(of: key)): '\(key)' is no setting and does nothing; did you mean \(meant)?")
+                notices.append(
+                    "\(place(of: key)): '\(key)' is not a known setting and is ignored; did you mean \(meant)?")
             } else {
                 others.append(key)
             }
@@ -196,7 +201,7 @@ extension PropertiesFile {
         if !others.isEmpty {
             let more = others.count > Self.nameLimit ? " and \(others.count - Self.nameLimit) more" : ""
             notices.append(
-                "\(path): no settings of this NameServer, and without effect: "
+                "\(path): unknown settings are ignored: "
                     + others.prefix(Self.nameLimit).joined(separator: ", ") + more)
         }
         return notices
@@ -215,7 +220,7 @@ extension PropertiesFile {
         do {
             stored = try PropertiesFile(named: store)
         } catch {
-            return ["\(error); settings that were changed by request are not in force"]
+            return ["\(error); settings that were changed by request are not applied"]
         }
         var changed = properties
         changed.update(stored.text)
@@ -224,12 +229,12 @@ extension PropertiesFile {
         let list = changes.map { "\($0.name)=\($0.new)" }.joined(separator: ", ")
         if written < edited {
             return [
-                "\(path) is younger than \(store), so what requests had changed is not in force: \(list). Copy what is to last, "
-                    + "or delete \(store)"
+                "\(path) is newer than \(store), so these settings that were changed by request are not applied: "
+                    + "\(list). Copy those that you want to keep, or delete \(store)"
             ]
         }
         properties = changed
-        return ["settings that requests have changed count, from \(store): \(list)"]
+        return ["applied settings that were changed by request, from \(store): \(list)"]
     }
 }
 
@@ -245,7 +250,8 @@ func hostName(_ text: String, _ option: String) throws -> String {
     let isBareIPv6 = !text.hasPrefix("[") && text.count { $0 == ":" } > 1
     guard let host = Address(isBareIPv6 ? "[\(text)]:0" : "\(text):0")?.host, isHost(host) else {
         throw ConfigurationFailure(
-            "\(option) '\(printable(text))' is no host; write an address or a name without port, as in 127.0.0.1")
+            "\(option) '\(printable(text))' is not a valid host; use an address or a name without a port, such "
+                + "as 127.0.0.1")
     }
     return host
 }

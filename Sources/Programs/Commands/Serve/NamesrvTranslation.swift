@@ -37,15 +37,16 @@ extension NamesrvSettings {
         try load(text)
         if settings.node.gossipMode != .off, let controller, controller.ports.contains(settings.node.gossip.port) {
             throw ConfigurationFailure(
-                "\(place(of: "controllerDLegerPeers") ?? ""): RocketMQ's controller uses port \(settings.node.gossip.port), "
-                    + "which gossip would take: set gossip.portOffset on every node, as in HEARSAY_GOSSIP_PORT_OFFSET=10"
+                "\(place(of: "controllerDLegerPeers") ?? ""): RocketMQ's controller uses port "
+                    + "\(settings.node.gossip.port), which is also the gossip port: set gossip.portOffset on every "
+                    + "node, as in HEARSAY_GOSSIP_PORT_OFFSET=10"
             )
         }
         guard let own = given.sorted(by: { $0.key < $1.key }).first(where: { $0.key.hasPrefix("tls.") }) else { return }
         if let key = TLSProperties.Key.allCases.first(where: { $0.isServers && tls[$0] != nil }) {
             throw ConfigurationFailure(
-                "\(own.value): \(own.key) cannot go with \(key.rawValue) (\(tls[key]?.place ?? "")): configure TLS with "
-                    + "RocketMQ's keys or with Hearsay's, not with both")
+                "\(own.value): \(own.key) cannot be combined with \(key.rawValue) (\(tls[key]?.place ?? "")): "
+                    + "configure TLS with RocketMQ's keys or with Hearsay's, not with both")
         }
         options.tls = try RemotingTLSOptions(cluster.tls)
     }

@@ -34,8 +34,8 @@ struct NodeCheck {
             isReadable = false
             if error == EACCES {
                 remarks.append(
-                    "\(place) cannot be read by this user, so nobody has looked whether it can be used; the node's user must be "
-                        + "able to read it")
+                    "\(place) cannot be read by this user, so it was not checked; the node's user must be able to read it"
+                )
             } else {
                 faults.append("\(place): \(ownWords(for: error))\(named.making)")
             }
@@ -67,7 +67,7 @@ struct NodeCheck {
     private static func folderFault(_ folder: String) -> String? {
         var status = stat()
         if stat(folder, &status) == 0, status.st_mode & S_IFMT != S_IFDIR {
-            return "the data folder \(folder) is a file, so key-values cannot be stored"
+            return "the data directory \(folder) is a file, so key-values cannot be stored"
         }
         var present = folder
         while access(present, F_OK) != 0, errno == ENOENT, let slash = present.lastIndex(of: "/") {
@@ -75,7 +75,7 @@ struct NodeCheck {
         }
         if access(present, F_OK) != 0, errno == ENOENT { present = "." }
         if access(present, W_OK) == 0 { return nil }
-        return "the data folder \(folder) cannot be written by this user; the node's user must be able to"
+        return "the data directory \(folder) cannot be written by this user; the node's user needs write access"
     }
 
     // MARK: This machine
@@ -89,9 +89,9 @@ struct NodeCheck {
 
     private static func portFault(_ address: Address) -> String? {
         switch tryBinding(address) {
-        case EADDRINUSE: "\(address) is in use: by this very node, if it runs"
-        case EADDRNOTAVAIL: "\(address) is no address of this machine; the node can be started with --bind"
-        case EACCES: "\(address): this user may not listen at a port below 1024"
+        case EADDRINUSE: "\(address) is in use; this is expected if the node is already running"
+        case EADDRNOTAVAIL: "\(address) is not an address of this host; start the node with --bind"
+        case EACCES: "\(address): this user may not listen on a port below 1024"
         default: nil
         }
     }
@@ -141,7 +141,7 @@ extension NodeCheck {
             files += paths.filter { $0 != GossipConfiguration.keyVariable }.map {
                 NamedFile(
                     key: "gossip.preSharedKeys", path: $0,
-                    making: "; openssl rand -hex 32 >\($0) makes one, which every node needs")
+                    making: "; create it with openssl rand -hex 32 >\($0) and copy it to every node")
             }
         case .certificates(let paths) where gossips:
             add("gossip.certificate", paths.certificate)

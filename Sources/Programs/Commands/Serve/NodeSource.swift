@@ -92,7 +92,7 @@ struct NodeSource {
         let source = "\(option.variable) (\(option.key))"
         let range = 64 << 10...64 << 20
         guard let wanted = Int(option.value), settings.sources["limits.frameBytes"] == nil else {
-            let reason = Int(option.value) == nil ? "it is no whole number" : "limits.frameBytes is set"
+            let reason = Int(option.value) == nil ? "it is not an integer" : "limits.frameBytes is set"
             notices.append("\(source) has no effect, because \(reason)")
             return settings
         }

@@ -31,8 +31,9 @@ extension PeerList {
             candidates.isEmpty
             ? "no entry has this node's port \(listen.port): correct the list or listenPort"
             : found.isEmpty
-                ? "no entry is an address of this node, which listens at \(listen): add it to the list"
-                : "\(found.map(\.address.description).joined(separator: " and ")) all lead to this host: set bindAddress"
+                ? "no entry is an address of this node, which listens on \(listen): add it to the list"
+                : "\(found.map(\.address.description).joined(separator: " and ")) all resolve to this host: "
+                    + "set bindAddress"
         throw ConfigurationFailure(
             "\(source): \(problem), or name this node's entry with HEARSAY_NODE (--node, hearsay.node), as in \(nodes[0].address)"
         )

@@ -27,7 +27,7 @@ struct PropertiesFile {
         lines = String(decoding: content.map { $0 < 0x80 ? $0 : 0x3F }, as: UTF8.self)
             .split(omittingEmptySubsequences: false) { $0.isNewline }.map(\.utf8)
         if let line = lines.firstIndex(where: { $0.contains(0) }) {
-            throw ConfigurationFailure("\(path):\(line + 1): a zero byte: save the file as UTF-8 text")
+            throw ConfigurationFailure("\(path):\(line + 1): the file contains a NUL byte: save it as UTF-8 text")
         }
         do throws(RemotingError) {
             text = try PropertiesText(decoding: content)
@@ -35,7 +35,7 @@ struct PropertiesFile {
             let line = lines.firstIndex { Self.hasBadEscape($0) }
             guard error.code == .properties, let line else { throw ConfigurationFailure("\(path): \(error.context)") }
             throw ConfigurationFailure(
-                "\(path):\(line + 1): \\u needs four hexadecimal digits behind it; write \\\\ for a backslash")
+                "\(path):\(line + 1): \\u must be followed by four hexadecimal digits; write \\\\ for a backslash")
         }
     }
 

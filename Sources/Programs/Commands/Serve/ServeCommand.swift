@@ -13,26 +13,30 @@ struct ServeCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "serve", abstract: "Run one NameServer node.",
         discussion: """
-            Three ways to configure it: a node of a cluster.yaml (--config and --node), a RocketMQ namesrv.properties \
-            (-c), or the defaults: 0.0.0.0:9876, expiry 120 s, scan 10 s, key-value file ~/namesrv/kvConfig.json.
+            Configure it with a cluster.yaml (--config and --node), with a RocketMQ namesrv.properties (-c), or not at \
+            all. The defaults are 0.0.0.0:9876, expiry 120 s, scan 10 s, and the key-value file \
+            ~/namesrv/kvConfig.json.
 
-            Without a cluster.yaml, --peers and --gossip-key-file turn gossip on. Every setting can also be given as a \
-            variable (HEARSAY_GOSSIP_MODE) or as a line of the properties file (hearsay.gossip.mode). Flags replace \
-            variables, and variables replace files; hearsay check prints the result.
+            Without a cluster.yaml, --peers and --gossip-key-file turn gossip on. Every setting can also be given as \
+            an environment variable (HEARSAY_GOSSIP_MODE) or in the properties file (hearsay.gossip.mode). Flags \
+            override variables, and variables override files; hearsay check prints the result.
 
-            Where lookups need an account (access.lookup.accounts), --access-key and --secret-key-file let the page of --http \
-            ask the other nodes.
+            If lookups need an account (access.lookup.accounts), give --access-key and --secret-key-file so that the \
+            web page (--http) can query the other nodes.
 
-            SIGHUP reads the configuration anew: what can change while the node runs is taken over, what needs a restart is \
-            named in the log, and if anything is wrong nothing changes. SIGTERM and SIGINT end the node. SIGQUIT, SIGUSR1 and \
-            SIGUSR2 make it say what it is doing, and it goes on.
+            SIGHUP reloads the configuration and logs the settings that need a restart; if the configuration is \
+            invalid, nothing changes. On SIGTERM or SIGINT the node answers the requests in flight and exits with 0. \
+            On SIGQUIT, SIGUSR1 or SIGUSR2 it logs its state and keeps running.
             """)
 
     @Option(
-        help: "A cluster.yaml; needs --node. Default: with --node, the one of this folder, or else of /etc/hearsay.",
+        help: """
+            A cluster.yaml; needs --node. Default with --node: cluster.yaml in the current directory, then in \
+            /etc/hearsay.
+            """,
         completion: .file)
     var config: String?
-    @Option(help: "Which node of the cluster.yaml this is; or its entry in --peers, if it cannot find that itself.")
+    @Option(help: "This node's name in the cluster.yaml, or its entry in --peers if that cannot be detected.")
     var node: String?
     @OptionGroup var settings: SettingOptions
     @Option(
@@ -40,55 +44,58 @@ struct ServeCommand: ParsableCommand {
     var configFile: String?
     @Flag(name: [.customShort("p"), .customLong("printConfigItem")], help: "Print all RocketMQ properties and exit.")
     var printConfigItem = false
-    @Option(name: [.customShort("n"), .customLong("namesrvAddr")], help: "Accepted as by mqnamesrv; has no effect.")
+    @Option(
+        name: [.customShort("n"), .customLong("namesrvAddr")],
+        help: "Accepted for compatibility with mqnamesrv; has no effect.")
     var namesrvAddr: String?
-    @Option(help: "Listen at this host:port instead; port 0 lets the system choose.") var listen: String?
+    @Option(help: "Listen on this host:port instead; port 0 picks a free port.") var listen: String?
     @Option(
         help: ArgumentHelp(
-            "Listen at this address of the machine instead; what others dial stays what the configuration says.",
+            "Bind to this local address; the advertised address stays as configured.",
             discussion:
-                "For brokers, clients and nodes, with the configured ports: where the configured host is not an "
-                + "address of this machine, as in containers and behind address translation. 0.0.0.0 is every address.",
+                "Applies to the client and gossip ports. Use it when the configured host is not a local address, "
+                + "as in containers and behind NAT. 0.0.0.0 means all addresses.",
             valueName: "host"))
     var bind: String?
     @Option(
-        help: "Connections of brokers, clients and tools at the same time; the default is 20000, or limits.connections."
+        help: "Maximum number of connections from brokers, clients and tools. Default: limits.connections, 20000."
     )
     var connections: Int?
-    @Option(help: "Answer HTTP at this host:port (page, health, metrics, tables); port 0 lets the system choose.")
+    @Option(help: "Serve HTTP (web page, health, metrics, tables) on this host:port; port 0 picks a free port.")
     var http: String?
     @Option(
         name: .customLong("http-host"),
-        help: "A name under which HTTP may be asked, besides addresses in digits and localhost; * is every name.")
+        help: "A host name to accept in HTTP requests, besides IP addresses and localhost; * accepts all.")
     var httpHosts: [String] = []
     @Option(
         help: ArgumentHelp(
-            "Let this network administer everything, settings too, besides what is allowed already.",
+            "Also allow all administration, including settings, from this network.",
             discussion:
-                "A block of addresses, as in 10.0.0.0/8, or a single one. May be repeated. By default settings are "
-                + "changed from this machine only; topics, key-values and write permissions from where brokers register.",
+                "A network such as 10.0.0.0/8, or a single address. May be repeated. By default, settings can be "
+                + "changed only from this host; topics, key-values and write permissions from wherever brokers may "
+                + "register.",
             valueName: "network"))
     var allowAdmin: [String] = []
     @Flag(
         help: ArgumentHelp(
-            "Let brokers go exactly as Apache's NameServer does.",
+            "Remove brokers exactly as Apache's NameServer does.",
             discussion:
-                "At once when a connection closes, though the broker may only have given it up, and at the next scan after "
-                + "their timeout. For comparisons; not with gossip in modes protect and replicate."))
+                "A broker is removed as soon as its connection closes, or at the first scan after its timeout. "
+                + "For comparisons; cannot be used in the gossip modes protect and replicate."))
     var stockRemoval = false
-    @Flag(help: "Never dial brokers to probe them; as probes.enabled: false in cluster.yaml.") var noProbes = false
+    @Flag(help: "Never connect to brokers to probe them; same as probes.enabled: false.") var noProbes = false
     // For the page alone, which asks the other nodes.
     @OptionGroup var signing: SigningOptions
-    @Option(help: "The least important lines to log.") var logLevel: LogLevel?
-    @Option(help: "How log lines look.") var logFormat: LogFormat?
+    @Option(help: "The minimum log level.") var logLevel: LogLevel?
+    @Option(help: "The log format.") var logFormat: LogFormat?
     @Option(
         name: .customLong("detour"),
         help: ArgumentHelp(
-            "ADDRESS=OTHER: what is to be dialled at the one is dialled at the other.", visibility: .hidden))
+            "ADDRESS=OTHER: connect to OTHER instead of ADDRESS.", visibility: .hidden))
     var detours: [String] = []
-    @Flag(help: ArgumentHelp("End when the parent process has ended.", visibility: .hidden))
+    @Flag(help: ArgumentHelp("Exit when the parent process exits.", visibility: .hidden))
     var exitWithParent = false
-    @Flag(help: ArgumentHelp("Take words that mean nothing, as RocketMQ's mqnamesrv does.", visibility: .hidden))
+    @Flag(help: ArgumentHelp("Ignore unknown arguments, as RocketMQ's mqnamesrv does.", visibility: .hidden))
     var asMqnamesrv = false
     @Option(
         help: ArgumentHelp("No effect; for watchdogs that look for Apache's NameServer in ps.", visibility: .hidden))
@@ -184,7 +191,7 @@ extension ServeCommand {
         for detour in detours {
             let parts = detour.split(separator: "=", maxSplits: 1).map { Address($0) }
             guard parts.count == 2, let from = parts[0], let to = parts[1] else {
-                throw failUsage("--detour '\(detour)' is no host:port=host:port")
+                throw failUsage("--detour '\(detour)' must be host:port=host:port")
             }
             routes[from] = to
         }

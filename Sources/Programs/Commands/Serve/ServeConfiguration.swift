@@ -28,7 +28,7 @@ struct ServeConfiguration {
     /// - Throws: `ConfigurationErrors` or `ConfigurationFailure`.
     static func read(_ command: ServeCommand, running: String? = nil) throws -> ServeConfiguration {
         guard command.listen == nil || command.bind == nil else {
-            throw ConfigurationFailure("--bind and --listen exclude each other")
+            throw ConfigurationFailure("--bind and --listen cannot be used together")
         }
         let listen = try command.listen.map { try address($0, "--listen") }
         let bind = try command.bind.map { try hostName($0, "--bind") }
@@ -59,9 +59,9 @@ struct ServeConfiguration {
             }
             return source
         }
-        guard command.configFile == nil else { throw ConfigurationFailure("--config and -c exclude each other") }
+        guard command.configFile == nil else { throw ConfigurationFailure("--config and -c cannot be used together") }
         if path.hasSuffix(".properties") {
-            throw ConfigurationFailure("--config takes a cluster.yaml; RocketMQ's own file goes with -c \(path)")
+            throw ConfigurationFailure("--config takes a cluster.yaml; for a RocketMQ properties file, use -c \(path)")
         }
         guard let name = overrides["nodes.name"]?.text else {
             let names = try ClusterConfiguration.load(path: path).nodes.map(\.name).joined(separator: ", ")
@@ -104,7 +104,7 @@ struct ServeConfiguration {
         if command.noProbes { options.probes.isEnabled = false }
         if command.stockRemoval {
             if let mode = options.gossip?.settings.mode, mode >= .protect {
-                throw ConfigurationFailure("--stock-removal does not go with gossip in mode \(mode.name)")
+                throw ConfigurationFailure("--stock-removal cannot be used in gossip mode \(mode.name)")
             }
             options.removesAsStock = true
         }
@@ -114,7 +114,7 @@ struct ServeConfiguration {
         }
         if !command.words.isEmpty {
             notices.append(
-                "words that mean nothing, to RocketMQ's NameServer neither: "
+                "unknown arguments are ignored, as by Apache's NameServer: "
                     + printable(command.words.prefix(10).joined(separator: " ")))
         }
         (options.software, options.commit) = (softwareVersion, knownCommit)
@@ -138,7 +138,8 @@ struct ServeConfiguration {
         guard error.name == "EADDRINUSE" else { return "\(error)" }
         if isAbout(options.listen) {
             return
-                "\(error). Stop what listens there, or change \(source.rocketMQ == nil ? "nodes.listen" : "listenPort")"
+                "\(error). Stop the process that uses the port, or change "
+                + "\(source.rocketMQ == nil ? "nodes.listen" : "listenPort")"
         }
         if let view = options.views.first(where: { isAbout(Address(host: "", port: $0.port)) }) {
             return "\(error). This is the port of view '\(view.name)': change it in views"

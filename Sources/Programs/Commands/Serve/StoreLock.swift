@@ -97,12 +97,13 @@ extension NodeOptions {
         if !isOwn, isStoreForbidden {
             properties.kvConfigPath = ""
             return logger.warning(
-                "this user may not read \(usual): the node keeps key-values in memory and loses them when it ends. Set "
-                    + "HEARSAY_NODES_DATA_DIRECTORY to a directory that it may write to")
+                "this user may not read \(usual): the node keeps key-values in memory and loses them when it "
+                    + "stops. Set HEARSAY_NODES_DATA_DIRECTORY to a writable directory")
         }
         guard let holder = try lock(logger) else { return }
         let advice =
-            "give each node a place of its own (nodes.dataDirectory in a cluster.yaml, or kvConfigPath in a file for -c)"
+            "give each node its own directory (nodes.dataDirectory in a cluster.yaml, or kvConfigPath in the "
+            + "properties file)"
         if isOwn { throw ConfigurationFailure("\(holder): \(advice)") }
         properties.kvConfigPath = ""
         if let path = storeOfPort(beside: usual), copyStore(from: usual, to: path) {
@@ -112,7 +113,7 @@ extension NodeOptions {
             }
             properties.kvConfigPath = ""
         }
-        logger.warning("\(holder): this node keeps key-values in memory and loses them when it ends; \(advice)")
+        logger.warning("\(holder): this node keeps key-values in memory and loses them when it stops; \(advice)")
     }
 
     private var isStoreForbidden: Bool { Glibc.access(properties.kvConfigPath, R_OK) != 0 && errno == EACCES }
@@ -122,13 +123,17 @@ extension NodeOptions {
         guard !properties.kvConfigPath.isEmpty else { return nil }
         do throws(StoreLock.Failure) {
             try StoreLock.take(besides: properties.kvConfigPath, for: "node \(name) at \(listen)") {
-                logger.warning("\($0); waiting for it to end")
+                logger.warning("\($0); waiting for it to exit")
             }
         } catch {
             switch error {
             case .taken(let holder): return holder
             case .impossible(let reason):
-                logger.warning("key-values may not last, nor be safe from another node's: \(reason)")
+                logger.warning(
+                    """
+                    the key-value store cannot be locked, so changes may be lost or overwritten by another node: \
+                    \(reason)
+                    """)
             }
         }
         return nil

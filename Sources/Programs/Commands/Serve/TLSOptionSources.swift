@@ -62,20 +62,21 @@ extension RemotingTLSOptions {
         {
             guard own != strictest, try properties.word(key, strictest: strictest) == strictest else { return }
             throw ConfigurationFailure(
-                "\(properties[key]?.place ?? ""): \(key.rawValue)=\(strictest.rawValue), and \(file) has \(own.rawValue): write "
-                    + "\(ownKey): \(strictest.rawValue) there, or take the option out")
+                "\(properties[key]?.place ?? ""): \(key.rawValue)=\(strictest.rawValue), but \(file) has "
+                    + "\(own.rawValue): set \(ownKey): \(strictest.rawValue) there, or remove the option")
         }
         try check(.mode, .enforcing, mode, "tls.mode")
         try check(.clientCertificates, .require, clientCertificates, "tls.clientCertificates")
         let checksClients = try properties.word(.checksClients, strictest: Truth.true) == .true
         let unmet: [(key: TLSProperties.Key, isUnmet: Bool, advice: String)] = [
-            (.checksClients, checksClients && authority == nil, "write tls.authority there"),
-            (.certificate, files == nil, "write tls.certificate and tls.privateKey there"),
+            (.checksClients, checksClients && authority == nil, "set tls.authority there"),
+            (.certificate, files == nil, "set tls.certificate and tls.privateKey there"),
             (.protocols, true, "start the node with -c instead"), (.ciphers, true, "start the node with -c instead"),
         ]
         for (key, isUnmet, advice) in unmet where isUnmet && properties.text(key) != nil {
             throw ConfigurationFailure(
-                "\(properties[key]?.place ?? ""): \(key.rawValue) has no effect beside \(file): \(advice), or take the option out"
+                "\(properties[key]?.place ?? ""): \(key.rawValue) has no effect together with \(file): "
+                    + "\(advice), or remove the option"
             )
         }
     }
@@ -93,24 +94,25 @@ extension RemotingTLSOptions {
         }
         if files == nil, !isForTesting, mode != .disabled {
             notices.append(
-                "TLS connections are closed, for there is no certificate: set tls.server.certPath and tls.server.keyPath"
-                    + (mode == .enforcing ? "; and plain ones are closed, too, so that nobody can connect" : ""))
+                "TLS connections are closed because there is no certificate: set tls.server.certPath and "
+                    + "tls.server.keyPath"
+                    + (mode == .enforcing ? "; plaintext connections are also closed, so no client can connect" : ""))
         }
         if let setting = properties[.checksClients], authority != nil, clientCertificates == .none {
             notices.append(
-                "\(setting.place): tls.server.authClient checks nobody, for clients are not asked for certificates: set "
-                    + "tls.server.need.client.auth to optional or require")
+                "\(setting.place): tls.server.authClient has no effect because clients are not asked for "
+                    + "certificates: set tls.server.need.client.auth to optional or require")
         }
         if let setting = properties[.clientCertificates], authority == nil, clientCertificates != .none {
             notices.append(
-                "\(setting.place): any certificate of a client will do, as with RocketMQ: to check them, set "
+                "\(setting.place): any client certificate is accepted, as in RocketMQ: to verify them, set "
                     + "tls.server.authClient=true and tls.server.trustCertPath")
         }
         for key in [TLSProperties.Key.clientEnable, .clientUse] where mode != .enforcing {
             guard let setting = properties[key], setting.value.trimmed.lowercased() == "true" else { continue }
             notices.append(
-                "\(setting.place): \(key.rawValue) is for clients; this node takes plain connections, too, unless "
-                    + "tls.server.mode is enforcing")
+                "\(setting.place): \(key.rawValue) applies only to clients; this node also accepts plaintext "
+                    + "connections unless tls.server.mode is enforcing")
         }
         return notices
     }
@@ -120,7 +122,7 @@ private enum Truth: String, CaseIterable { case `true`, `false` }
 
 extension TLSProperties {
     fileprivate func missing(_ key: Key, besides other: Key) -> ConfigurationFailure {
-        ConfigurationFailure("\(self[other]?.place ?? "tls"): \(other.rawValue) needs \(key.rawValue) beside it")
+        ConfigurationFailure("\(self[other]?.place ?? "tls"): \(other.rawValue) also needs \(key.rawValue)")
     }
 }
 

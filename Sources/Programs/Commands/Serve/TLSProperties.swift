@@ -60,7 +60,7 @@ struct TLSProperties {
             throw ConfigurationFailure("\(named.map { "\($0.place): tls.config.file: " } ?? "")\(error)")
         }
         if let next = self[.file], next.value.trimmed != path {
-            throw refusal(.file, next, "is read nowhere: a file that is named so cannot name another one")
+            throw refusal(.file, next, "is not supported inside a TLS configuration file")
         }
     }
 
@@ -97,7 +97,8 @@ struct TLSProperties {
         for (text, variable) in options.otherWords + options.properties.map({ ($0.value, $0.variable) }) {
             guard let lost = Self.setting(in: text) else { continue }
             throw ConfigurationFailure(
-                "\(variable): \(lost.rawValue) is not an option of its own: write -D\(lost.rawValue)=VALUE, with a space before it"
+                "\(variable): \(lost.rawValue) is not a separate option: write -D\(lost.rawValue)=VALUE, with a "
+                    + "space before it"
             )
         }
         for option in options.properties where Self.isRocketMQs(option.key) {
@@ -128,7 +129,7 @@ struct TLSProperties {
             settings[key, default: []].append(Setting(value: value, place: place))
         } else if let meant = Self.meant(by: name) {
             let hint = meant.isEmpty ? "" : "; did you mean \(meant)?"
-            throw ConfigurationFailure("\(place): '\(printable(name))' is no setting of TLS that is known here\(hint)")
+            throw ConfigurationFailure("\(place): '\(printable(name))' is not a known TLS setting\(hint)")
         }
     }
 
@@ -163,7 +164,7 @@ struct TLSProperties {
         let words = try (settings[key] ?? []).map { setting in
             if let word = Choice(rawValue: setting.value.trimmed.lowercased()) { return word }
             let known = Choice.allCases.map(\.rawValue).joined(separator: ", ")
-            throw refusal(key, setting, "is none of \(known)")
+            throw refusal(key, setting, "is not one of \(known)")
         }
         return words.contains(strictest) ? strictest : words.last
     }

@@ -10,7 +10,7 @@ struct ClusterDraft {
     static let keyFile = "gossip.key"
     static let passwordFile = "tls.password"
 
-    private(set) var text = "# The same on every host. docs/configuration.md describes all settings.\nnodes:\n"
+    private(set) var text = "# Use the same file on every host. docs/settings.md describes all settings.\nnodes:\n"
     /// Whether `keyFile` is named, because the old settings have no key.
     private(set) var needsKey = false
     /// The content of `passwordFile`, if that is named.
@@ -53,7 +53,7 @@ struct ClusterDraft {
         } catch {
             let faults = error.errors.map(\.message).joined(separator: "; ")
             throw ConfigurationFailure(
-                "these settings do not fit into a cluster.yaml, and nothing was written: \(faults)")
+                "these settings cannot be converted to a cluster.yaml, so nothing was written: \(faults)")
         }
     }
 
@@ -83,7 +83,7 @@ struct ClusterDraft {
                 old.place(of: $0) != nil
             }
             + values.keys.sorted().filter { $0.hasPrefix("nodes.") }
-        if !lost.isEmpty { notices.append("not translated: \(lost.joined(separator: ", "))") }
+        if !lost.isEmpty { notices.append("not converted: \(lost.joined(separator: ", "))") }
     }
 
     /// The directory in which a node finds the old key-values.

@@ -12,8 +12,8 @@ struct InitCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "init", abstract: "Write a cluster.yaml and a gossip key for a list of hosts.",
         discussion: """
-            With -c, the settings of an existing NameServer are translated, and its kvConfig.json stays in use. A gossip.key \
-            that exists is kept.
+            With -c, the settings of an existing NameServer are converted, and its kvConfig.json stays in use. An \
+            existing gossip.key is kept.
 
               hearsay init host1 host2 host3
               hearsay init 'host1:9876;host2:9876;host3:9876' -c namesrv.properties
@@ -28,7 +28,7 @@ struct InitCommand: ParsableCommand {
     @Option(
         name: [.customShort("c"), .customLong("configFile")], help: "A RocketMQ namesrv.properties.", completion: .file)
     var configFile: String?
-    @Option(help: "Where the files are written.", completion: .directory) var directory = "."
+    @Option(help: "The output directory.", completion: .directory) var directory = "."
     @Flag(help: "Replace an existing cluster.yaml.") var force = false
 
     private var prefix: String { directory == "." ? "" : directory.hasSuffix("/") ? directory : directory + "/" }
@@ -108,6 +108,6 @@ struct InitCommand: ParsableCommand {
         }
         printLine("3. Give every broker and client all nodes:")
         printLine("     namesrvAddr=\(cluster.nodes.map(\.listen.description).joined(separator: ";"))")
-        printLine("4. Look at the cluster:\n     hearsay status --config \(file)")
+        printLine("4. Check the cluster:\n     hearsay status --config \(file)")
     }
 }

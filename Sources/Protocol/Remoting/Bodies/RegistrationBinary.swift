@@ -77,7 +77,7 @@ extension RegistrationBody {
         if recorder.runs.topicCount == topicCount, self.topicCount == topicCount {
             runs = recorder.runs
         } else if !kept.isEmpty {
-            throw RemotingError(.body, "a topic that comes twice")
+            throw RemotingError(.body, "a duplicate topic")
         }
     }
 

@@ -56,7 +56,7 @@ struct RegistrationJSON: ~Copyable {
         builder.expect(topics: finder == nil ? expected : expected / 16)
         guard finder != nil else {
             guard let reader = try JSONReader(object: bytes) else {
-                throw RemotingError(.missingValue, "the body is no object")
+                throw RemotingError(.missingValue, "the body is not a JSON object")
             }
             return reader
         }

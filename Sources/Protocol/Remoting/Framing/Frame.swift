@@ -45,7 +45,7 @@ extension Frame {
         let following = Int(Int32(bigEndian: bytes.loadUnaligned(as: Int32.self)))
         let length = following + 4
         guard following >= 4, length <= limit else {
-            throw RemotingError(.frameLength, "length word \(following), allowed are 4 to \(limit - 4)")
+            throw RemotingError(.frameLength, "frame length \(following), expected 4 to \(limit - 4)")
         }
         guard bytes.count >= prefixBytes else { return .incomplete(needed: length) }
         let word = UInt32(bigEndian: bytes.loadUnaligned(fromByteOffset: 4, as: UInt32.self))

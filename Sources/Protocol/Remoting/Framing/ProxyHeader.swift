@@ -43,7 +43,7 @@ public enum ProxyHeader {
     private static func recogniseLine(_ bytes: UnsafeRawBufferPointer) throws(RemotingError) -> Recognition {
         let front = bytes.prefix(ProxyLimits.lineBytes)
         guard let feed = front.firstIndex(of: 0x0A) else {
-            guard bytes.count < ProxyLimits.lineBytes else { throw RemotingError(.proxyHeader, "a line without end") }
+            guard bytes.count < ProxyLimits.lineBytes else { throw RemotingError(.proxyHeader, "an unterminated line") }
             return .incomplete(needed: bytes.count + 1)
         }
         let line = front[..<feed]

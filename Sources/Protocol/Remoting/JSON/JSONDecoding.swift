@@ -82,28 +82,28 @@ extension JSONReader {
     }
 
     private func text() throws -> String {
-        guard case .string(let text) = scalar else { throw misfit("a text should be here") }
+        guard case .string(let text) = scalar else { throw misfit("expected a string") }
         if text.raw.contains(where: { $0 < 0x20 }) {
-            throw misfit("a string holds a control character; it must be escaped")
+            throw misfit("a string contains an unescaped control character")
         }
         return text.string
     }
 
     private func boolean() throws -> Bool {
-        guard case .boolean(let value) = scalar else { throw misfit("true or false should be here") }
+        guard case .boolean(let value) = scalar else { throw misfit("expected true or false") }
         return value
     }
 
     private func fraction() throws -> Double {
         guard case .number(let digits) = scalar, let number = Double(digits.string), number.isFinite else {
-            throw misfit("a number should be here")
+            throw misfit("expected a number")
         }
         return number
     }
 
     private func whole<Number: FixedWidthInteger>(_ type: Number.Type) throws -> Number {
         guard case .number(let digits) = scalar, let number = Number(digits.string) else {
-            throw misfit("a whole number from \(Number.min) to \(Number.max) should be here")
+            throw misfit("expected an integer from \(Number.min) to \(Number.max)")
         }
         return number
     }
@@ -150,10 +150,10 @@ private struct Members<Key: CodingKey>: KeyedDecodingContainerProtocol {
     init(_ object: JSONReader) throws {
         self.object = object
         var reader = object
-        guard (try? reader.beginObject()) == true else { throw object.misfit("an object should be here") }
+        guard (try? reader.beginObject()) == true else { throw object.misfit("expected an object") }
         members.reserveCapacity(8)
         while let name = try reader.nextKey()?.string {
-            if find(name) != nil { throw reader.misfit("the key \"\(name)\" is there twice") }
+            if find(name) != nil { throw reader.misfit("duplicate key \"\(name)\"") }
             members.append((name, reader))
             try reader.skipValue()
         }
@@ -197,7 +197,7 @@ private struct Elements: UnkeyedDecodingContainer {
 
     init(_ array: JSONReader) throws {
         reader = array
-        guard (try? reader.beginArray()) == true else { throw array.misfit("a list should be here") }
+        guard (try? reader.beginArray()) == true else { throw array.misfit("expected a list") }
         isAtEnd = try !reader.nextElement()
     }
 

@@ -33,14 +33,14 @@ extension JSONReader {
         while cursor < end, cursor.pointee != quote {
             if cursor.pointee == UInt8(ascii: "\\") {
                 guard let length = EscapeReader.length(of: UnsafeRawBufferPointer(start: cursor, count: end - cursor))
-                else { throw fault("no such escape") }
+                else { throw fault("invalid escape sequence") }
                 isEscaped = true
                 cursor += length
             } else {
                 cursor += 1
             }
         }
-        guard cursor < end else { throw fault("a string without end") }
+        guard cursor < end else { throw fault("an unterminated string") }
         cursor += 1
         return JSONText(start: first, count: cursor - 1 - first, isEscaped: isEscaped)
     }

@@ -191,7 +191,7 @@ public struct JSONReader {
         case UInt8(ascii: "*"):
             cursor += 2
             while end - cursor >= 2, cursor[0] != UInt8(ascii: "*") || cursor[1] != UInt8(ascii: "/") { cursor += 1 }
-            guard end - cursor >= 2 else { throw fault("a comment without end") }
+            guard end - cursor >= 2 else { throw fault("an unterminated comment") }
             cursor += 2
         default: throw fault("expected a comment")
         }

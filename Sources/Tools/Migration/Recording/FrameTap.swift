@@ -58,7 +58,7 @@ struct FrameTap {
                 case .absent: break
                 }
                 isAtBeginning = false
-                if rest.first == Self.tlsHandshake { return end("the client speaks TLS", found) }
+                if rest.first == Self.tlsHandshake { return end("the client uses TLS", found) }
             }
             while true {
                 switch try Frame.first(in: UnsafeRawBufferPointer(rebasing: rest)) {

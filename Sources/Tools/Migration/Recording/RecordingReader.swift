@@ -32,9 +32,11 @@ public struct RecordingReader {
     /// - Throws: `RecordingError` when it is no recording, or of another version.
     public init(_ source: @escaping () throws(RecordingError) -> [UInt8]?) throws(RecordingError) {
         self.source = source
-        guard try fill(RecordingLimits.fileHeaderBytes) else { throw damage("this is no recording of hearsay record") }
+        guard try fill(RecordingLimits.fileHeaderBytes) else {
+            throw damage("this is not a file written by hearsay record")
+        }
         let header = buffer[position..<position + RecordingLimits.fileHeaderBytes]
-        guard header.starts(with: "HEARSAYR".utf8) else { throw damage("this is no recording of hearsay record") }
+        guard header.starts(with: "HEARSAYR".utf8) else { throw damage("this is not a file written by hearsay record") }
         let (version, checksum) = (integer(8, UInt16.self), integer(12, UInt32.self))
         let isIntact = Array(header.prefix(12)).withUnsafeBytes { Checksum.crc32($0) } == checksum
         guard isIntact else { throw damage("the file header is damaged") }

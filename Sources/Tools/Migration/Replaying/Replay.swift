@@ -122,7 +122,7 @@ public final class Replay {
         do {
             current = try reader.next()
             if current == nil, !reader.hasEnded {
-                report.note("the recording does not say that it ended: its recorder still runs, or was killed")
+                report.note("the recording has no end marker: the recorder is still running, or was killed")
             }
         } catch {
             report.note("the recording is \(error)")
@@ -153,7 +153,7 @@ public final class Replay {
             connection.close()
             notBefore = now + Self.unansweredPause
         case .unreadable(let reason): report.note("connection \(event.connection) was not recorded: \(reason)")
-        case .skipped(let count): report.note("\(count) records are missing, the recorder's disk was too slow")
+        case .skipped(let count): report.note("\(count) records are missing because the recorder's disk was too slow")
         case .ended: break
         }
         return true

@@ -32,7 +32,7 @@ public struct ReplayReport: Hashable, Sendable, Encodable {
         if notes.count < Self.noteLimit {
             notes.append(note)
         } else if notes.count == Self.noteLimit {
-            notes.append("and more of the kind")
+            notes.append("further notes are omitted")
         }
     }
 
@@ -65,7 +65,7 @@ public struct ReplayReport: Hashable, Sendable, Encodable {
             let reason = sent == 0 ? "no request was sent" : "no recorded answer was left to compare with (see --skip)"
             lines.append(palette.paint("nothing was compared: \(reason)", .yellow))
         } else if mismatches == 0 {
-            lines.append(palette.paint("all answers say what was recorded", .green))
+            lines.append(palette.paint("all answers match the recording", .green))
         } else {
             lines.append(
                 palette.paint("\(counted(mismatches, "answer")) \(mismatches == 1 ? "differs" : "differ")", .red))
@@ -74,7 +74,8 @@ public struct ReplayReport: Hashable, Sendable, Encodable {
         // Nothing expires sooner because time goes faster.
         if elapsedMicroseconds < recordedMicroseconds / 2, recordedMicroseconds > 100_000_000 {
             lines.append(
-                "note: time was compressed: what the recorded server dropped after silence (120 s) may still be there")
+                "note: the replay was faster than the recording, so brokers that expired there (120 s) may still "
+                    + "be present")
         }
         if notifications > 0 { lines.append("note: \(notifications) notifications (905) are not compared") }
         return (lines + notes.map { "note: \($0)" }).map(printable)

@@ -112,7 +112,7 @@ final class ShadowReading {
             } else if attempts > 1 {
                 self?.askForCluster(server, attempts: attempts - 1)
             } else {
-                self?.fail(server, "does not tell its brokers: \(answer.refusal)")
+                self?.fail(server, "does not return its brokers: \(answer.refusal)")
             }
         }
     }
@@ -126,7 +126,7 @@ final class ShadowReading {
                 listing.keyValues[namespace] = .some([:])
             } else {
                 listing.keyValues[namespace] = .some(nil)
-                listing.refusals.append("does not tell \(namespace): \(answer.refusal)")
+                listing.refusals.append("does not return \(namespace): \(answer.refusal)")
             }
         }
     }

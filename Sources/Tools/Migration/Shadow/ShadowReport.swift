@@ -63,8 +63,8 @@ public struct ShadowRow: Hashable, Sendable, Encodable {
         let audience: String =
             switch self.audience {
             case .all: ""
-            case .standard: " (as clients from 4.9.4 on read it)"
-            case .legacy: " (as older, C++ and Go clients read it)"
+            case .standard: " (in the format for clients from 4.9.4 on)"
+            case .legacy: " (in the format for older, C++ and Go clients)"
             }
         return items[0] + more + place + audience
     }
@@ -150,7 +150,7 @@ public struct ShadowTable: Sendable {
     private func summary(_ report: ShadowReport) -> [String] {
         var lines = ShadowServer.allCases.map { server in
             let side = server == .reference ? report.reference : report.candidate
-            let software = side.software.map { ", speaks as \($0)" } ?? ""
+            let software = side.software.map { ", identifies as \($0)" } ?? ""
             return "\(server.rawValue) \(side.address)\(side.error.map { " does not answer: \($0)" } ?? software)"
         }
         let what =
@@ -163,18 +163,19 @@ public struct ShadowTable: Sendable {
             lines.append(paint("not everything could be compared", .red) + "; no difference in \(what)")
         case 1 where report.differences.isEmpty && report.unsettled == 0:
             let unknown = paint(counted(report.unknownTopics.count, "unknown topic"), .red)
-            lines.append("\(unknown); in the rest they are equal: \(what)")
+            lines.append("\(unknown); everything else is equal: \(what)")
         case 1 where report.differences.isEmpty:
             lines.append(
-                "nothing lasting so far, but \(counted(report.unsettled, "difference")) seen too shortly to tell: \(what)"
+                "no lasting difference yet, but \(counted(report.unsettled, "difference")) too recent to judge: \(what)"
             )
         case 1: lines.append(paint(counted(report.differences.count, "lasting difference"), .red) + ": \(what)")
         default: lines.append(paint("equal", .green) + ": \(what)")
         }
         if report.readings > 1 {
-            let quiet = report.differences.isEmpty ? ", quiet for \(DurationText.short(report.quietMillis))" : ""
+            let quiet =
+                report.differences.isEmpty ? ", no difference for \(DurationText.short(report.quietMillis))" : ""
             lines.append(
-                "\(report.readings) readings\(quiet); \(counted(report.healed, "difference")) healed meanwhile")
+                "\(report.readings) readings\(quiet); \(counted(report.healed, "difference")) resolved meanwhile")
         }
         return lines
     }
@@ -192,25 +193,25 @@ extension ShadowFinding.Aspect {
     /// What to look at.
     var hint: String {
         switch self {
-        case .answer: "look at the log of the one that refuses"
+        case .answer: "check the log of the NameServer that refuses"
         case .group, .replica:
-            "brokers register with every NameServer in their namesrvAddr: are both in it, and reachable from the broker?"
+            "check that both NameServers are in the broker's namesrvAddr and reachable from the broker"
         case .cluster:
-            "Apache's keeps the name of a group that left under another clusterName until it restarts"
+            "Apache's NameServer keeps a group that unregistered under another clusterName until it restarts"
         case .topic, .listing:
-            "a topic that its broker dropped stays until a restart, unless deleteTopicWithBrokerRegistration=true; "
-                + "deleteTopic is told to each NameServer by itself"
+            "a topic that its broker dropped stays until a restart, unless "
+                + "deleteTopicWithBrokerRegistration=true; send deleteTopic to each NameServer"
         case .queues:
-            "the next registration (30 s) should settle it; if not, look for refused registrations in the logs"
+            "the next registration (30 s) should resolve it; if not, look for refused registrations in the logs"
         case .permission:
-            "wiping and adding write permission is told to each NameServer by itself (hearsay admin perm wipe -n ...)"
+            "send write permission changes to each NameServer (hearsay admin perm wipe -n ...)"
         case .addresses: "supportActingMaster must be the same on both"
         case .order: "orderMessageEnable must be the same on both, and so must ORDER_TOPIC_CONFIG"
-        case .filterServers, .mapping: "the next registration (30 s) should settle it"
+        case .filterServers, .mapping: "the next registration (30 s) should resolve it"
         case .keyValue:
-            "KV values are told to each NameServer by itself (hearsay admin kv put -n ...), or copy kvConfig.json "
-                + "before the candidate starts"
-        case .bytes: "the values are equal; only who compares texts sees this"
+            "send key-values to each NameServer (hearsay admin kv put -n ...), or copy kvConfig.json before the "
+                + "candidate starts"
+        case .bytes: "the values are equal; only a byte-by-byte comparison shows this"
         }
     }
 }
