@@ -27,7 +27,7 @@ import Testing
     }
 
     @Test func theReferenceHasRocketMQsDefaults() throws {
-        let page = try #require(text(of: Repository.path("docs/configuration.md")))
+        let page = try #require(text(of: Repository.path("docs/settings.md")))
         let keys = try check("").lines.filter { $0.hasPrefix("  nameserver.") }.map { $0.split(separator: " ") }
         #expect(keys.count == 11)
         for words in keys { #expect(page.contains("| `\(words[0])` | `\(words[2])` |"), "\(words)") }
@@ -51,9 +51,9 @@ import Testing
     @Test(arguments: [
         ("hearsay.peers=203.0.113.1;203.0.113.2", "n.properties:1: no entry is an address of this node"),
         ("hearsay.peers=127.0.0.1:1", "no entry has this node's port 9876"),
-        ("hearsay.peers=127.0.0.1;127.0.0.2", "all lead to this host: set bindAddress"),
+        ("hearsay.peers=127.0.0.1;127.0.0.2", "all resolve to this host: set bindAddress"),
         ("hearsay.peers=127.0.0.1\nhearsay.node=b", "n.properties:2: 'b' is not in n.properties:1"),
-        ("hearsay.peer=127.0.0.1", "'peer' is no setting; did you mean peers?"),
+        ("hearsay.peer=127.0.0.1", "'peer' is not a known setting; did you mean peers?"),
         ("hearsay.gossip.key=0123", "use gossip.keyFile or the variable"),
         ("hearsay.gossip.mode=protect", "gossip needs the list of nodes"),
         ("hearsay.tls.mode=enforcing\ntls.server.mode=permissive", "not with both"),

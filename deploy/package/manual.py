@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 """Manual pages in mdoc(7), from what the program says of itself.
 
-  manual.py PROGRAM CONFIGURATION_MD DIRECTORY    writes hearsay.1, hearsay-serve.1, ... and hearsay-cluster.yaml.5
+  manual.py PROGRAM SETTINGS_MD DIRECTORY    writes hearsay.1, hearsay-serve.1, ... and hearsay-cluster.yaml.5
 
 The commands, their options and their texts come from `PROGRAM --experimental-dump-help`; the page of the file has the
-tables of settings in docs/configuration.md. The date is that of SOURCE_DATE_EPOCH.
+tables of settings in docs/settings.md. The date is that of SOURCE_DATE_EPOCH.
 """
 
 import json
@@ -16,14 +16,14 @@ import time
 
 # What the program's own help does not say.
 EXIT_STATUS = [
-    ("0", "Good."),
-    ("1", "The answer is no: a topic without route, nodes that disagree, a message that finally failed."),
-    ("2", "Wrong usage, a wrong file, a port in use."),
+    ("0", "Success."),
+    ("1", "A negative result: a topic has no route, nodes disagree, or a message failed after all retries."),
+    ("2", "A usage error, an invalid file, or a port in use."),
 ]
 MORE = {
     "hearsay serve": [
         ("FILES", [
-            ("/etc/hearsay/cluster.yaml", "The cluster, of which hearsay@NAME.service runs the node NAME."),
+            ("/etc/hearsay/cluster.yaml", "The cluster configuration. hearsay@NAME.service runs its node NAME."),
             ("/etc/hearsay/namesrv.properties", "RocketMQ's properties, for hearsay.service."),
             ("/var/lib/hearsay", "The key-value files."),
         ]),
@@ -179,11 +179,11 @@ def explanation(argument):
 def file_page(text):
     lines = head("hearsay-cluster.yaml", "5", "one file for a whole cluster of NameServer nodes")
     lines += [".Sh DESCRIPTION", "Every key, with its meaning, range and default.",
-              ".Xr hearsay-check 1", "names every mistake with its line."]
-    rows = re.findall(r"^\| `(\w+\.[\w.]+)` \| (.+?) \| (\w*) ?\| (.+) \|$", text, re.MULTILINE)
+              ".Xr hearsay-check 1", "reports every error with its line."]
+    rows = re.findall(r"^\| `(\w+\.[\w.]+)` \| (.+?) \| (\w*) ?\| ([^|]+) \|[^|]*\|$", text, re.MULTILINE)
     if not rows:
         sys.exit("no table of settings found")
-    entries = [(key, "%s. Default: %s.%s" % (meaning.rstrip("."), default, " A reload changes it." if reload == "yes" else ""))
+    entries = [(key, "%s. Default: %s.%s" % (meaning.rstrip("."), default, " A reload applies it." if reload == "yes" else ""))
                for key, default, reload, meaning in rows]
     lines += section("KEYS", [(key, re.sub(r"\[(.+?)\]\(.+?\)", r"\1", words).replace("`", "")) for key, words in entries])
     return lines + [".Sh SEE ALSO", ".Xr hearsay-check 1 ,", ".Xr hearsay-run 1 ,", ".Xr hearsay-serve 1"]

@@ -4,7 +4,7 @@ import Testing
 
 @testable import ClusterConfiguration
 
-/// The repository's own cluster.yaml: a short, valid example. docs/configuration.md is the reference.
+/// The repository's own cluster.yaml: a short, valid example. docs/settings.md is the reference.
 struct ShippedFileTests {
     static let path = Repository.path("cluster.yaml")
 
@@ -47,18 +47,17 @@ struct ShippedFileTests {
         #expect(configuration.node(named: "ns-2")?.dataDirectory == "\(folder)data/ns-2")
     }
 
-    /// The cells of the reference's tables: key, default, reload, meaning.
+    /// The cells of the reference's tables: key, default, reload, meaning, variable and flag.
     private static func reference() throws -> [[String]] {
-        let page = try #require(text(of: Repository.path("docs/configuration.md")))
-        let tables = try #require(page.split(separator: "## All settings").last)
-        return tables.split(separator: "\n").filter { $0.hasPrefix("| `") }.map { line in
+        let page = try #require(text(of: Repository.path("docs/settings.md")))
+        return page.split(separator: "\n").filter { $0.hasPrefix("| `") }.map { line in
             line.dropFirst().split(separator: "|").map { unquoted($0) }
         }
     }
 
     @Test func theReferenceHasEveryKeyOnce() throws {
-        #expect(
-            try Self.reference().map { $0[0] }.sorted() == ClusterConfiguration.knownKeys.map { "`\($0)`" }.sorted())
+        let keys = ClusterConfiguration.knownKeys + ["peers"]
+        #expect(try Self.reference().map { $0[0] }.sorted() == keys.map { "`\($0)`" }.sorted())
     }
 
     /// A default in backticks is literal. Those of `nameserver` are the node's, and `SettingSourceTests` compares them.

@@ -10,26 +10,29 @@ import TerminalText
 struct CheckCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "check",
-        abstract: "Look for mistakes in a cluster.yaml, or in a .properties file for serve -c, and print all settings.",
+        abstract: "Validate a cluster.yaml or a .properties file, and print all settings.",
         discussion: """
-            Of the nodes of this machine, or of those that --node names, it also looks at what keeps them from starting: key \
-            files, certificates, passwords, accounts. It opens no port, so the nodes may be running. Then it prints every \
-            setting of the first of these nodes with its value and source, HEARSAY_* variables and flags included, and what \
-            is valid and still worth knowing: who can do what without proof, what others can read.
+            For the nodes on this host, or those given with --node, it also checks what could prevent startup: key \
+            files, certificates, passwords and accounts. It opens no port, so the nodes may be running. It then prints \
+            every setting of the first of these nodes with its value and source, including HEARSAY_* variables and \
+            flags. It warns about access without authentication and about secrets that other users can read.
 
-            It changes nothing, with one exception: for enableControllerInNamesrv=true it writes a controller.conf beside \
-            the file, if there is none. Exits with 0 when the file is valid, with 2 when it is not.
+            It changes nothing, with one exception: for enableControllerInNamesrv=true it writes a controller.conf \
+            next to the file, if there is none. Exits with 0 if the file is valid, 2 if it is not.
             """)
 
     @Argument(help: "The file. Default: cluster.yaml, or none if there is a list of peers.", completion: .file)
     var file: String?
     @Option(
         name: .customLong("node"),
-        help: "A node to look at as serve would; may be repeated. Default: those whose addresses are of this machine.")
+        help: "A node to check; may be repeated. Default: the nodes with an address of this host.")
     var nodes: [String] = []
     @OptionGroup var settings: SettingOptions
+    @Flag(help: ArgumentHelp("Print the descriptions of all settings, for scripts/reference.", visibility: .hidden))
+    var dumpSettings = false
 
     func run() throws {
+        if dumpSettings { return printLine(try SettingReference.lines().joined(separator: "\n")) }
         do {
             let overrides = try settings.overrides()
             if file == nil, overrides["peers"] != nil { return try checkProperties(nil, overrides) }
@@ -68,7 +71,7 @@ struct CheckCommand: ParsableCommand {
         if let node = nodes.last { try overrides.add("node", node, source: "--node") }
         let source = try NodeSource(propertiesFile: path, overrides)
         guard nodes.isEmpty || source.hasNodeList else {
-            throw ConfigurationFailure("--node is for a cluster.yaml or a list of peers")
+            throw ConfigurationFailure("--node needs a cluster.yaml or a list of peers")
         }
         let (file, cluster) = (path ?? "settings", source.settings.cluster)
         let accountNotices = try checkAccounts(cluster)
@@ -96,7 +99,9 @@ struct CheckCommand: ParsableCommand {
 
     private func notices(of configuration: ClusterConfiguration, _ file: String) -> [String] {
         let isPlain = configuration.gossip.insecure && configuration.nodes.contains { $0.gossipMode != .off }
-        let plain = isPlain ? ["gossip is in plain text, for gossip.insecure is true; keys would make it safe"] : []
+        let plain =
+            isPlain
+            ? ["gossip is not encrypted, because gossip.insecure is true; use gossip.preSharedKeys instead"] : []
         return (plain + openPages(configuration)).map { "\(file): \($0)" } + configuration.notices.map(\.description)
     }
 
@@ -122,16 +127,18 @@ struct CheckCommand: ParsableCommand {
         var status = stat()
         if stat(path, &status) == 0, status.st_mode & 0o077 != 0 {
             let mode = String(status.st_mode & 0o777, radix: 8)
-            notices.append("\(path): others can read the secrets in it (mode \(mode)); chmod 600 keeps them out")
+            notices.append("\(path): other users can read the secrets in this file (mode \(mode)); run chmod 600 on it")
         }
         let rules = configuration.access.rules
         if rules.sharesAdministration, !accounts.has(.administer) {
-            notices.append("\(path): no account has the class administer, so nobody beyond this machine can administer")
+            notices.append(
+                "\(path): no account has the class administer, so administration is possible only from this host")
         }
         for requestClass in RequestClass.allCases where rules[requestClass].needsAccount {
             if !accounts.has(requestClass) {
                 notices.append(
-                    "\(path): no account has the class \(requestClass), and access.\(requestClass).accounts wants one")
+                    "\(path): no account has the class \(requestClass), but access.\(requestClass).accounts requires one"
+                )
             }
         }
         return notices
@@ -141,7 +148,8 @@ struct CheckCommand: ParsableCommand {
     private func openPages(_ configuration: ClusterConfiguration) -> [String] {
         configuration.nodes.compactMap { node in
             guard let http = node.http, !http.isLoopback else { return nil }
-            return "nodes.http of \(node.name), \(http), is beyond this machine: whoever reaches it can read the tables"
+            return
+                "nodes.http of \(node.name), \(http), is not on loopback: anyone who can reach it can read the tables"
         }
     }
 

@@ -1,0 +1,36 @@
+// The reference pages in docs/ must be what scripts/reference generates from this build.
+
+import TestSupport
+import Testing
+
+import class Foundation.FileManager
+
+@Suite(.ownThread) struct ReferenceTests {
+    private static let hasPython = FileManager.default.isExecutableFile(atPath: "/usr/bin/python3")
+
+    /// Runs `scripts/reference --check`, and returns its exit status and its output.
+    private func check(docs: String) throws -> (NodeProcess.Ending, String) {
+        let arguments = [
+            Repository.path("scripts/reference"), ProductsDirectory.executable("hearsay"), "--check", "--docs", docs,
+        ]
+        let process = try NodeProcess("/usr/bin/python3", arguments: arguments)
+        let ending = try process.waitForExit(within: .seconds(600))
+        return (ending, process.outputLines.joined(separator: "\n") + process.errorText)
+    }
+
+    @Test(.enabled("python3 is not installed") { hasPython })
+    func thePagesAreCurrent() throws {
+        let (ending, output) = try check(docs: Repository.path("docs"))
+        #expect(ending == .exit(0), "\(output)")
+    }
+
+    @Test(.enabled("python3 is not installed") { hasPython })
+    func anOutdatedPageIsReportedWithTheUpdateCommand() throws {
+        let directory = TemporaryDirectory()
+        try directory.write("# Alerts\n", to: "alerts.md")
+        let (ending, output) = try check(docs: directory.path)
+        #expect(ending == .exit(1), "\(output)")
+        #expect(output.contains("alerts.md is out of date. To update it, run: scripts/reference "), "\(output)")
+        #expect(text(of: directory.file("alerts.md")) == "# Alerts\n")
+    }
+}
