@@ -1,11 +1,11 @@
-# make run     the cluster of cluster.yaml on this machine, with a live screen
-# make build   all programs, in .build/release
-# make test    all tests, ends with a count; ONLY=GossipCore for a module or a filter, LIMIT=60 for the seconds until a test counts as hung
-# make check   linters and imports, without running anything
-# make bench   the benchmarks (ARGS="--help")
-# make experiments   every shipped experiment in virtual time, one on real processes; reports in experiment-results/
-# make package  a tarball, an .rpm and a Debian package, in .build/package
-# make clean   removes what was built
+# make run          run the cluster of cluster.yaml on this host, with a live view
+# make build        build all programs into .build/release
+# make test         run all tests; ONLY=GossipCore selects a module or a filter, LIMIT=60 is the timeout per test in seconds
+# make check        run the linters and check imports
+# make bench        run the benchmarks (ARGS="--help")
+# make experiments  run every shipped experiment in virtual time, and one on real processes; reports go to experiment-results/
+# make package      build a tarball, an .rpm and a Debian package into .build/package
+# make clean        remove all build output
 # make sanitize, make fuzz SECONDS=60, make format, make lint
 
 MAKEFLAGS += --no-print-directory

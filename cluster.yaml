@@ -1,8 +1,8 @@
-# A cluster of three nodes on this host. Only `nodes` is required; docs/configuration.md describes every key.
+# A cluster of three nodes on this host. Only `nodes` is required; docs/settings.md describes every key.
 #
-#   hearsay check cluster.yaml                          find mistakes, and print all settings
-#   hearsay run --config cluster.yaml                   everything below, with a live screen
-#   hearsay serve --config cluster.yaml --node ns-1     one node
+#   hearsay check cluster.yaml                          validate the file, and print all settings
+#   hearsay run --config cluster.yaml                   run all nodes and brokers, with a live view
+#   hearsay serve --config cluster.yaml --node ns-1     run one node
 #   hearsay init host1 host2 host3                      write such a file for your own hosts
 
 cluster:
@@ -26,7 +26,11 @@ nodes:
 gossip:
   mode: protect # off, observe, protect or replicate
   # Nodes on different hosts need a shared key: openssl rand -hex 32 >gossip.key
+  # To change the key of a running cluster, follow "Rotate the gossip key" in docs/operations.md.
   # preSharedKeys: [gossip.key]
+
+# How often brokers register. Nodes derive their gossip and failure detection timeouts from it.
+# timings: {heartbeat: 30s}
 
 # Stand-in brokers for `hearsay run`. Leave this out where real RocketMQ brokers register.
 brokers:

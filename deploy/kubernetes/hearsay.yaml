@@ -1,9 +1,9 @@
-# Three Hearsay nodes on Kubernetes. First the key with which they speak to each other, then this file:
+# Three Hearsay nodes on Kubernetes. Create the gossip key first, then apply this file:
 #
 #   kubectl create secret generic hearsay-gossip --from-literal=cluster.hex="$(openssl rand -hex 32)"
 #   kubectl apply -f hearsay.yaml
 #
-# Brokers register with every node, so they and the clients name all pods (from other namespaces hearsay-0.hearsay.NAMESPACE):
+# Brokers and clients must list all pods (from other namespaces, as hearsay-0.hearsay.NAMESPACE):
 #
 #   namesrvAddr=hearsay-0.hearsay:9876;hearsay-1.hearsay:9876;hearsay-2.hearsay:9876
 #
@@ -14,7 +14,7 @@ metadata:
   name: hearsay
   labels: {app.kubernetes.io/name: hearsay}
 data:
-  # A node's name is its pod's. What others dial stands here; a pod listens at its own addresses, whatever they are (--bind).
+  # Each node is named after its pod. `listen` is the address that others use; the pod binds its own addresses (--bind).
   cluster.yaml: |
     cluster:
       name: hearsay
@@ -23,21 +23,22 @@ data:
       - {name: hearsay-1, listen: "hearsay-1.hearsay:9876", http: "0.0.0.0:9878", dataDirectory: /var/lib/hearsay}
       - {name: hearsay-2, listen: "hearsay-2.hearsay:9876", http: "0.0.0.0:9878", dataDirectory: /var/lib/hearsay}
     gossip:
-      # A node that was replaced is filled by its peers within seconds.
+      # A replaced node gets its tables from its peers within seconds.
       mode: protect
       preSharedKeys: [/etc/hearsay-keys/cluster.hex]
     http:
-      # Names, besides the pods', under which tables and metrics may be asked for.
+      # Host names, besides those of the pods, that the HTTP port accepts.
       hosts: [hearsay-client]
     nameserver:
-      # A pod that ends goes on as ever for so long, until the Service hearsay-client sends nobody to it any more. Brokers and clients
-      # that name the pods need no time: when its connections close they go on to the next one.
+      # A terminating pod keeps serving for this long, until the Service hearsay-client no longer routes to it. Brokers
+      # and clients that list the pods need no delay: they switch to the next pod when their connection closes.
       enableShutdownGracefully: true
       shutdownWaitTimeSeconds: 5
     log:
       format: json
 ---
-# Names for the pods. Also of those that are not ready: brokers must reach a new node for it to become so.
+# DNS names for the pods. Pods that are not ready are included, because a new node becomes ready only when brokers reach
+# it.
 apiVersion: v1
 kind: Service
 metadata:
@@ -52,7 +53,7 @@ spec:
     - {name: gossip, port: 9877, targetPort: gossip}
     - {name: http, port: 9878, targetPort: http}
 ---
-# One address that leads to some ready node: for mqadmin, http://hearsay-client:9878/rocketmq/nsaddr, and people.
+# One address for any ready node: for mqadmin, http://hearsay-client:9878/rocketmq/nsaddr and the web page.
 apiVersion: v1
 kind: Service
 metadata:
@@ -83,8 +84,8 @@ metadata:
 spec:
   serviceName: hearsay
   replicas: 3
-  # Nodes do not wait for each other to start. Updates come one pod after the other all the same, the next when this one is
-  # ready and has been for longer than brokers take to register again.
+  # Nodes start in parallel. Updates still replace one pod at a time, and wait until it has been ready for longer than
+  # brokers take to register again.
   podManagementPolicy: Parallel
   updateStrategy: {type: RollingUpdate}
   minReadySeconds: 35
@@ -99,11 +100,11 @@ spec:
         prometheus.io/path: /metrics
     spec:
       automountServiceAccountToken: false
-      # Above shutdownWaitTimeSeconds and the 4 s that an end takes at most after it.
+      # Longer than shutdownWaitTimeSeconds plus the shutdown itself, which takes at most 4 s.
       terminationGracePeriodSeconds: 30
       affinity:
         podAntiAffinity:
-          # Nodes that die together are no use.
+          # Keep the nodes on different hosts, so that they do not fail together.
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
@@ -123,7 +124,7 @@ spec:
       containers:
         - name: hearsay
           image: hearsay:0.2.0
-          # After a crash `kubectl describe pod` shows the last lines of the log, which say where.
+          # After a crash, `kubectl describe pod` shows the last lines of the log, with the crash report.
           terminationMessagePolicy: FallbackToLogsOnError
           args:
             - serve
@@ -168,7 +169,7 @@ spec:
           configMap: {name: hearsay}
         - name: keys
           secret: {secretName: hearsay-gossip, defaultMode: 0440}
-  # The key-value store; everything else a node learns again.
+  # The key-value store. A node rebuilds everything else from registrations.
   volumeClaimTemplates:
     - metadata: {name: data}
       spec:

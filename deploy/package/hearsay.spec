@@ -18,9 +18,10 @@ Requires(pre): /usr/sbin/useradd
 %define _build_id_links none
 
 %description
-Several independent nodes that tell RocketMQ's producers and consumers which broker holds which topic. Unmodified brokers, clients and
-admin tools of RocketMQ 4.9 and 5.x work with it. Nodes can compare what they heard from brokers (gossip), report where they differ, and
-keep brokers that only one of them has lost. They answer HTTP: health, metrics for Prometheus, tables.
+A cluster of independent nodes that tell RocketMQ's producers and consumers which broker has which topic. Unmodified
+brokers, clients and admin tools of RocketMQ 4.9 and 5.x work with it. With optional gossip, nodes compare broker
+heartbeats, report divergence, and keep brokers that only one node has lost. Each node can serve health checks,
+Prometheus metrics and its tables over HTTP.
 
 %install
 cp -a %{tree}/. %{buildroot}/

@@ -1,6 +1,6 @@
 apiVersion: v2
 name: hearsay
-description: Several NameServers for Apache RocketMQ, which compare what they hear from brokers
+description: A NameServer cluster for Apache RocketMQ, with optional anti-entropy gossip
 type: application
 version: 0.2.0
 appVersion: 0.2.0

@@ -1,7 +1,8 @@
-# What `helm install hearsay chart` makes with these values is ../hearsay.yaml, where each part is explained, and a Secret. The name of the release is
-# that of the pods, so another one gives `namesrvAddr=NAME-0.NAME.NAMESPACE.svc:9876;NAME-1.NAME.NAMESPACE.svc:9876;...`.
+# With these values, `helm install hearsay chart` creates a Secret and the objects of ../hearsay.yaml, which explains
+# each part. The pods are named after the release:
+# `namesrvAddr=NAME-0.NAME.NAMESPACE.svc:9876;NAME-1.NAME.NAMESPACE.svc:9876;...`.
 
-# How many nodes. Brokers and clients must name all of them.
+# The number of nodes. Brokers and clients must list all of them.
 replicas: 3
 
 image:
@@ -13,9 +14,9 @@ image:
 # Names of Secrets for the registry: [{name: registry}].
 imagePullSecrets: []
 
-# An existing Secret with the gossip key under cluster.hex. Default: the Secret RELEASE-gossip, which the chart makes with a random key
+# An existing Secret with the gossip key under cluster.hex. Default: the Secret RELEASE-gossip, which the chart creates with a random key
 # and keeps through upgrades. Name one here where manifests are rendered without a cluster (helm template, Argo CD), because each
-# rendering would draw a new key.
+# rendering would generate a new key.
 gossipSecret: null
 
 # The type of the Service RELEASE-client: ClusterIP, NodePort or LoadBalancer.
@@ -31,7 +32,7 @@ viewService:
 # More environment variables, as a container's `env`: [{name: HEARSAY_LOG_LEVEL, value: debug}].
 extraEnv: []
 
-# For the Prometheus Operator. `labels` are those by which your Prometheus selects them.
+# For the Prometheus Operator. Set `labels` to match your Prometheus's selectors.
 serviceMonitor:
   enabled: false
   labels: {}
@@ -39,7 +40,8 @@ prometheusRule:
   enabled: false
   labels: {}
 
-# The sections of cluster.yaml but for `nodes`, which follows from `replicas`. A change replaces the pods one after the other.
+# The sections of cluster.yaml except `nodes`, which is derived from `replicas`. A change restarts the pods one at a
+# time.
 configuration:
   cluster:
     name: hearsay
@@ -61,7 +63,7 @@ configuration:
 # The volume of each node, for the key-values.
 storage:
   size: 1Gi
-  # Default: the cluster's.
+  # Default: the cluster's default storage class.
   className: null
 
 resources:

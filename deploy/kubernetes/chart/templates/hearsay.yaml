@@ -90,7 +90,7 @@ spec:
     metadata:
       labels: {{ $labels }}
       annotations:
-        # Another configuration, other pods.
+        # A changed configuration restarts the pods.
         hearsay/configuration: {{ printf "%v %s" .Values.replicas $configuration | sha256sum | trunc 16 | quote }}
         prometheus.io/scrape: "true"
         prometheus.io/port: "9878"
