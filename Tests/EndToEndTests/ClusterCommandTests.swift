@@ -128,8 +128,8 @@ import Testing
     }
 
     @Test(arguments: [
-        (["diff"], "no NameServer"), (["status", "--namesrv", "a:b:c"], "is no host:port"),
-        (["diff", "--namesrv", "h:1", "--topics", ","], "--topics names no topic"),
+        (["diff"], "no NameServer"), (["status", "--namesrv", "a:b:c"], "is not a valid host:port"),
+        (["diff", "--namesrv", "h:1", "--topics", ","], "--topics is empty"),
         (["diff", "--namesrv", "h:1", "--topic-limit", "0"], "--topic-limit must be above 0"),
         (["explain", "--namesrv", "h:1"], "Missing expected argument"),
         (["explain", "", "--namesrv", "h:1"], "a broker has 1 to 1024 bytes"),

@@ -149,7 +149,7 @@ import Testing
             """)
         #expect(
             faults == [
-                "s.yaml:1: name: 'two words' is no name; write 1 to 64 letters, digits or '-', a letter or digit first",
+                "s.yaml:1: name: 'two words' is not a valid name; write 1 to 64 letters, digits or '-', a letter or digit first",
                 "s.yaml:1: title is missing",
                 "s.yaml:2: brokers: group 'nodes' has a reserved name",
                 "s.yaml:2: brokers: group 'ns-1' has a reserved name",

@@ -78,7 +78,7 @@ struct HistoryLine: Codable {
         func text(_ member: String?, _ name: String) throws(JSONFault) -> Word { Word(try word.needs(member, name)) }
         func number(_ member: Int?, _ name: String) throws(JSONFault) -> Int {
             let number = try word.needs(member, name)
-            guard number >= 0 else { throw word.fault("a whole number from 0 to \(Int.max) should be here") }
+            guard number >= 0 else { throw word.fault("expected an integer from 0 to \(Int.max)") }
             return number
         }
         switch event {

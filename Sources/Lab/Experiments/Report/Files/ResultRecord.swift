@@ -126,7 +126,7 @@ extension ResultRecord {
             },
             verdicts: try verdicts.converted { (record: VerdictRecord) throws(JSONFault) in
                 guard scenario.checks.indices.contains(record.check.value - 1) else {
-                    throw record.check.fault("a whole number from 1 to \(scenario.checks.count) should be here")
+                    throw record.check.fault("expected an integer from 1 to \(scenario.checks.count)")
                 }
                 return Verdict(
                     check: record.check.value - 1, arm: try record.arm.word("arm"), value: record.value.flatMap { $0 },

@@ -92,7 +92,7 @@ extension ScenarioRecord {
 
     func scenario() throws(JSONFault) -> Scenario {
         guard timeScale.value > 0 else {
-            throw timeScale.fault("a whole number from 1 to \(Int.max) should be here")
+            throw timeScale.fault("expected an integer from 1 to \(Int.max)")
         }
         var scenario = Scenario(
             name: name, title: title, question: question, timeScale: timeScale.value, duration: duration, seed: seed,
