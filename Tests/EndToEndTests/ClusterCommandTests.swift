@@ -151,7 +151,7 @@ import Testing
         let registration = Registration { $0.heartbeatTimeoutMillis = "600000" }
         let first = try cluster.nodes[0].connect()
         try first.register(registration).expectOK()
-        try run.line { $0.contains(" DIVERGENCE missing broker-a:0: ns-2 has not heard it since its start") ? () : nil }
+        try run.line { $0.contains(" DIVERGENCE missing broker-a:0: ns-2 has just started and waits for ") ? () : nil }
         let second = try cluster.nodes[1].connect()
         try second.register(registration).expectOK()
         try run.line { $0.contains(" HEALED missing broker-a:0, seen for ") ? () : nil }

@@ -61,11 +61,9 @@ struct ClusterAccount: Sendable {
             if model.nodes[index].status != nil { take(gossip: answers.gossip, of: index) }
         }
         let readings = model.nodes.map(\.reading)
-        for line in differences.update(
-            ClusterComparison.brokerDifferences(readings), up: readings.filter(\.isUp).map(\.name), now: now)
-        {
-            note(line)
-        }
+        fresh += differences.update(
+            ClusterComparison.brokerDifferences(readings), up: readings.filter(\.isUp).map(\.name), now: now,
+            wallTime: wallTime, isReceived: Self.receipt(readings))
         model.differences = differences.standing
         let disagreements = ClusterModel.disagreements(readings)
         disagreeing = disagreeing.filter { disagreements.contains($0.key) }
@@ -77,7 +75,22 @@ struct ClusterAccount: Sendable {
         return fresh
     }
 
-    private mutating func note(_ line: String) { fresh.append(.init(seenAt: wallTime, line)) }
+    /// Says whether a node receives the heartbeats of a broker (`broker-a:0`) in time.
+    private static func receipt(_ readings: [NodeReading]) -> (_ node: String, _ broker: String) -> Bool {
+        var received: [String: Set<String>] = [:]
+        return { node, broker in
+            if received[node] == nil {
+                let replicas = readings.first { $0.name == node }?.replicas ?? [:]
+                received[node] = Set(replicas.filter(\.value.sight.isInTime).keys.map(\.description))
+            }
+            return received[node]?.contains(broker) == true
+        }
+    }
+
+    private mutating func note(_ kind: String, _ text: String, at node: String) {
+        let record = ClusterHistory.Event(wallMillis: wallTime.milliseconds, nodes: [node], kind: kind, text: text)
+        fresh.append(.init(seenAt: wallTime, "\(node) \(text)", records: [record]))
+    }
 
     private mutating func take(status: PollRound.Answer, of index: Int, at time: Instant) {
         switch status {
@@ -107,7 +120,7 @@ struct ClusterAccount: Sendable {
 
     private mutating func update(_ index: Int, _ status: NodeStatus, at now: Instant) {
         let name = model.nodes[index].name
-        if model.nodes[index].status == nil, tellsFirstSight || isAsked[index] { note("\(name) up") }
+        if model.nodes[index].status == nil, tellsFirstSight || isAsked[index] { note("nodeUp", "up", at: name) }
         isAsked[index] = true
         var sample = Sample(at: now, status: status)
         var isSameLife = true
@@ -126,7 +139,11 @@ struct ClusterAccount: Sendable {
             }
         }
         for event in sample.status.events {
-            fresh.append(.init(seenAt: WallTime(milliseconds: event.wallMillis), "\(name) \(event.text)"))
+            let record = ClusterHistory.Event(
+                wallMillis: event.wallMillis, nodes: [name], kind: event.kind, broker: event.broker, id: event.id,
+                text: event.text)
+            fresh.append(
+                .init(seenAt: WallTime(milliseconds: event.wallMillis), "\(name) \(event.text)", records: [record]))
         }
         // The node tells each event once; why a broker is missing is asked for later.
         let remembered = isSameLife ? model.nodes[index].status?.events ?? [] : []
@@ -139,7 +156,7 @@ struct ClusterAccount: Sendable {
 
     private mutating func down(_ index: Int, _ reason: String) {
         isAsked[index] = true
-        if model.nodes[index].status != nil { note("\(model.nodes[index].name) down: \(reason)") }
+        if model.nodes[index].status != nil { note("nodeDown", "down: \(reason)", at: model.nodes[index].name) }
         model.nodes[index].status = nil
         model.nodes[index].gossip = nil
         model.nodes[index].error = reason

@@ -85,7 +85,8 @@ public enum ClusterComparison {
             ClusterDifference(
                 kind: .missing, subject: "\(key)", broker: key.name, here: here.map(\.node.name),
                 there: there.map(\.node.name),
-                sinceMillis: words.missingSince, text: words.missingText, advice: words.missingAdvice)
+                sinceMillis: words.missingSince, text: words.missingText, advice: words.missingAdvice,
+                cause: words.missingCause)
         ]
     }
 
@@ -105,7 +106,7 @@ public enum ClusterComparison {
                 kind: .late, subject: "\(key)", broker: key.name, here: here.map(\.node.name),
                 there: there.map(\.node.name),
                 sinceMillis: there.compactMap { $0.sight.firstHand?.age }.max(), text: words.lateText,
-                advice: words.lateAdvice)
+                advice: words.lateAdvice, cause: .noHeartbeats)
         ]
     }
 

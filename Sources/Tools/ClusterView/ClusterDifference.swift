@@ -37,6 +37,20 @@ public struct ClusterDifference: Hashable, Sendable, Encodable {
         private var rank: Int { Self.allCases.firstIndex(of: self) ?? 0 }
     }
 
+    /// Why nodes lack a broker, or receive its heartbeats late.
+    public enum Cause: String, Hashable, Sendable, CaseIterable, Encodable {
+        /// The broker's heartbeats reach other nodes, but not these.
+        case noHeartbeats
+        /// The nodes have just started, and the broker has not registered with them yet.
+        case justStarted
+        /// The broker unregistered at these nodes only.
+        case unregistered
+        /// The nodes refused its registration.
+        case refused
+        /// The broker sends no heartbeats to any node, and the other nodes have not removed it yet.
+        case brokerSilent
+    }
+
     /// What makes two findings the same one.
     public struct Key: Hashable, Sendable, Comparable {
         /// Its kind.
@@ -79,6 +93,11 @@ public struct ClusterDifference: Hashable, Sendable, Encodable {
     public var topics: [String] = []
     /// Whether the nodes themselves report it to each other.
     public var isReportedByNodes = false
+    /// The cause of a `missing` or `late` broker; nil for other kinds.
+    public var cause: Cause?
+
+    /// Whether it is about the nodes' configuration or gossip connection, and therefore also a finding.
+    var isMisfit: Bool { broker == nil && [.configuration, .link, .duplicateID].contains(kind) }
 
     /// See `Key`.
     public var key: Key { Key(kind: kind, subject: subject) }
@@ -116,6 +135,11 @@ public struct DifferenceReport: Sendable, Encodable {
     public var unknownTopics: [String] = []
     /// True if something that was to be compared was not, as `notes` explains; otherwise nil.
     public var incomplete: Bool?
+
+    /// `differences`, one line per cause.
+    public var differenceGroups: [DifferenceGroup] { DifferenceGroup.all(differences) }
+    /// `findings`, one line per cause.
+    public var problemGroups: [ProblemGroup] { ProblemGroup.all(findings) }
 
     /// Whether no node answered, so that nothing is known.
     public var isBlind: Bool { nodes.allSatisfy { $0.error != nil } }

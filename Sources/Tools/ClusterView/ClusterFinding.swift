@@ -26,6 +26,8 @@ public struct ClusterFinding: Hashable, Sendable, Encodable {
         case addressClash
         /// A view has no outer address for a broker.
         case unmappedBroker
+        /// The `orderTopicConf` of a topic lists a broker group that is not in the topic's route.
+        case orderedTopic
         /// A slave acts as its group's master, as it was told to.
         case actingMaster
         /// A broker is drained.
@@ -63,6 +65,9 @@ public struct ClusterFinding: Hashable, Sendable, Encodable {
     public var advice: String
     /// Cluster of the broker it is about; nil for nodes.
     public var cluster: String?
+    /// The list behind the text: the brokers without an outer address, the broker groups that an ordered topic lacks, or the two
+    /// nodes without a gossip connection. Otherwise nil.
+    public var members: [String]?
 
     /// Whether `hearsay diff` tells the same as a difference between nodes.
     var isDifference: Bool { kind <= .nodeMisfit }

@@ -18,6 +18,10 @@ public struct NodeHistory: Decodable, Sendable {
         public var id: Int64?
         /// One line for people.
         public var text: String
+        /// The kind of problem or of divergence that began or ended; nil for other events, and from older nodes.
+        public var cause: String?
+        /// The peer, view or topic that it is about; otherwise nil, and from older nodes.
+        public var subject: String?
     }
 
     /// The oldest first.
@@ -52,6 +56,10 @@ public struct ClusterHistory: Sendable, Encodable {
         public var id: Int64?
         /// One line for people.
         public var text: String
+        /// The kind of problem or of divergence that began or ended; nil for other events, and from older nodes.
+        public var cause: String?
+        /// The peer, view or topic that it is about; otherwise nil, and from older nodes.
+        public var subject: String?
     }
 
     /// The oldest first.
@@ -61,6 +69,14 @@ public struct ClusterHistory: Sendable, Encodable {
     /// Nodes that were asked.
     public var nodeCount: Int
 
+    /// `events`, one line per cause, the oldest first.
+    public var groups: [EventGroup] {
+        var grouper = EventGrouper(nodes: order)
+        return grouper.lines(for: events)
+    }
+
+    private let order: [String]
+
     /// Time within which several nodes notice the same.
     static let togetherness: Int64 = 2_000
 
@@ -68,6 +84,7 @@ public struct ClusterHistory: Sendable, Encodable {
     public init(_ told: [(node: String, events: [NodeHistory.Event])], silent: [String: String] = [:]) {
         self.silent = silent
         nodeCount = told.count
+        order = told.map(\.node)
         events = []
         var latest: [String: Int] = [:]
         let all = told.enumerated().flatMap { place, one in one.events.map { (place, one.node, $0) } }
@@ -83,12 +100,26 @@ public struct ClusterHistory: Sendable, Encodable {
             events.append(
                 Event(
                     wallMillis: event.wallMillis, nodes: [node], kind: event.kind, broker: event.broker, id: event.id,
-                    text: event.text))
+                    text: event.text, cause: event.cause, subject: event.subject))
         }
-        let order = told.map(\.node)
         for index in events.indices where events[index].nodes.count > 1 {
             events[index].nodes = order.filter(events[index].nodes.contains)
         }
+    }
+}
+
+extension ClusterHistory {
+    private enum CodingKeys: CodingKey {
+        case events, groups, silent, nodeCount
+    }
+
+    /// Writes the stored properties and `groups`.
+    public func encode(to encoder: any Encoder) throws {
+        var members = encoder.container(keyedBy: CodingKeys.self)
+        try members.encode(events, forKey: .events)
+        try members.encode(groups, forKey: .groups)
+        try members.encode(silent, forKey: .silent)
+        try members.encode(nodeCount, forKey: .nodeCount)
     }
 }
 

@@ -90,16 +90,15 @@ struct ClusterJudgement {
     /// Nodes that are up and keep to themselves. Of one that fits with no other each of the two says that it is the other's fault:
     /// it is told once, of the one that more nodes complain of.
     private var misfits: [ClusterFinding] {
-        let all = model.differences.filter {
-            $0.broker == nil && [.configuration, .link, .duplicateID].contains($0.kind)
-        }
+        let all = model.differences.filter(\.isMisfit)
         let odd = all.filter { one in
             let parties = one.here + one.there
             return !all.contains { parties.contains($0.subject) && $0.here.count + $0.there.count > parties.count }
         }
         return odd.map {
             ClusterFinding(
-                kind: .nodeMisfit, subject: $0.subject, sinceMillis: $0.sinceMillis, text: $0.text, advice: $0.advice)
+                kind: .nodeMisfit, subject: $0.subject, sinceMillis: $0.sinceMillis, text: $0.text, advice: $0.advice,
+                members: $0.kind == .link ? $0.here + $0.there : nil)
         }
     }
 

@@ -59,16 +59,20 @@ public struct ClusterModel: Sendable {
         public var text: String
         /// `14:03:22 text`, in UTC.
         public var line: String
+        /// The same in the form that `ClusterModel.eventGroups` merges.
+        var records: [ClusterHistory.Event]
 
         /// Something that happened, told without its time.
-        init(time: WallTime, line: String) { (self.time, text, self.line) = (time, line, line) }
+        init(time: WallTime, line: String) {
+            (self.time, text, self.line) = (time, line, line)
+            records = [.init(wallMillis: time.milliseconds, nodes: [], kind: "note", text: line)]
+        }
 
         /// Something that happened.
-        init(seenAt time: WallTime, _ text: String) {
+        init(seenAt time: WallTime, _ text: String, records: [ClusterHistory.Event]? = nil) {
             self.init(time: time, line: printable(text))
-            let seconds = time.milliseconds / 1000 % 86400
-            func two(_ value: Int64) -> String { value < 10 ? "0\(value)" : "\(value)" }
-            line = "\(two(seconds / 3600)):\(two(seconds / 60 % 60)):\(two(seconds % 60)) \(line)"
+            line = "\(timeOfDay(time.milliseconds)) \(line)"
+            if let records { self.records = records }
         }
     }
 
@@ -87,6 +91,20 @@ public struct ClusterModel: Sendable {
 
     /// Events kept for the screen.
     static let eventLimit = 200
+    /// Events kept for `eventGroups`, where hundreds can make one line.
+    static let recordLimit = 2_000
+
+    private var records: [ClusterHistory.Event] = []
+
+    /// What is wrong, one line per cause, the most severe first.
+    public var problemGroups: [ProblemGroup] { ProblemGroup.all(findings) }
+    /// What the nodes differ in, one line per cause, the most severe first. Differences that `problemGroups` reports are left out.
+    public var differenceGroups: [DifferenceGroup] { DifferenceGroup.all(otherDifferences) }
+    /// What has happened since polling began, one line per cause, the oldest first. Each call merges up to 2,000 events.
+    public var eventGroups: [EventGroup] {
+        var grouper = EventGrouper(nodes: nodes.map(\.name))
+        return grouper.lines(for: records)
+    }
 
     /// A cluster of which nothing is known yet.
     public init(cluster: String, nodes: [(name: String, address: Address)]) {
@@ -129,11 +147,15 @@ public struct ClusterModel: Sendable {
         events = (events + new).enumerated()
             .sorted { ($0.element.time, $0.offset) < ($1.element.time, $1.offset) }.map(\.element)
             .suffix(Self.eventLimit)
+        if new.isEmpty { return }
+        records = (records + new.flatMap(\.records)).enumerated()
+            .sorted { ($0.element.wallMillis, $0.offset) < ($1.element.wallMillis, $1.offset) }.map(\.element)
+            .suffix(Self.recordLimit)
     }
 
     /// Differences that no finding tells already.
     var otherDifferences: [ClusterDifference] {
-        differences.filter { one in !findings.contains { $0.text == one.text } }
+        differences.filter { !$0.isMisfit }
     }
 
     /// All brokers that any node lists, sorted by cluster, name and id.
@@ -163,6 +185,13 @@ public struct ClusterModel: Sendable {
         }
         return rows.sorted { $0.key < $1.key }.map(\.value)
     }
+}
+
+/// `14:03:22`, in UTC.
+func timeOfDay(_ milliseconds: Int64) -> String {
+    let seconds = milliseconds / 1000 % 86400
+    func two(_ value: Int64) -> String { value < 10 ? "0\(value)" : "\(value)" }
+    return "\(two(seconds / 3600)):\(two(seconds / 60 % 60)):\(two(seconds % 60))"
 }
 
 /// Two nodes, whichever is named first.

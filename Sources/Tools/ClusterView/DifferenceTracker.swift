@@ -7,8 +7,6 @@ import TerminalText
 struct DifferenceTracker: Sendable {
     /// How long a difference must last before it counts.
     static let patience = Duration.seconds(2)
-    /// Lines of one kind told at a time: a node that starts lacks every broker at once.
-    static let lineLimit = 10
 
     private struct Entry: Sendable {
         var difference: ClusterDifference
@@ -21,12 +19,17 @@ struct DifferenceTracker: Sendable {
     /// Those that count, the gravest first, each with the time it has lasted.
     private(set) var standing: [ClusterDifference] = []
 
-    /// Takes what is found now and answers one line for each that appeared or healed.
+    /// Takes the current differences, and returns one event per cause for those that appeared or healed.
     ///
-    /// - Parameter up: the nodes that answer. What ends because a node no longer answers has not healed.
-    mutating func update(_ found: [ClusterDifference], up: [String], now: Instant) -> [String] {
-        var appeared: [String] = []
-        var healed: [String] = []
+    /// - Parameters:
+    ///   - up: the nodes that answer. A difference that ends because a node no longer answers has not healed.
+    ///   - isReceived: whether a node receives a broker's heartbeats. A difference also ends when the broker dies.
+    mutating func update(
+        _ found: [ClusterDifference], up: [String], now: Instant, wallTime: WallTime,
+        isReceived: (_ node: String, _ broker: String) -> Bool
+    ) -> [ClusterModel.Event] {
+        var appeared: [ClusterDifference] = []
+        var healed: [ClusterDifference] = []
         var next: [ClusterDifference.Key: Entry] = [:]
         standing = []
         for difference in found.sorted(by: { $0.key < $1.key }) {
@@ -37,27 +40,46 @@ struct DifferenceTracker: Sendable {
             if entry.difference.sinceMillis == nil { entry.difference.sinceMillis = seen.wholeMilliseconds }
             if !entry.isStanding, hasWorsened || difference.isReportedByNodes || seen >= Self.patience {
                 entry.isStanding = true
-                appeared.append(
-                    "DIVERGENCE \(difference.kind.rawValue) \(difference.subject): \(difference.text): \(difference.advice)"
-                )
+                appeared.append(difference)
             }
             if entry.isStanding { standing.append(entry.difference) }
             next[difference.key] = entry
         }
         for (key, entry) in entries.sorted(by: { $0.key < $1.key }) where entry.isStanding && next[key] == nil {
-            guard entry.difference.there.allSatisfy(up.contains), next[key.sibling ?? key] == nil else {
-                continue
-            }
-            let lasted = DurationText.short((now - entry.firstSeen).wholeMilliseconds)
-            healed.append("HEALED \(key.kind.rawValue) \(key.subject), seen for \(lasted)")
+            var difference = entry.difference
+            guard difference.there.allSatisfy(up.contains), next[key.sibling ?? key] == nil else { continue }
+            if !difference.there.allSatisfy({ isReceived($0, difference.subject) }) { difference.cause = nil }
+            difference.sinceMillis = (now - entry.firstSeen).wholeMilliseconds
+            healed.append(difference)
         }
         entries = next
-        return Self.limited(appeared, "DIVERGENCE") + Self.limited(healed, "HEALED")
+        return Self.events(appeared, isHealed: false, at: wallTime) + Self.events(healed, isHealed: true, at: wallTime)
     }
 
-    private static func limited(_ lines: [String], _ word: String) -> [String] {
-        guard lines.count > lineLimit else { return lines }
-        return lines.prefix(lineLimit - 1) + ["\(word) and \(lines.count - lineLimit + 1) more; hearsay diff lists all"]
+    private static func events(_ differences: [ClusterDifference], isHealed: Bool, at time: WallTime)
+        -> [ClusterModel.Event]
+    {
+        DifferenceGroup.partition(differences).map { differences in
+            let group = DifferenceGroup(differences)
+            let title = "\(group.kind.rawValue) \(group.subject ?? "(\(group.members.count))")"
+            // The title already names the subject.
+            let what = group.cause == nil && differences.count == 1 ? differences[0].text : group.headline
+            let text =
+                isHealed
+                ? "HEALED \(title), seen for \(DurationText.short(group.sinceMillis ?? 0))"
+                : "DIVERGENCE \(title): \(what): \(group.advice)"
+            let record = ClusterHistory.Event(
+                wallMillis: time.milliseconds, nodes: [], kind: isHealed ? "healed" : "diverged", text: text,
+                cause: group.kind.rawValue, subject: group.subject)
+            guard group.cause == .noHeartbeats else { return ClusterModel.Event(seenAt: time, text, records: [record]) }
+            let records = differences.map { difference in
+                var record = record
+                record.kind = isHealed ? EventGroup.heartbeatsResumed : EventGroup.heartbeatsStopped
+                (record.nodes, record.broker, record.subject) = (difference.there, difference.subject, nil)
+                return record
+            }
+            return ClusterModel.Event(seenAt: time, text, records: records)
+        }
     }
 
     private func isStanding(_ key: ClusterDifference.Key?) -> Bool {

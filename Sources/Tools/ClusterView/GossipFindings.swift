@@ -17,7 +17,8 @@ extension ClusterComparison {
             return ClusterDifference(
                 kind: key.kind, subject: key.subject, broker: finding.divergence.broker, here: here, there: there,
                 sinceMillis: finding.since,
-                text: finding.divergence.text, advice: finding.divergence.advice, isReportedByNodes: true)
+                text: finding.divergence.text, advice: finding.divergence.advice, isReportedByNodes: true,
+                cause: key.kind == .missing || key.kind == .late ? .noHeartbeats : nil)
         }
     }
 }

@@ -55,6 +55,9 @@ public enum ReplicaSight: Hashable, Sendable {
         }
     }
 
+    /// Whether the node receives the broker's heartbeats itself, and the last one is not overdue.
+    var isInTime: Bool { self == .listed || firstHand.map { $0.age <= Lateness.limit(timeout: $0.timeout) } == true }
+
     /// Whether the node heard the broker from nobody but a peer, or not at all.
     var isNotFirstHand: Bool {
         switch self {

@@ -42,6 +42,16 @@ struct ReplicaWords {
         return told.max()
     }
 
+    var missingCause: ClusterDifference.Cause {
+        if let freshest, freshest.age > Lateness.limit(timeout: freshest.timeout) { return .brokerSilent }
+        switch departure?.event.kind {
+        case "refused", "conflict": return .refused
+        case "unregistered": return .unregistered
+        case nil where (lacking.status?.uptimeMillis ?? .max) < Self.settledUptime: return .justStarted
+        default: return .noHeartbeats
+        }
+    }
+
     var missingText: String {
         let names = enumeration(there.map(\.node.name))
         let other: String

@@ -4,6 +4,13 @@ import Testing
 
 @testable import ClusterView
 
+extension DifferenceTracker {
+    /// The texts of the events, when every node receives every broker that does not differ.
+    fileprivate mutating func update(_ found: [ClusterDifference], up: [String], now: Instant) -> [String] {
+        update(found, up: up, now: now, wallTime: WallTime(milliseconds: 0)) { _, _ in true }.map(\.text)
+    }
+}
+
 @Suite struct DifferenceTests {
     private func difference(
         _ kind: ClusterDifference.Kind, _ subject: String, since: Int64? = nil, there: [String] = ["ns-2"],
@@ -92,14 +99,28 @@ import Testing
         #expect(look(at: 17, [], up: up) == [])
     }
 
-    @Test func manyAtOnceAreCounted() {
+    @Test func manyAtOnceAreOneLine() {
         var tracker = DifferenceTracker()
-        let all = (10..<40).map { difference(.missing, "b-\($0):0", reported: true) }
+        var all = (10..<40).map { difference(.missing, "b-\($0):0", reported: true) }
+        for index in all.indices { all[index].cause = .noHeartbeats }
         let lines = tracker.update(all, up: ["ns-1", "ns-2"], now: .zero)
-        #expect(lines.count == 10 && lines.last == "DIVERGENCE and 21 more; hearsay diff lists all")
+        #expect(lines.count == 1)
+        #expect(lines[0].hasPrefix("DIVERGENCE missing (30): ns-2 receives no heartbeats from 30 brokers: check "))
         #expect(tracker.standing.count == 30)
-        #expect(
-            tracker.update([], up: ["ns-1", "ns-2"], now: .zero).last == "HEALED and 21 more; hearsay diff lists all")
+        #expect(tracker.update([], up: ["ns-1", "ns-2"], now: .zero) == ["HEALED missing (30), seen for 0.0 s"])
+    }
+
+    /// The difference also ends when the broker dies. Its heartbeats have not resumed then.
+    @Test(arguments: [true, false]) func heartbeatsResumeOnlyIfTheNodeReceivesThem(_ isReceived: Bool) {
+        var tracker = DifferenceTracker()
+        var late = difference(.late, "a:0", reported: true)
+        late.cause = .noHeartbeats
+        let kinds = [[late], []].flatMap { found in
+            tracker.update(found, up: ["ns-1", "ns-2"], now: .zero, wallTime: WallTime(milliseconds: 0)) { _, _ in
+                isReceived
+            }.flatMap(\.records).map(\.kind)
+        }
+        #expect(kinds == ["heartbeatsStopped", isReceived ? "heartbeatsResumed" : "healed"])
     }
 
     @Test func aLateBrokerThatIsDroppedHasNotHealed() {

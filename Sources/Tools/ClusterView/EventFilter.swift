@@ -1,0 +1,130 @@
+/// Turns recorded events into one line per node and change, without repetitions.
+///
+/// When heartbeats of one broker do not reach one node, that node and each of its peers record several events. They become one
+/// line when the heartbeats stop, and one when the affected node itself receives a heartbeat again.
+struct EventFilter: Sendable {
+    private struct Link: Hashable {
+        var node: String
+        var broker: String
+    }
+
+    /// Whether the heartbeats on a link were last reported as stopped. Links without a report are absent.
+    private var isStopped: [Link: Bool] = [:]
+
+    private static let removals = ["expired", "connectionClosed", "unregistered"]
+    /// The events that already state the change of a problem, by the kind of problem.
+    private static let statements = [
+        "lostBroker": removals + ["registered", "learned"], "drained": ["keyValueChanged"],
+        "wiped": ["writePermissionWiped", "writePermissionAdded"],
+    ]
+    /// Nodes check for problems once a second, so a problem is recorded at most so many milliseconds after its cause.
+    private static let delay: Int64 = 2_500
+
+    /// - Parameter events: sorted by time.
+    mutating func lines(for events: [ClusterHistory.Event]) -> [EventGroup] {
+        var times: [[String]: [Int64]] = [:]
+        for event in events {
+            for node in event.nodes {
+                times[[node, event.kind, event.broker ?? ""], default: []].append(event.wallMillis)
+            }
+        }
+        var lines: [EventGroup] = []
+        for event in events.map(\.withCause) {
+            if event.nodes.isEmpty { lines.append(EventGroup(event, at: nil)) }
+            for node in event.nodes {
+                func isNear(_ kinds: [String]) -> Bool {
+                    kinds.contains { kind in
+                        let broker = kind.hasPrefix("writePermission") ? "" : event.broker ?? ""
+                        return times[[node, kind, broker]]?.contains { abs($0 - event.wallMillis) <= Self.delay }
+                            ?? false
+                    }
+                }
+                if event.kind.hasPrefix("problem"), isNear(Self.statements[event.cause ?? ""] ?? []) { continue }
+                // Released nodes record `healed` also when they remove the late broker.
+                if event.kind == "healed", event.cause == "lateHere", isNear(Self.removals) { continue }
+                if let line = line(for: event, at: node) { lines.append(line) }
+            }
+        }
+        return lines
+    }
+
+    private mutating func line(for event: ClusterHistory.Event, at node: String) -> EventGroup? {
+        guard event.broker != nil, let broker = event.member else { return EventGroup(event, at: node) }
+        let link = Link(node: node, broker: broker)
+        switch (event.kind, event.cause ?? "") {
+        case ("diverged", "lateHere"), ("diverged", "missingHere"), ("problemBegan", "silentBroker"),
+            (EventGroup.heartbeatsStopped, _):
+            return change(link, isStopped: true, event)
+        case ("diverged", "lateThere"), ("diverged", "missingThere"):
+            return change(Link(node: event.subject ?? node, broker: broker), isStopped: true, event)
+        case ("healed", "lateHere"), ("problemEnded", "silentBroker"), (EventGroup.heartbeatsResumed, _):
+            return change(link, isStopped: false, event)
+        case ("healed", "lateThere"), ("healed", "missingThere"), ("healed", "missingHere"),
+            ("problemClosed", "silentBroker"):
+            return nil
+        case ("registered", _) where isStopped[link] == true, ("released", _) where isStopped[link] != nil:
+            return change(link, isStopped: false, event)
+        case ("held", _) where isStopped[link] == true: return nil
+        default: return EventGroup(event, at: node)
+        }
+    }
+
+    private mutating func change(_ link: Link, isStopped: Bool, _ event: ClusterHistory.Event) -> EventGroup? {
+        guard self.isStopped.updateValue(isStopped, forKey: link) != isStopped else { return nil }
+        var line = EventGroup(event, at: link.node)
+        (line.kind, line.phase) =
+            isStopped ? (EventGroup.heartbeatsStopped, .began) : (EventGroup.heartbeatsResumed, .ended)
+        line.cause = nil
+        return line
+    }
+}
+
+extension EventGroup {
+    fileprivate init(_ event: ClusterHistory.Event, at node: String?) {
+        let phase: Phase =
+            switch event.kind {
+            case "problemBegan", "diverged", "expired", "connectionClosed", "putAside", "refused", "conflict",
+                "contested", "peerDown", "stopped", "crashed", "nodeDown":
+                .began
+            case "problemEnded", "healed", "registered", "broughtBack", "released", "uncontested", "peerUp", "started",
+                "nodeUp":
+                .ended
+            default: .info
+            }
+        self.init(
+            wallMillis: event.wallMillis, lastWallMillis: event.wallMillis, kind: event.kind, cause: event.cause,
+            phase: phase, nodes: node.map { [$0] } ?? [], subject: event.member, headline: event.text,
+            members: event.member.map { [$0] } ?? [])
+    }
+}
+
+extension ClusterHistory.Event {
+    /// `broker-a:0`, `broker-a`, or the subject of an event that is not about a broker.
+    var member: String? { broker.map { name in id.map { "\(name):\($0)" } ?? name } ?? subject }
+
+    /// The event with `cause` and `subject`. Released nodes do not record them, so they are read from those nodes' fixed texts.
+    var withCause: ClusterHistory.Event {
+        guard cause == nil, let label = member, kind == "diverged" || kind == "healed" else { return self }
+        func part(after start: String, before end: String) -> String? {
+            guard let first = text.firstRange(of: start), let last = text[first.upperBound...].firstRange(of: end)
+            else { return nil }
+            return String(text[first.upperBound..<last.lowerBound])
+        }
+        var event = self
+        if kind == "healed" {
+            for name in ["lateHere", "lateThere", "missingHere", "missingThere", "content"] {
+                guard let peer = part(after: ": \(name) with ", before: " is over after ") else { continue }
+                (event.cause, event.subject) = (name, peer)
+            }
+        } else if let peer = part(after: " has fallen silent at ", before: ", while this node") {
+            (event.cause, event.subject) = ("lateThere", peer)
+        } else if let end = text.firstRange(of: " lacks \(label)") {
+            (event.cause, event.subject) = ("missingThere", String(text[..<end.lowerBound]))
+        } else if text.contains(" has been silent here for ") {
+            event.cause = "lateHere"
+        } else if text.contains(", which is not registered here") {
+            event.cause = "missingHere"
+        }
+        return event
+    }
+}

@@ -1,0 +1,163 @@
+import TerminalText
+
+/// Events that have one cause, as one line: "ns-2 receives no heartbeats from 60 brokers".
+///
+/// Get them from `ClusterHistory.groups` for the past, and from `ClusterModel.eventGroups` while polling. A line can grow as more
+/// events arrive, so replace the whole list instead of appending to it.
+public struct EventGroup: Hashable, Sendable, Encodable {
+    /// Whether the line reports the beginning or the end of a problem.
+    public enum Phase: String, Hashable, Sendable, Encodable {
+        /// A problem began.
+        case began
+        /// A problem ended.
+        case ended
+        /// Any other change.
+        case info
+    }
+
+    /// When the first event happened, in milliseconds since 1970.
+    public var wallMillis: Int64
+    /// When the last event happened.
+    public var lastWallMillis: Int64
+    /// What happened. Newer nodes may add kinds, so show `headline` for an unknown one.
+    ///
+    /// - `heartbeatsStopped`, `heartbeatsResumed`: `nodes` no longer receive heartbeats from `members`, or receive them again.
+    /// - `problemBegan`, `problemEnded`, `problemClosed` (no longer reported, although it was not fixed): see `cause`.
+    /// - `diverged`, `healed`: two nodes began or ceased to differ; see `cause`.
+    /// - Any other kind that a node records: `registered`, `expired`, `connectionClosed`, `unregistered`, `putAside`,
+    ///   `broughtBack`, `peerDown`, `peerUp`, `started`, `stopped`, `crashed`, `configured`, `keyValueChanged` and so on.
+    /// - Only while polling: `nodeUp`, `nodeDown`, and `note` for a line that the polling program added.
+    public var kind: String
+    /// For the three problem kinds, the raw value of a `ClusterFinding.Kind`. For `diverged` and `healed`, the kind of
+    /// difference (`content`, `keyValue`, ...), if the node reports it. Otherwise nil.
+    public var cause: String?
+    /// Whether it is bad news, good news or neither.
+    public var phase: Phase
+    /// The nodes at which it happened, in the order of the cluster. Empty for what only the polling program saw.
+    public var nodes: [String]
+    /// The broker (`broker-a:0`), broker group, peer, view or topic that the line is about; nil if it is about several or none.
+    public var subject: String?
+    /// What happened, as a sentence without a full stop. It names `nodes` only for the two heartbeat kinds.
+    public var headline: String
+    /// The list behind the line: everything that it is about, sorted. Empty if the line is about the nodes themselves.
+    public var members: [String]
+}
+
+/// Merges events into lines: first the nodes that report the same about one member, then the members with the same nodes.
+///
+/// Merging never changes the order of what one node reports about one member.
+public struct EventGrouper: Sendable {
+    /// Events are merged if they happen within so many milliseconds. Brokers register every 30 to 60 s, so one network failure
+    /// is noticed for one broker after the other during that time.
+    private static let window: Int64 = 60_000
+    /// The same for events of different nodes about one member: they scan their tables every 5 to 10 s.
+    private static let nodeWindow: Int64 = 15_000
+
+    private let order: [String]
+    private var filter = EventFilter()
+
+    /// - Parameter nodes: the names of the nodes in the order of the cluster.
+    public init(nodes: [String]) { order = nodes }
+
+    /// The lines for events that are sorted by time. Call it again with later events to continue.
+    public mutating func lines(for events: [ClusterHistory.Event]) -> [EventGroup] {
+        var lines = Self.merged(filter.lines(for: events), within: Self.nodeWindow) { line in
+            // Only the texts of kinds with a summary are known to differ in nothing but times and counts.
+            [line.kind, line.cause ?? "", line.subject ?? "", line.isSummarised ? "" : line.headline]
+        }
+        for index in lines.indices {
+            let nodes = lines[index].nodes
+            lines[index].nodes = order.filter(nodes.contains) + nodes.filter { !order.contains($0) }
+        }
+        lines = Self.merged(lines, within: Self.window) { line in
+            line.isSummarised ? [line.kind, line.cause ?? ""] + line.nodes : nil
+        }
+        return lines.map { line in
+            var line = line
+            line.members.sort()
+            if line.members.count > 1 { line.subject = nil }
+            if line.subject == nil || line.isAboutHeartbeats, let summary = line.summary { line.headline = summary }
+            return line
+        }
+    }
+
+    private static func merged(_ lines: [EventGroup], within window: Int64, by key: (EventGroup) -> [String]?)
+        -> [EventGroup]
+    {
+        var result: [EventGroup] = []
+        var open: [[String]: Int] = [:]
+        // The latest line about each pair of node and member.
+        var latest: [[String]: Int] = [:]
+        for line in lines {
+            let pairs = (line.nodes.isEmpty ? [""] : line.nodes).map { [$0, line.subject ?? ""] }
+            let key = key(line)
+            var place = result.count
+            if let key, let index = open[key], line.wallMillis - result[index].wallMillis <= window,
+                pairs.allSatisfy({ latest[$0, default: -1] < index })
+            {
+                place = index
+                result[index].absorb(line)
+            } else {
+                if let key { open[key] = place }
+                result.append(line)
+            }
+            for pair in pairs { latest[pair] = place }
+        }
+        return result
+    }
+}
+
+extension EventGroup {
+    static let heartbeatsStopped = "heartbeatsStopped"
+    static let heartbeatsResumed = "heartbeatsResumed"
+
+    /// Whether `headline` names the nodes.
+    var isAboutHeartbeats: Bool { kind == Self.heartbeatsStopped || kind == Self.heartbeatsResumed }
+
+    fileprivate var isSummarised: Bool { summary != nil }
+
+    fileprivate mutating func absorb(_ other: EventGroup) {
+        lastWallMillis = max(lastWallMillis, other.lastWallMillis)
+        nodes += other.nodes.filter { !nodes.contains($0) }
+        if other.subject != subject { members += other.members }
+    }
+
+    /// The headline for all members; nil if events of this kind are not merged.
+    fileprivate var summary: String? {
+        guard let first = members.first else { return nil }
+        let count = members.count
+        let brokers = count == 1 ? first : "\(count) brokers"
+        return switch kind {
+        case Self.heartbeatsStopped: ClusterDifference.Cause.noHeartbeats.headline(nodes: nodes, brokers: brokers)
+        case Self.heartbeatsResumed:
+            "\(enumeration(nodes)) \(nodes.count == 1 ? "receives" : "receive") heartbeats from \(brokers) again"
+        case "registered": "\(brokers) registered"
+        case "reregistered": "\(brokers) registered again with changes"
+        case "unregistered": "\(brokers) unregistered"
+        case "expired": "\(brokers) were removed: no heartbeat within the timeout"
+        case "connectionClosed": "\(brokers) were removed: their connections closed"
+        case "closing": "\(brokers) lost their connections, but are still running"
+        case "putAside": "\(brokers) were excluded from routes: they answer no node"
+        case "broughtBack": "\(brokers) are back in the routes"
+        case "held": "\(brokers) stay in the routes without first-hand heartbeats"
+        case "released": "\(brokers) send heartbeats again"
+        case "learned": "\(brokers) were learned from peers"
+        case "learnedDropped": "\(count) learned brokers were removed"
+        case "diverged" where cause == "content": "the registrations of \(brokers) differ between nodes"
+        case "healed" where cause == "content": "the registrations of \(brokers) no longer differ"
+        default: problemSummary
+        }
+    }
+
+    private var problemSummary: String? {
+        guard let problem = cause.flatMap(ClusterFinding.Kind.init(rawValue:)),
+            let headline = problem.wording(count: members.count)?.headline
+        else { return nil }
+        return switch kind {
+        case "problemBegan": headline
+        case "problemEnded": "resolved: \(headline)"
+        case "problemClosed": "no longer reported: \(headline)"
+        default: nil
+        }
+    }
+}
