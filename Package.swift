@@ -284,7 +284,8 @@ let package = Package(
             "ConformanceTests", ["Basics", "Remoting", "TestSupport", "hearsay"], exclude: ["tls_client.py"],
             resources: [.copy("Captures")]),
         tests(
-            "EndToEndTests", ["Basics", "Remoting", "EventLoop", "LocalCluster", "TestSupport", "hearsay"],
+            "EndToEndTests",
+            ["Basics", "Remoting", "EventLoop", "ClusterView", "LocalCluster", "TestSupport", "hearsay"],
             exclude: ["cpp_client.py", "behind_nat.sh", "probed_broker.py"]),
     ],
     swiftLanguageModes: [.v6]

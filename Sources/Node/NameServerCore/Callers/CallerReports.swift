@@ -84,16 +84,21 @@ extension NameServer {
         topic.hasPrefix("%RETRY%") || ["TBW102", "RMQ_SYS_TRACE_TOPIC", "DefaultHeartBeatSyncerTopic"].contains(topic)
     }
 
-    /// Adds the member `missingTopics`, if there are any: the 20 most asked for, each with up to 5 hosts that ask.
-    func encodeMissingTopics(now: Instant, to json: inout JSONWriter) {
+    /// The topics that clients keep requesting although they have no route, the most requested first.
+    func missingTopics(now: Instant) -> [(id: AskedID, name: String, misses: CallerLog.Misses)] {
         var missing: [(id: AskedID, name: String, misses: CallerLog.Misses)] = []
         for (id, misses) in callers.misses where misses.count >= 3 && now - misses.last < Self.pollingWindow {
             let name = callers.names.text(of: id)
             if Self.isNormalMiss(name) || routedTopic(named: callers.names.bytes(of: id)) != nil { continue }
             missing.append((id, name, misses))
         }
+        return missing.sorted { ($1.misses.count, $0.name) < ($0.misses.count, $1.name) }
+    }
+
+    /// Adds the member `missingTopics`, if there are any: the 20 most asked for, each with up to 5 hosts that ask.
+    func encodeMissingTopics(now: Instant, to json: inout JSONWriter) {
+        let missing = missingTopics(now: now)
         if missing.isEmpty { return }
-        missing.sort { ($1.misses.count, $0.name) < ($0.misses.count, $1.name) }
         var hosts = Dictionary(uniqueKeysWithValues: missing.prefix(20).map { ($0.id, Set<String>()) })
         for lookup in callers.lookups where now - lookup.at < Self.pollingWindow {
             if let host = callers.connections[Int(lookup.slot)]?.address.host { hosts[lookup.topic]?.insert(host) }

@@ -8,13 +8,17 @@ import Remoting
 extension NameServer {
     mutating func nodeStatus(_ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter) {
         let since = UInt64(max(header.integer("sinceEvent") ?? 0, 0))
+        // `totals.topics` counts first-hand topics only.
+        let servedTopics: Int? = hearsay.isEmpty ? nil : sortedShownTopics().count
         let mark = output.beginAnswer(arrival)
         output.appendObject { json in
             encodeSummary(now: arrival.now, wallTime: arrival.wallTime, to: &json)
+            json.member("servedTopics", servedTopics)
             encodeBrokers(now: arrival.now, to: &json)
             encodeTroubles(at: arrival.wallTime, to: &json)
             encodeDrains(at: arrival.wallTime, to: &json)
             encodeViews(to: &json)
+            encodeBrokenOrders(to: &json)
             encodeMissingTopics(now: arrival.now, to: &json)
             encodeEvents(since: since, to: &json)
         }

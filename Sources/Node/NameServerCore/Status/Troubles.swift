@@ -73,7 +73,7 @@ extension NameServer {
     }
 
     /// Groups of which this node hears slaves, and whose master it could not send anybody to.
-    private func masterless() -> [(group: GroupID, why: MasterAbsence)] {
+    func masterless() -> [(group: GroupID, why: MasterAbsence)] {
         tables.groups.indices.compactMap { index in
             let group = tables.groups[index]
             guard group.exists, group.smallestID != 0 || !excludesNobody else { return nil }

@@ -18,26 +18,34 @@ extension NameServer {
         routeInfo(header, arrival, &output)
     }
 
-    /// Adds the member `views`, if there are any.
-    func encodeViews(to json: inout JSONWriter) {
-        if views.isEmpty { return }
+    /// For each view, the replicas without an outer address and the outer addresses that lead to the wrong broker.
+    public var viewFaults: [(view: AddressView, unmapped: [String], clashes: [String])] {
+        if views.isEmpty { return [] }
         let replicas = sortedShownGroups().flatMap { group in
             shownSlots(of: group).map { (name: text(of: group), id: $0.brokerID, address: $0.address) }
         }
-        json.member("views", views) { json, view in
+        return views.map { view in
             let outer = replicas.map {
                 (
                     label: "\($0.name):\($0.id)",
                     address: view.outerAddress(name: $0.name, id: $0.id, advertised: $0.address)
                 )
             }
+            let clashes = AddressView.clashes(outer.compactMap { one in one.address.map { (one.label, $0) } })
+            return (view, outer.filter { $0.address == nil }.map(\.label), clashes)
+        }
+    }
+
+    /// Adds the member `views`, if there are any.
+    func encodeViews(to json: inout JSONWriter) {
+        if views.isEmpty { return }
+        json.member("views", viewFaults) { json, faults in
             json.object { json in
-                json.member("name", view.name)
-                json.member("port", view.port)
-                json.member("rules", view.rules)
-                json.member("unmapped", outer.filter { $0.address == nil }.map(\.label))
-                json.member(
-                    "clashes", AddressView.clashes(outer.compactMap { one in one.address.map { (one.label, $0) } }))
+                json.member("name", faults.view.name)
+                json.member("port", faults.view.port)
+                json.member("rules", faults.view.rules)
+                json.member("unmapped", faults.unmapped)
+                json.member("clashes", faults.clashes)
             }
         }
     }
