@@ -53,20 +53,22 @@ import Testing
         #expect(diff.lines.first == "1 difference between 2 nodes: 2 brokers, 2 topics", "\(diff)")
         let row = try #require(diff.lines.last)
         #expect(row.hasPrefix("missing  broker-b:0    ns-1  ns-2 "), "\(row)")
-        #expect(row.contains("ns-2 has not heard it since its start") && row.contains("while ns-1 heard it"), "\(row)")
+        #expect(
+            row.contains("ns-2 has received no heartbeat from broker-b:0 since it started")
+                && row.contains("but ns-1 received"), "\(row)")
         #expect(row.contains("10.0.0.2 to ns-2 (\(address))"), "\(row)")
 
         let status = try pair.run("status")
         #expect(status.status == .exit(1))
-        #expect(status.text.contains("differs from ns-2") && status.text.contains("differs from ns-1"), "\(status)")
+        #expect(status.lines.last == "NOT OK: ns-2 has just started and waits for broker-b:0", "\(status)")
         let broker = status.lines.first { $0.hasPrefix("broker-b") }
         #expect(broker?.hasSuffix(" missing") == true, "\(status)")
 
         let explained = try pair.run("explain", "broker-b")
         #expect(explained.status == .exit(1))
         #expect(explained.lines.first == "broker-b:0 (master) at 10.0.0.2:10911, cluster C")
-        #expect(explained.text.contains("ns-1  yes     heard by itself"), "\(explained)")
-        #expect(explained.text.contains("ns-2  no      never heard since the node started"), "\(explained)")
+        #expect(explained.text.contains("ns-1  yes     first-hand: last heartbeat"), "\(explained)")
+        #expect(explained.text.contains("ns-2  no      no heartbeat since the node started"), "\(explained)")
         #expect(try pair.run("explain", "broker-a:0").status == .exit(0))
         let unknown = try pair.run("explain", "broker-c")
         #expect(unknown.status == .exit(2) && unknown.errors.hasPrefix("hearsay: no node knows a broker broker-c\n"))
@@ -117,7 +119,8 @@ import Testing
         let diff = try pair.run("diff", "--settle", "10ms")
         #expect(diff.status == .exit(1))
         #expect(diff.lines.last?.hasPrefix("unreachable  ns-2          ns-1  ns-2 ") == true, "\(diff)")
-        #expect(try pair.run("status").text.contains("down: connect to \(pair.cluster.nodes[1].address)"))
+        #expect(
+            try pair.run("status").text.contains("ns-2 does not answer: connect to \(pair.cluster.nodes[1].address)"))
         #expect(try pair.run("explain", "broker-a").status == .exit(1))
         try pair.cluster.nodes[0].kill()
         for command in [["diff"], ["status"], ["explain", "broker-a"], ["diff", "--json"]] {
@@ -132,7 +135,7 @@ import Testing
         (["diff", "--namesrv", "h:1", "--topics", ","], "--topics is empty"),
         (["diff", "--namesrv", "h:1", "--topic-limit", "0"], "--topic-limit must be above 0"),
         (["explain", "--namesrv", "h:1"], "Missing expected argument"),
-        (["explain", "", "--namesrv", "h:1"], "a broker has 1 to 1024 bytes"),
+        (["explain", "", "--namesrv", "h:1"], "name must have 1 to 1024 bytes"),
         (["status", "--namesrv", "h:1", "--timeout", "0"], "--timeout must be above 0"),
     ])
     func wrongUsage(_ arguments: [String], _ message: String) throws {

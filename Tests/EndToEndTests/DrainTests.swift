@@ -98,7 +98,7 @@ import Testing
         #expect(text.status == .exit(0) && !text.output.contains("\u{1b}"), "\(text)")
         let one = try run(cluster, "clients", "--topic", "orders")
         #expect(one.output.contains("billing") && !one.output.contains("ordres"), "\(one)")
-        #expect(try run(cluster, "status").output.contains("asked for again and again by 127.0.0.1"))
+        #expect(try run(cluster, "status").output.contains("requested repeatedly by 127.0.0.1"))
         let route = try run(cluster, "route", "ordres")
         #expect(route.status == .exit(1) && route.errors.contains("did you mean 'orders'?"), "\(route)")
         _ = try clients[0].register(Registration { $0.broker = "broker-c" })

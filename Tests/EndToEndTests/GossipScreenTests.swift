@@ -55,9 +55,9 @@ import Testing
         #expect(shows("observe", "protect", "replicate", "ready", "3 of 3 nodes up   2 brokers"))
         let link = cluster.link("broker-a:0", "ns-2")
         link.cut()
-        #expect(shows("late broker-a:0\u{1B}", "DIVERGENCE late broker-a:0: ", "heck the network from"))
+        #expect(shows("  ns-2 receives no heartbeats from broker-a:0 (for ", "heck the network from"))
         link.heal()
-        #expect(shows("HEALED late broker-a:0, seen for "))
+        #expect(shows("ns-2 receives heartbeats from broker-a:0 again"))
         let calm = poll(within: .seconds(30)) {
             // The last of what was drawn may be half a screen.
             terminal.text.split(separator: "\u{1B}[H").suffix(2).contains { $0.contains("DIVERGENCE  \u{1B}[32mnone") }

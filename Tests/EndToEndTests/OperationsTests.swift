@@ -101,8 +101,8 @@ private final class PeerCluster {
         let early = try cluster.status([0, 1, 2, 3])
         #expect(early.status == .exit(1))
         #expect(
-            early.lines.filter { $0.contains("its list of nodes") }
-                == ["  \(cluster.nodes[2].name): its list of nodes lacks \(cluster.nodes[3].address)"], "\(early)")
+            early.lines.filter { $0.hasPrefix("  the node list of") }
+                == ["  the node list of \(cluster.nodes[2].name) lacks \(cluster.nodes[3].address)"], "\(early)")
         try cluster.nodes[2].reload()
         try cluster.settle([0, 1, 2, 3])
         watches += cluster.watch([3])
@@ -149,7 +149,9 @@ private final class PeerCluster {
         for index in [0, 1] { try cluster.nodes[index].reload() }
         try cluster.nodes[2].start()
         #expect(
-            try poll(within: .seconds(60)) { try cluster.get("/readyz", at: 2).text.contains("namesrvAddr lacks it") })
+            try poll(within: .seconds(60)) {
+                try cluster.get("/readyz", at: 2).text.contains("missing from their namesrvAddr")
+            })
         #expect(try cluster.get("/readyz", at: 2).status == 503)
         #expect(try cluster.status([0, 1, 2]).output.contains("add \(cluster.nodes[2].address) to namesrvAddr"))
         let broker = try cluster.nodes[2].connect()

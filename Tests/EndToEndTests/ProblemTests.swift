@@ -36,16 +36,17 @@ import Testing
         for master in masters { master.close() }
         #expect(try poll { try !run("status").text.contains("  0  master") })
         let status = try run("status")
-        #expect(
-            status.status == .exit(0) && status.text.hasPrefix("PROBLEMS\n")
-                && status.text.contains("\n  broker-a for "), "\(status)")
-        #expect(status.text.contains(isActing ? "a slave acts as its master" : "it has no master, only the slave 1"))
-        // The master crashed; that a slave acts for it is what is no problem.
-        #expect(status.text.contains("\n  broker-a:0 for ") && status.text.contains("it left without a goodbye"))
+        let problem =
+            isActing ? "broker-a:0 disappeared without" : "broker group broker-a has no master: broker-a:0 disappeared"
+        #expect(status.status == .exit(0) && status.text.contains("\nPROBLEMS\n  \(problem)"), "\(status)")
+        // The crash of the master is a problem; the slave that acts for it is only a notice.
+        #expect(status.text.contains("\nNOTICES\n  a slave acts as master in broker group broker-a") == isActing)
+        #expect(status.text.split(separator: "\n").allSatisfy { $0.count <= 80 }, "\(status)")
+        #expect(status.text.split(separator: "\n").last?.hasPrefix("NOT OK: broker") == true, "\(status)")
         #expect(try run("status", "--strict").status == .exit(1))
         let diff = try run("diff", "--settle", "10ms")
         #expect(
-            diff.status == .exit(0) && diff.text.contains("\nPROBLEMS\n") && diff.text.contains("\n  broker-a for "),
+            diff.status == .exit(0) && diff.text.contains("\nPROBLEMS\n  \(problem)"),
             "\(diff)")
         withExtendedLifetime(slaves) {}
     }
@@ -56,8 +57,8 @@ import Testing
         try cluster.nodes[1].pause()
         let status = try run("status")
         #expect(status.status == .exit(1), "\(status)")
-        #expect(status.text.hasPrefix("PROBLEMS\n  ns-2: it takes connections and answers nothing"), "\(status)")
-        #expect(status.text.contains("hangs: no answer in time") && !status.text.contains("ns-2 answers"), "\(status)")
+        #expect(status.text.contains("PROBLEMS\n  ns-2 accepts connections but does not answer"), "\(status)")
+        #expect(status.text.contains(" hung ") && !status.text.contains("console of ns-2"), "\(status)")
         try cluster.nodes[1].resume()
     }
 }

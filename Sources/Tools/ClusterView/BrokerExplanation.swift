@@ -135,7 +135,7 @@ public struct BrokerExplanation: Sendable, Encodable {
             opinion.source = "firstHand"
             (opinion.ageMillis, opinion.timeoutMillis) = (age, timeout)
             let held =
-                opinion.heldMillis.map { "; held for \(DurationText.short($0)) more, while peers are asked" } ?? ""
+                opinion.heldMillis.map { "; kept for \(DurationText.short($0)) more while peers are asked" } ?? ""
             opinion.why =
                 hearing(of: key, replica?.address, at: node, age, timeout) + held + (peers.isEmpty ? "" : "; \(peers)")
             if let absence = told?.absence, absence.isSpared {
@@ -144,10 +144,10 @@ public struct BrokerExplanation: Sendable, Encodable {
         case .protected(let age, let timeout, let held):
             opinion.source = "protected"
             (opinion.ageMillis, opinion.timeoutMillis, opinion.heldMillis) = (age, timeout, held)
-            let time = held.map { ", for \(DurationText.short($0)) more" } ?? ""
+            let time = held.map { " for \(DurationText.short($0)) more" } ?? ""
             opinion.why =
-                "protected: not heard here for \(DurationText.short(age)) of \(DurationText.short(timeout)), "
-                + "but kept\(time), since \(peers.isEmpty ? "a peer hears it" : peers)"
+                "protected: no heartbeat here for \(DurationText.short(age)) (timeout \(DurationText.short(timeout))); "
+                + "kept\(time) because \(peers.isEmpty ? "a peer receives its heartbeats" : peers)"
         case .aside(let age, let timeout):
             opinion.source = "aside"
             (opinion.ageMillis, opinion.timeoutMillis) = (age, timeout)
@@ -158,11 +158,11 @@ public struct BrokerExplanation: Sendable, Encodable {
             let told = node.gossip?.brokers.first { $0.name == key.name && $0.id == key.id }
             let time = age.map { age in
                 told?.originSource.map { ", which learned it from \($0), at most \(DurationText.short(age)) old" }
-                    ?? ", which heard it \(DurationText.short(age)) ago"
+                    ?? ", which received a heartbeat \(DurationText.short(age)) ago"
             }
             opinion.why =
-                "learned from \(origin ?? "a peer")\(time ?? ""); not heard here"
-                + (isProvisional ? "; provisional, until it registers here or a peer hears it again" : "")
+                "learned from \(origin ?? "a peer")\(time ?? ""); not registered here"
+                + (isProvisional ? "; provisional until it registers here or a peer receives another heartbeat" : "")
         }
         if let drain = node.status?.drain(of: key.name) {
             opinion.readOnly = "drained"
@@ -174,8 +174,8 @@ public struct BrokerExplanation: Sendable, Encodable {
         if let contest = node.contest(over: key) {
             opinion.claimants = contest.addresses
             opinion.why +=
-                "; claimed by \(contest.addresses.count) brokers, at \(enumeration(contest.addresses)), for "
-                + "\(DurationText.short(contest.sinceMillis)): give each a brokerName or brokerId of its own"
+                "; \(contest.addresses.count) brokers have used this name and id, from \(enumeration(contest.addresses)), for "
+                + "\(DurationText.short(contest.sinceMillis)): give each its own brokerName or brokerId"
         }
         return opinion
     }
@@ -186,16 +186,16 @@ public struct BrokerExplanation: Sendable, Encodable {
         let broker = node.status?.brokers.first {
             $0.name == key.name && $0.id == key.id && $0.address == address
         }
-        var clauses = ["heard by itself \(DurationText.short(age)) ago"]
+        var clauses = ["first-hand: last heartbeat \(DurationText.short(age)) ago"]
         if let broker, broker.registrationAgeMillis > age + 1_000 {
-            clauses[0] += " (whole registration \(DurationText.short(broker.registrationAgeMillis)) ago)"
+            clauses[0] += " (full registration \(DurationText.short(broker.registrationAgeMillis)) ago)"
         }
         if broker?.connected == false { clauses.append("its connection is closed") }
         if let obstacle = ProbeWords.obstacle(broker?.probe) { clauses.append("not probed: \(obstacle)") }
         let rest =
-            age < timeout ? "drops it in \(DurationText.short(timeout - age))" : "drops it at the next scan"
+            age < timeout ? "expires in \(DurationText.short(timeout - age))" : "expires at the next scan"
         let isLate = age > Lateness.limit(timeout: timeout)
-        clauses.append("\(isLate ? "late: " : "")\(rest) unless heard again")
+        clauses.append("\(isLate ? "late: " : "")\(rest) without another heartbeat")
         return clauses.joined(separator: "; ")
     }
 
@@ -203,11 +203,11 @@ public struct BrokerExplanation: Sendable, Encodable {
         let since = absence?.asideMillis.map { " \(DurationText.short($0)) ago" } ?? ""
         let account = absence.map { ": \($0.account)" } ?? ""
         let rest = age < timeout ? "in \(DurationText.short(timeout - age))" : "at once"
-        return "excluded from routes\(since)\(account); back with its first answer, else dropped \(rest)"
+        return "excluded from routes\(since)\(account); returns when it answers, otherwise expires \(rest)"
     }
 
     private static func listing(of key: ReplicaKey, at node: NodeReading) -> String {
-        var text = "listed by \(node.software ?? "a NameServer") that tells no ages"
+        var text = "listed by \(node.software ?? "a NameServer"), which does not report heartbeat times"
         guard let route = node.route else { return text }
         let addresses = route.brokerDatas.first { $0.brokerName == key.name }?.brokerAddrs ?? [:]
         let isRouted = addresses[key.id] != nil
@@ -221,22 +221,22 @@ public struct BrokerExplanation: Sendable, Encodable {
 
     private static func absence(of key: ReplicaKey, at node: NodeReading) -> String {
         if let (event, ago) = node.lastEvent(of: key, ReplicaWords.departures) {
-            let verb = ["refused", "conflict"].contains(event.kind) ? "refused" : "dropped"
+            let verb = ["refused", "conflict"].contains(event.kind) ? "refused" : "removed"
             return "\(verb) \(DurationText.short(ago)) ago: \(event.text)"
         }
         guard let status = node.status, status.lastEventSequence == UInt64(status.events.count) else {
             return "not listed"
         }
-        return "never heard since the node started \(DurationText.short(status.uptimeMillis)) ago"
+        return "no heartbeat since the node started \(DurationText.short(status.uptimeMillis)) ago"
     }
 
-    /// `ns-1 heard it 2.0 s ago and ns-3 3.1 s ago`, freshest first.
+    /// `ns-1 received a heartbeat 2.0 s ago and ns-3 3.1 s ago`, freshest first.
     private static func heardBy(_ evidence: [Evidence]) -> String {
         let known = evidence.compactMap { one in one.ageMillis.map { (one.peer, $0) } }
         let sorted = known.sorted { ($0.1, $0.0) < ($1.1, $1.0) }
         return enumeration(
             sorted.enumerated().map { index, one in
-                "\(one.0)\(index == 0 ? " heard it" : "") \(DurationText.short(one.1)) ago"
+                "\(one.0)\(index == 0 ? " received a heartbeat" : "") \(DurationText.short(one.1)) ago"
             })
     }
 }

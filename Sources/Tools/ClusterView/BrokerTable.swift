@@ -5,6 +5,8 @@ struct BrokerTable {
     var palette: Palette
     /// Columns of the terminal; on a narrow one the table leaves out what matters least.
     var width = Int.max
+    /// Whether nodes that do not fit into `width` continue in a further table below.
+    var splitsColumns = false
 
     /// The table, and what its marks mean when there are any.
     ///
@@ -17,16 +19,18 @@ struct BrokerTable {
         if rows.isEmpty { return [table([], model).lines[0], "  no broker is registered"] }
         let sights = rows.flatMap(\.sights)
         var legend: [String] = []
-        if sights.contains(where: \.isProtected) { legend.append("p: late here, kept because a peer hears it") }
-        if sights.contains(where: \.isAside) {
-            legend.append("x: excluded from routes, since it does not answer; hearsay explain says more")
+        if sights.contains(where: \.isProtected) {
+            legend.append("p: protected; late at this node, but a peer receives its heartbeats")
         }
-        if sights.contains(where: \.isLearned) { legend.append("l: not heard here, learned from a peer") }
-        if sights.contains(.listed) { legend.append("listed: this NameServer tells no ages") }
-        var lines = table(rows, model).lines
+        if sights.contains(where: \.isAside) {
+            legend.append("x: excluded from routes because it does not answer; see hearsay explain")
+        }
+        if sights.contains(where: \.isLearned) { legend.append("l: learned from a peer, not registered at this node") }
+        if sights.contains(.listed) { legend.append("listed: this NameServer does not report heartbeat times") }
+        let table = table(rows, model)
+        var lines = splitsColumns ? table.blocks(width: width, repeating: 2) : table.lines
         if all.count > rows.count { lines.append("  and \(counted(all.count - rows.count, "more broker"))") }
-        if !legend.isEmpty { lines.append("  " + legend.joined(separator: "; ")) }
-        return lines + ProbeWords.lines(model).map { "  " + $0 }
+        return lines + (legend + ProbeWords.lines(model)).flatMap { wrapped("  " + $0, to: width, indent: 4) }
     }
 
     /// As many rows as fit into so many lines, but at least `rows`.

@@ -81,7 +81,7 @@ public struct CallerReport: Encodable, Sendable {
             let full = answer.content?.fullMillis.map {
                 "its limit of remembered lookups was reached \(DurationText.short($0)) ago, so some are missing"
             }
-            let cut = answer.content?.isCut == true ? "its answer was cut off; ask for one topic" : nil
+            let cut = answer.content?.isCut == true ? "its answer was truncated; use --topic" : nil
             return [answer.problem, full, cut].compactMap { $0.map { "\(answer.node): \($0)" } }
         }
     }
@@ -104,8 +104,8 @@ public struct CallerReport: Encodable, Sendable {
     /// For people.
     public var lines: [String] {
         var table = TextTable([
-            .left("ADDRESS"), .left("LANGUAGE"), .left("RELEASE"), .right("CONNECTIONS"), .right("LAST ASKED"),
-            .left("CONSUMER GROUPS"), .left("ASKS FOR"),
+            .left("ADDRESS"), .left("LANGUAGE"), .left("RELEASE"), .right("CONNECTIONS"), .right("LAST LOOKUP"),
+            .left("CONSUMER GROUPS"), .left("TOPICS"),
         ])
         func list(_ names: [String]) -> String { names.isEmpty ? "-" : shortened(names).joined(separator: ", ") }
         for client in clients {
@@ -116,9 +116,12 @@ public struct CallerReport: Encodable, Sendable {
                     "\(DurationText.short(client.ageMillis)) ago", list(client.groups), list(client.topics.map(\.name)),
                 ].map(printable))
         }
-        var lines = clients.isEmpty ? ["nobody has asked within the last hour"] : table.lines
+        var lines = clients.isEmpty ? ["no client has looked up a route in the last hour"] : table.lines
         if !unasked.isEmpty {
-            lines += ["", "not asked for in the last \(DurationText.short(knownForMillis)), since a node started:"]
+            lines += [
+                "",
+                "Topics without a lookup in the last \(DurationText.short(knownForMillis)) (the shortest uptime of a node):",
+            ]
             lines += unasked.map { printable("  \($0)") }
         }
         return lines

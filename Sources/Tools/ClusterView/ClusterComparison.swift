@@ -3,7 +3,7 @@
 //   readings ──┬─▶ nodes that do not answer
 //              ├─▶ nodes that answer and do not compare                        (LinkComparison)
 //              ├─▶ replicas: missing, late, two addresses, two clusters        (this file)
-//              ├─▶ ORDER_TOPIC_CONFIG                                          (KeyValueComparison)
+//              ├─▶ key-values                                                  (KeyValueComparison)
 //              ├─▶ drain marks and views                                       (RoutingFindings)
 //              └─▶ what the nodes' gossip reports, with since                  (GossipFindings)
 //   routes of all topics, one topic at a time ──▶ TopicComparison
@@ -24,7 +24,20 @@ public enum ClusterComparison {
         let direct =
             unreachable(readings) + links(readings) + replicas(readings) + keyValues(readings) + routing(readings)
             + (topics?.differences(readings) ?? [])
-        return merged(direct, with: reported(readings), order: readings.map(\.name))
+        return merged(direct, with: reported(readings), order: readings.map(\.name)).map { difference in
+            // The nodes advise to run `hearsay diff`. If their report is still here, it has found no details.
+            guard difference.isReportedByNodes, difference.broker == nil else { return difference }
+            var difference = difference
+            if difference.subject == wholeStore {
+                difference.advice =
+                    "the keys could not be compared from here; compare the output of hearsay admin kv export for each node"
+            } else if difference.subject == allPermissions {
+                difference.advice =
+                    "the compared routes do not show it; compare all topics, or repeat the last hearsay admin perm or "
+                    + "topic command on every node"
+            }
+            return difference
+        }
     }
 
     /// Differences of the brokers and of the nodes' gossip alone, found and reported: for screens that ask often.
@@ -120,8 +133,8 @@ public enum ClusterComparison {
                 kind: .duplicateID, subject: "\(key)", broker: key.name, there: told.map(\.0),
                 sinceMillis: told.map(\.1.sinceMillis).max(),
                 text:
-                    "\(addresses.count) brokers claim it, at \(enumeration(addresses)), and clients are sent to one and to the other",
-                advice: "give each of them a brokerName or brokerId of its own in its broker.conf, then restart it",
+                    "\(addresses.count) brokers register as \(key), from \(enumeration(addresses)), and the routes alternate between them",
+                advice: "give each broker its own brokerName or brokerId in its broker.conf, then restart it",
                 isReportedByNodes: true)
         ]
     }
@@ -134,8 +147,8 @@ public enum ClusterComparison {
         return [
             ClusterDifference(
                 kind: .duplicateID, subject: "\(key)", broker: key.name, here: sides[0].members.map(\.node.name),
-                there: sides.dropFirst().flatMap(\.members).map(\.node.name), text: "its address is \(text)",
-                advice: "if it moved, the old address leaves when its timeout has passed; if both run, "
+                there: sides.dropFirst().flatMap(\.members).map(\.node.name), text: "the address of \(key) is \(text)",
+                advice: "if it moved, the old address is removed after its timeout; if both are running, "
                     + "give one of them another brokerName or brokerId")
         ]
     }
@@ -149,8 +162,8 @@ public enum ClusterComparison {
             let text = sides.map { "in \($0.value) at \(enumeration($0.members.map(\.name)))" }.joined(separator: "; ")
             return ClusterDifference(
                 kind: .content, subject: name, broker: name, here: sides[0].members.map(\.name),
-                there: sides.dropFirst().flatMap(\.members).map(\.name), text: "it is listed \(text)",
-                advice: "look at brokerClusterName in the broker.conf of every replica of \(name), "
+                there: sides.dropFirst().flatMap(\.members).map(\.name), text: "\(name) is listed \(text)",
+                advice: "check brokerClusterName in the broker.conf of every replica of \(name), "
                     + "then restart those that were wrong")
         }
     }

@@ -149,3 +149,25 @@ public struct DifferenceReport: Sendable, Encodable {
         isBlind ? 2 : differences.isEmpty && unknownTopics.isEmpty && incomplete == nil ? 0 : 1
     }
 }
+
+extension DifferenceReport {
+    private enum CodingKeys: CodingKey {
+        case nodes, comparedBrokers, comparedTopics, differences, differenceGroups, findings, problemGroups, notes
+        case unknownTopics, incomplete
+    }
+
+    /// Writes the stored properties and the groups.
+    public func encode(to encoder: any Encoder) throws {
+        var members = encoder.container(keyedBy: CodingKeys.self)
+        try members.encode(nodes, forKey: .nodes)
+        try members.encode(comparedBrokers, forKey: .comparedBrokers)
+        try members.encode(comparedTopics, forKey: .comparedTopics)
+        try members.encode(differences, forKey: .differences)
+        try members.encode(differenceGroups, forKey: .differenceGroups)
+        try members.encode(findings, forKey: .findings)
+        try members.encode(problemGroups, forKey: .problemGroups)
+        try members.encode(notes, forKey: .notes)
+        try members.encode(unknownTopics, forKey: .unknownTopics)
+        try members.encodeIfPresent(incomplete, forKey: .incomplete)
+    }
+}

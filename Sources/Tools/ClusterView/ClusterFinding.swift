@@ -1,5 +1,3 @@
-import TerminalText
-
 /// One thing that is wrong with a cluster and needs somebody's hands, or nearly so.
 public struct ClusterFinding: Hashable, Sendable, Encodable {
     /// Of which kind it is, the gravest first.
@@ -59,7 +57,7 @@ public struct ClusterFinding: Hashable, Sendable, Encodable {
     public var subject: String
     /// Since when, in milliseconds; nil when nobody knows.
     public var sinceMillis: Int64?
-    /// What is wrong, as a clause about the subject.
+    /// What is wrong, as a sentence without a full stop.
     public var text: String
     /// What to do.
     public var advice: String
@@ -71,20 +69,4 @@ public struct ClusterFinding: Hashable, Sendable, Encodable {
 
     /// Whether `hearsay diff` tells the same as a difference between nodes.
     var isDifference: Bool { kind <= .nodeMisfit }
-
-}
-
-extension [ClusterFinding] {
-    /// For people: two lines each below a title, what is wrong and what to do; nothing when there is none.
-    func lines(_ palette: Palette, limit: Int = .max) -> [String] {
-        if isEmpty { return [] }
-        var lines = ["PROBLEMS"]
-        for finding in prefix(limit) {
-            let since = finding.sinceMillis.map { " for \(DurationText.short($0))" } ?? ""
-            let subject = palette.paint(finding.subject, finding.severity == .critical ? .red : .yellow)
-            lines += ["  \(subject)\(since): \(finding.text)", "    \(finding.advice)"]
-        }
-        if count > limit { lines.append("  and \(count - limit) more: hearsay status") }
-        return lines
-    }
 }

@@ -1,8 +1,4 @@
-import Basics
 import FoundationEssentials
-import Platform
-import Remoting
-import RemotingTransport
 
 /// One node's answer to GET_HISTORY (29003), a request only Hearsay's nodes serve.
 public struct NodeHistory: Decodable, Sendable {
@@ -71,11 +67,50 @@ public struct ClusterHistory: Sendable, Encodable {
 
     /// `events`, one line per cause, the oldest first.
     public var groups: [EventGroup] {
-        var grouper = EventGrouper(nodes: order)
-        return grouper.lines(for: events)
+        var grouper = EventGrouper(nodes: nodeNames)
+        return grouper.lines(for: namedEvents)
+    }
+
+    /// The names of the nodes in the order of the cluster. A node that was given by its address has the name that it reports.
+    public var nodeNames: [String] { order.map { ownNames[$0] ?? $0 } }
+
+    /// `events`, with the nodes called as in `nodeNames`, which is how their peers call them.
+    public var namedEvents: [Event] {
+        events.map { event in
+            var event = event
+            event.nodes = event.nodes.map { ownNames[$0] ?? $0 }
+            return event
+        }
     }
 
     private let order: [String]
+    /// The names that nodes report, by the addresses under which they were asked.
+    var ownNames: [String: String] = [:]
+
+    /// Whether no node returned its events.
+    public var isBlind: Bool { silent.count == nodeCount }
+
+    /// Whether a node has this name or was asked at this address.
+    public func hasNode(_ node: String) -> Bool { order.contains(node) || nodeNames.contains(node) }
+
+    /// Keeps only the events that this node recorded, and those that its peers recorded about it.
+    public mutating func keep(node: String) {
+        let asked = ownNames.first { $0.value == node }?.key ?? node
+        let name = ownNames[asked] ?? asked
+        events = events.compactMap { event in
+            let isAboutNode =
+                event.withCause.subject == name || event.kind.hasPrefix("peer") && event.text.hasPrefix("\(name) ")
+            if isAboutNode { return event }
+            var event = event
+            event.nodes.removeAll { $0 != asked }
+            return event.nodes.isEmpty ? nil : event
+        }
+    }
+
+    /// Keeps only the events about a broker group, or about one broker given as `name:id`.
+    public mutating func keep(broker: String) {
+        events.removeAll { $0.broker == nil || $0.broker != broker && $0.member != broker }
+    }
 
     /// Time within which several nodes notice the same.
     static let togetherness: Int64 = 2_000
@@ -89,7 +124,7 @@ public struct ClusterHistory: Sendable, Encodable {
         var latest: [String: Int] = [:]
         let all = told.enumerated().flatMap { place, one in one.events.map { (place, one.node, $0) } }
         for (_, node, event) in all.sorted(by: { ($0.2.wallMillis, $0.0) < ($1.2.wallMillis, $1.0) }) {
-            let words = "\(event.kind) \(event.text)"
+            let words = "\(event.kind) \(event.cause ?? "") \(event.subject ?? "") \(event.text)"
             if let index = latest[words], event.wallMillis - events[index].wallMillis <= Self.togetherness,
                 !events[index].nodes.contains(node)
             {
@@ -120,76 +155,5 @@ extension ClusterHistory {
         try members.encode(groups, forKey: .groups)
         try members.encode(silent, forKey: .silent)
         try members.encode(nodeCount, forKey: .nodeCount)
-    }
-}
-
-/// Asks every node for its history, page by page.
-public final class HistorySurvey {
-    /// Events taken of one node; the oldest come first.
-    static let eventLimit = 100_000
-
-    private let connections: [(name: String, connection: RemotingConnection)]
-    private let timeout: Duration
-    private let since: WallTime
-    private let until: WallTime
-    private var events: [[NodeHistory.Event]]
-    private var silent: [String: String] = [:]
-    private var waiting = 0
-    private var completion: ((ClusterHistory) -> Void)?
-
-    /// - Parameters:
-    ///   - since: nothing older, by the nodes' clocks.
-    ///   - until: nothing younger.
-    public init(
-        platform: any Platform, nodes: [(name: String, address: Address)], since: WallTime, until: WallTime,
-        options: SurveyOptions = .init()
-    ) {
-        (self.since, self.until, timeout) = (since, until, options.timeout)
-        var connectionOptions = RemotingConnectionOptions()
-        connectionOptions.connectTimeout = options.timeout
-        connectionOptions.sign = options.sign
-        connections = nodes.map {
-            ($0.name, RemotingConnection(platform: platform, address: $0.address, options: connectionOptions))
-        }
-        events = nodes.map { _ in [] }
-    }
-
-    /// Asks, and calls back once.
-    public func start(completion: @escaping (ClusterHistory) -> Void) {
-        self.completion = completion
-        waiting = connections.count
-        for index in connections.indices { ask(index, after: 0) }
-    }
-
-    private func ask(_ index: Int, after line: Int) {
-        let request = RemotingCommand(
-            request: RequestCode.getHistory,
-            fields: ["since": "\(since.milliseconds)", "until": "\(until.milliseconds)", "after": "\(line)"])
-        let (name, connection) = connections[index]
-        connection.call(request, timeout: timeout) { [self] result in
-            switch result {
-            case .success(let answer) where answer.code == ResponseCode.success:
-                guard let history = NodeHistory(answer.body) else { return done(name, "its answer cannot be read") }
-                events[index] += history.events
-                if let next = history.next, next > line, events[index].count < Self.eventLimit {
-                    return ask(index, after: next)
-                }
-                done(name, nil)
-            case .success(let answer) where answer.code == ResponseCode.requestCodeNotSupported:
-                done(name, "it keeps no history")
-            case .success(let answer): done(name, answer.remark ?? "code \(answer.code)")
-            case .failure(let error): done(name, error.description)
-            }
-        }
-    }
-
-    private func done(_ name: String, _ problem: String?) {
-        silent[name] = problem
-        waiting -= 1
-        guard waiting == 0 else { return }
-        for (_, connection) in connections { connection.close() }
-        let completion = completion
-        self.completion = nil
-        completion?(ClusterHistory(zip(connections, events).map { ($0.name, $1) }, silent: silent))
     }
 }

@@ -38,16 +38,17 @@ struct ClusterJudgement {
         if reading.isHung {
             return [
                 ClusterFinding(
-                    kind: .nodeHung, subject: reading.name, text: "it takes connections and answers nothing",
+                    kind: .nodeHung, subject: reading.name,
+                    text: "\(reading.name) accepts connections but does not answer",
                     advice:
-                        "look at its process on \(reading.address.host): stopped, short of processor time, or waiting for a "
-                        + "disk; restart it if it does not come back")
+                        "check whether its process on \(reading.address.host) is stopped, short of CPU or waiting for a "
+                        + "disk; restart it if it does not recover")
             ]
         }
         if let error = reading.error {
             return [
                 ClusterFinding(
-                    kind: .nodeDown, subject: reading.name, text: "it does not answer: \(error)",
+                    kind: .nodeDown, subject: reading.name, text: "\(reading.name) does not answer: \(error)",
                     advice: "start it, or check the network from here to \(reading.address)")
             ]
         }
@@ -56,11 +57,13 @@ struct ClusterJudgement {
             case "storage":
                 ClusterFinding(
                     kind: .storage, subject: reading.name, text: $0.text,
-                    advice: "make room on its disk, or give it a folder that it may write to; it goes on by itself")
+                    advice: "free disk space, or make its data directory writable; the node recovers by itself")
             case "noBrokers":
                 ClusterFinding(
-                    kind: .noBrokers, subject: reading.name, text: "it is not ready: \($0.text)",
-                    advice: "add \(reading.address) to namesrvAddr of every broker before clients use this node")
+                    kind: .noBrokers, subject: reading.name, text: "\(reading.name) is not ready: \($0.text)",
+                    advice:
+                        "add \(reading.address) to namesrvAddr of every broker, or fix the network from the brokers to it"
+                )
             default: nil
             }
         }
@@ -82,7 +85,7 @@ struct ClusterJudgement {
                 + (extra.isEmpty ? [] : ["still has \(enumeration(extra))"])
             return ClusterFinding(
                 kind: .oldNodeList, severity: isInUse ? .critical : .notice, subject: reading.name,
-                text: "its list of nodes \(clauses.joined(separator: " and "))",
+                text: "the node list of \(reading.name) \(clauses.joined(separator: " and "))",
                 advice: "give it the new list and reload it (SIGHUP); a list in a variable or a flag needs a restart")
         }
     }
@@ -127,17 +130,17 @@ struct ClusterJudgement {
         if isActing {
             return ClusterFinding(
                 kind: .actingMaster, severity: .notice, subject: group.name, sinceMillis: masterGone(group),
-                text: "a slave acts as its master: consumers read on, and producers send to other groups",
-                advice: "start \(group.name):0 again when convenient", cluster: group.cluster)
+                text: "a slave acts as master in broker group \(group.name)",
+                advice:
+                    "start \(group.name):0; until then, consumers read from the slave and producers use other groups",
+                cluster: group.cluster)
         }
         let since = masterGone(group)
         if since == nil, served.allSatisfy(isNew) { return nil }
-        let slaves = served.map { "\($0.id)" }
         return ClusterFinding(
             kind: .masterless, subject: group.name, sinceMillis: since,
-            text: "it has no master, only \(slaves.count == 1 ? "the slave" : "slaves") \(enumeration(slaves)): "
-                + "nobody can send to it",
-            advice: "start \(group.name):0, or make a slave the master; a group that is only to be read says so with "
+            text: "broker group \(group.name) has no master, so producers cannot send to it",
+            advice: "start \(group.name):0, or promote a slave; if the group is meant to be read-only, set "
                 + "brokerPermission=4 in its broker.conf", cluster: group.cluster)
     }
 
@@ -176,9 +179,9 @@ struct ClusterJudgement {
         return ClusterFinding(
             kind: .silentBroker, subject: "\(row.name):\(row.id)", sinceMillis: age,
             text: isAside
-                ? "no node gets an answer from it, and clients are not sent to it any more"
-                : "no node hears it any more",
-            advice: "look at its process and its log on \(host(of: row.address)), and at the network from there",
+                ? "\(row.name):\(row.id) answers no node, and is excluded from routes"
+                : "no node receives heartbeats from \(row.name):\(row.id)",
+            advice: "check its process and its log on \(host(of: row.address)), and the network from that host",
             cluster: row.cluster)
     }
 
@@ -198,10 +201,10 @@ struct ClusterJudgement {
             }
             return ClusterFinding(
                 kind: .lostBroker, subject: "\(key)", sinceMillis: one.sinceMillis,
-                text: "it left without a goodbye, and no node hears it",
+                text: "\(key) disappeared without unregistering",
                 advice:
-                    "look at its process and its log on \(host(of: one.address)); if it was to go for good, this line goes, too, "
-                    + "an hour after it", cluster: one.cluster)
+                    "check its process and its log on \(host(of: one.address)); if it was removed on purpose, this line "
+                    + "goes away after an hour", cluster: one.cluster)
         }
     }
 }

@@ -97,9 +97,23 @@ public struct ClusterModel: Sendable {
     private var records: [ClusterHistory.Event] = []
 
     /// What is wrong, one line per cause, the most severe first.
-    public var problemGroups: [ProblemGroup] { ProblemGroup.all(findings) }
+    public var problemGroups: [ProblemGroup] {
+        let problems = ProblemGroup.all(findings)
+        guard problems.contains(where: { $0.kind == .noBrokers }) else { return problems }
+        let differences = DifferenceGroup.all(otherDifferences)
+        return problems.map { problem in
+            guard let cause = differences.first(where: { $0.explains(problem) }) else { return problem }
+            var problem = problem
+            problem.headline = "\(cause.headline), and is not ready"
+            (problem.members, problem.sinceMillis) = (cause.members, cause.sinceMillis)
+            return problem
+        }
+    }
     /// What the nodes differ in, one line per cause, the most severe first. Differences that `problemGroups` reports are left out.
-    public var differenceGroups: [DifferenceGroup] { DifferenceGroup.all(otherDifferences) }
+    public var differenceGroups: [DifferenceGroup] {
+        let problems = ProblemGroup.all(findings.filter { $0.kind == .noBrokers })
+        return DifferenceGroup.all(otherDifferences).filter { !problems.contains(where: $0.explains) }
+    }
     /// What has happened since polling began, one line per cause, the oldest first. Each call merges up to 2,000 events.
     public var eventGroups: [EventGroup] {
         var grouper = EventGrouper(nodes: nodes.map(\.name))

@@ -96,6 +96,12 @@ public struct ClusterStatus: Sendable, Encodable {
 
     /// What is wrong, the gravest first.
     public var findings: [ClusterFinding]
+    /// The findings, one line per cause.
+    public var problemGroups: [ProblemGroup]
+    /// What the nodes differ in, one line per cause.
+    public var differenceGroups: [DifferenceGroup]
+    /// The result in one sentence: `OK: ...`, or `NOT OK: ` and the most severe cause.
+    public var verdict = ""
 
     /// 0 = all nodes answer and agree, 1 = some does not, 2 = none answers.
     public var exitStatus: Int32 { nodes.contains(where: \.isUp) ? (isHealthy ? 0 : 1) : 2 }
@@ -108,10 +114,10 @@ public struct ClusterStatus: Sendable, Encodable {
         !model.disagreements.isEmpty || model.differences.contains { !$0.isReportedByNodes }
     }
 
-    private let model: ClusterModel
+    let model: ClusterModel
 
     private enum CodingKeys: CodingKey {
-        case cluster, nodes, brokers, isHealthy, findings
+        case cluster, nodes, brokers, isHealthy, findings, problemGroups, differenceGroups, verdict
     }
 
     /// Puts together what the nodes say.
@@ -135,6 +141,29 @@ public struct ClusterStatus: Sendable, Encodable {
         }
         isHealthy = nodes.allSatisfy { $0.differsFrom == [] }
         findings = model.findings
+        problemGroups = model.problemGroups
+        differenceGroups = model.differenceGroups
+        verdict = verdict(within: .max)
+    }
+
+    /// The verdict in at most `width` columns. The count of further problems is never cut off.
+    func verdict(within width: Int) -> String {
+        guard exitStatus != 2 else { return "NOT OK: no node answers" }
+        var causes =
+            problemGroups.filter { $0.severity == .critical }.map(\.headline) + differenceGroups.map(\.headline)
+        if causes.isEmpty, !isHealthy { causes = ["the nodes report different tables; run hearsay diff"] }
+        guard var cause = causes.first else {
+            let state = nodes.count == 1 ? "1 node is up" : "\(nodes.count) nodes are up and agree"
+            let notices = problemGroups.isEmpty ? "" : ", \(counted(problemGroups.count, "notice"))"
+            return "OK: \(state); \(counted(brokers.count, "broker"))\(notices)"
+        }
+        let more = causes.count > 1 ? " (and \(causes.count - 1) more)" : ""
+        let room = max(20, width - "NOT OK: ".count - more.count)
+        if cause.count > room, let colon = cause.firstRange(of: ": "), cause[..<colon.lowerBound].contains(" ") {
+            cause = String(cause[..<colon.lowerBound])
+        }
+        if cause.count > room { cause = "\(cause.prefix(room - 3))..." }
+        return "NOT OK: \(cause)\(more)"
     }
 
     /// All nodes of a model, with whom each differs and how its peers are.
@@ -179,7 +208,7 @@ public struct ClusterStatus: Sendable, Encodable {
         node.state = reading.gossip?.state
         node.uptimeMillis = reading.status?.uptimeMillis
         node.brokers = reading.replicas.count
-        node.topics = reading.status?.totals.topics
+        node.topics = reading.topicCount
         node.differsFrom = opponents
         node.peers = (reading.gossip?.peers ?? []).map {
             Peer(
@@ -204,93 +233,5 @@ public struct ClusterStatus: Sendable, Encodable {
             return Sight(kind: "aside", ageMillis: age, timeoutMillis: timeout, isLate: late(age, timeout))
         case .learned(let age, let origin, _): return Sight(kind: "learned", ageMillis: age, origin: origin)
         }
-    }
-}
-
-extension ClusterStatus {
-    /// For people: the nodes, their peers, broker × node, and what differs.
-    ///
-    /// - Parameter width: of a terminal; tables drop their least important columns to fit.
-    public func lines(colour: Bool, width: Int = .max) -> [String] {
-        let palette = Palette(isOn: colour)
-        var lines = findings.lines(palette)
-        if !lines.isEmpty { lines.append("") }
-        lines += nodeTable(palette).fitted(to: width, dropping: ["GOSSIP", "TOPICS", "SOFTWARE"]).lines
-        if nodes.contains(where: { !$0.peers.isEmpty }) {
-            lines += [""] + peerTable(palette).fitted(to: width, dropping: ["GOSSIP", "ROUND TRIP"]).lines
-        }
-        if nodes.contains(where: \.isUp) { lines += [""] + BrokerTable(palette: palette, width: width).lines(model) }
-        // What is told above is not told again.
-        let differences = model.otherDifferences
-        if !differences.isEmpty {
-            lines += ["", "\(counted(differences.count, "difference")); hearsay diff says what to do:"]
-            lines += differences.prefix(Self.differenceLimit).map { "  \($0.kind.rawValue) \($0.subject): \($0.text)" }
-            let rest = differences.count - Self.differenceLimit
-            if rest > 0 { lines.append("  and \(rest) more") }
-        }
-        return lines.map(printable)
-    }
-
-    /// Differences named; `hearsay diff` names all.
-    static let differenceLimit = 10
-
-    private func nodeTable(_ palette: Palette) -> TextTable {
-        var table = TextTable([
-            .left("NODE"), .left("ADDRESS"), .left("SOFTWARE"), .left("GOSSIP"), .left("STATE"), .right("UP"),
-            .right("BROKERS"), .right("TOPICS"), .left("AGREEMENT"),
-        ])
-        for node in nodes {
-            guard node.isUp else {
-                table.add([
-                    node.name, node.address,
-                    palette.paint("\(node.isHung ? "hangs" : "down"): \(node.error ?? "")", .red),
-                ])
-                continue
-            }
-            let state = node.state ?? "up"
-            table.add([
-                node.name, node.address, (node.software ?? "-") + (node.commit.map { " (\($0))" } ?? ""),
-                node.mode ?? "-",
-                palette.paint(state, ["up", "ready"].contains(state) ? .green : .yellow),
-                node.uptimeMillis.map(DurationText.short) ?? "-", node.brokers.map { "\($0)" } ?? "-",
-                node.topics.map { "\($0)" } ?? "-", agreement(of: node, palette),
-            ])
-        }
-        return table
-    }
-
-    private func agreement(of node: Node, _ palette: Palette) -> String {
-        if nodes.count == 1 { return "-" }
-        guard let opponents = node.differsFrom, !opponents.isEmpty else {
-            return nodes.count(where: \.isUp) > 1 ? palette.paint("agrees", .green) : "-"
-        }
-        return palette.paint("differs from \(opponents.joined(separator: ", "))", .red)
-    }
-
-    private func peerTable(_ palette: Palette) -> TextTable {
-        var table = TextTable([
-            .left("NODE"), .left("PEER"), .left("SESSION"), .right("ROUND TRIP"), .right("LAST EXCHANGE"),
-            .left("GOSSIP"), .left("STATE"), .left("AGREES"), .left("PROBLEM"),
-        ])
-        for node in nodes {
-            for peer in node.peers {
-                table.add([
-                    node.name, peer.name,
-                    peer.isConnected ? palette.paint("up", .green) : palette.paint("down", .red),
-                    peer.roundTripMicros.map(milliseconds) ?? "-",
-                    peer.lastExchangeMillis.map { "\(DurationText.short($0)) ago" } ?? "-", peer.mode ?? "-",
-                    peer.state ?? "-", peer.agrees.map { $0 ? "yes" : palette.paint("no", .red) } ?? "-",
-                    peer.problem.map { palette.paint($0, .red) } ?? "",
-                ])
-            }
-        }
-        return table
-    }
-
-    /// `0.21 ms`.
-    private func milliseconds(_ micros: Int64) -> String {
-        let hundredths = (micros + 5) / 10
-        let fraction = hundredths % 100
-        return "\(hundredths / 100).\(fraction < 10 ? "0" : "")\(fraction) ms"
     }
 }

@@ -32,6 +32,7 @@ public final class ClusterSurvey {
     /// Nodes that have taken a connection.
     private var hasConnected: [Bool]
     private var waiting = 0
+    private var includesKeyValues = false
     private var completion: (([NodeReading]) -> Void)?
     private var sweep: TopicSweep?
 
@@ -62,12 +63,15 @@ public final class ClusterSurvey {
     ///
     /// - Parameters:
     ///   - includesTopics: whether to ask for the list of topics and ORDER_TOPIC_CONFIG.
+    ///   - includesKeyValues: whether to ask Hearsay's nodes for all their key-values.
     ///   - topic: a topic whose route is wanted, too.
     public func read(
-        includesTopics: Bool, routeOf topic: String? = nil, completion: @escaping ([NodeReading]) -> Void
+        includesTopics: Bool, includesKeyValues: Bool = false, routeOf topic: String? = nil,
+        completion: @escaping ([NodeReading]) -> Void
     ) {
         precondition(self.completion == nil, "a reading is under way")
         self.completion = completion
+        self.includesKeyValues = includesKeyValues
         readings = nodes.map { NodeReading(name: $0.name, address: $0.address) }
         // One more, so that nothing completes before everything is asked.
         waiting = 1
@@ -109,6 +113,11 @@ public final class ClusterSurvey {
             guard answer.code == ResponseCode.success else { return }
             node.gossip = try? JSONDecoder().decode(GossipStatus.self, from: Data(answer.body))
         }
+        guard includesKeyValues else { return }
+        ask(index, RemotingCommand(request: RequestCode.getAllKVConfig)) { node, answer in
+            guard answer.code == ResponseCode.success else { return }
+            node.keyValues = (try? KVConfigFile(decoding: answer.body))?.configTable
+        }
     }
 
     private func askForGroups(_ index: Int, attempts: Int) {
@@ -123,7 +132,7 @@ public final class ClusterSurvey {
                 // Apache's reads its tables without a lock, and fails now and then while brokers register.
                 self?.askForGroups(index, attempts: attempts - 1)
             } else {
-                node.error = "it does not tell its brokers: \(Self.refusal(answer))"
+                node.error = "it does not list its brokers: \(Self.refusal(answer))"
             }
         }
     }
@@ -143,7 +152,7 @@ public final class ClusterSurvey {
             } else if answer.code == ResponseCode.queryNotFound {
                 node.orderTopics = [:]
             } else {
-                node.notes.append("it does not tell \(ClusterComparison.orderNamespace): \(Self.refusal(answer))")
+                node.notes.append("it does not list \(ClusterComparison.orderNamespace): \(Self.refusal(answer))")
             }
         }
     }
@@ -284,7 +293,7 @@ private final class TopicSweep {
         case .failure(let error):
             // A node that is lost is not asked for every further topic as well.
             isAsked[index] = false
-            notes[index] = "\(names[index]): it was lost while routes were compared: \(error)"
+            notes[index] = "\(names[index]): it stopped answering while routes were compared: \(error)"
             return .unknown
         }
     }

@@ -35,6 +35,11 @@ public struct DifferenceGroup: Hashable, Sendable, Encodable {
         partition(differences).map(DifferenceGroup.init)
     }
 
+    /// Whether the problem is a node that has no brokers because it receives none of these heartbeats.
+    func explains(_ problem: ProblemGroup) -> Bool {
+        problem.kind == .noBrokers && cause == .noHeartbeats && there == [problem.subject ?? ""]
+    }
+
     /// The differences of each line.
     static func partition(_ differences: [ClusterDifference]) -> [[ClusterDifference]] {
         let groups = grouped(differences) { difference -> Key? in

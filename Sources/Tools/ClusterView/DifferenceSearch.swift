@@ -52,7 +52,7 @@ public final class DifferenceSearch {
     public func start() { read() }
 
     private func read() {
-        survey.read(includesTopics: true) { [self] readings in
+        survey.read(includesTopics: true, includesKeyValues: true) { [self] readings in
             startOver(readings)
             let topics = topics(in: readings)
             survey.compare(topics: topics, at: readings) { [self] comparison, notes in
@@ -82,7 +82,8 @@ public final class DifferenceSearch {
             let all = readings.reduce(into: Set<String>()) { $0.formUnion($1.topics ?? []) }.sorted()
             if all.count > limit || readings.contains(where: { $0.isUp && $0.topics == nil }) { isIncomplete = true }
             if all.count > limit {
-                notes.append("compared \(limit) of \(all.count) topics; --topic-limit compares more, --topics chooses")
+                notes.append(
+                    "compared \(limit) of \(all.count) topics; raise --topic-limit, or select topics with --topics")
             }
             return Array(all.prefix(limit))
         }

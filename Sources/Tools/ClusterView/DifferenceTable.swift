@@ -1,11 +1,13 @@
 import TerminalText
 
-/// A `DifferenceReport` for people: one row per difference.
+/// A `DifferenceReport` for people: one row per cause.
 public struct DifferenceTable: Sendable {
     /// Columns of the terminal: what to do is wrapped to them. Nil keeps one line per difference, for programs like grep.
     public var width: Int?
     /// Whether to colour.
     public var colour: Bool
+    /// Whether each difference gets its own row, instead of each cause.
+    public var listsAll = false
 
     /// Columns that what to do needs at least; on narrower terminals it goes below its row.
     static let adviceColumns = 48
@@ -20,14 +22,28 @@ public struct DifferenceTable: Sendable {
 
     /// The lines, without line feeds.
     public func lines(_ report: DifferenceReport) -> [String] {
-        var lines = [summary(report)]
-        if !report.differences.isEmpty { lines += [""] + table(report.differences) }
-        if !report.findings.isEmpty { lines += [""] + report.findings.lines(Palette(isOn: colour)) }
+        let rows = listsAll ? report.differences : DifferenceGroup.partition(report.differences).map(Self.row)
+        var lines = [summary(report, rows: rows.count)]
+        if !rows.isEmpty { lines += [""] + table(rows) }
+        let causes = report.differenceGroups
+        let problems = report.problemGroups.filter { problem in !causes.contains { $0.explains(problem) } }
+        lines += GroupText(palette: Palette(isOn: colour), width: width ?? .max).sections(problems, [])
         if !report.notes.isEmpty { lines += [""] + report.notes.map { "note: \($0)" } }
         return lines.map(printable)
     }
 
-    private func summary(_ report: DifferenceReport) -> String {
+    /// One row for differences that have the same cause.
+    private static func row(_ differences: [ClusterDifference]) -> ClusterDifference {
+        guard differences.count > 1 else { return differences[0] }
+        let group = DifferenceGroup(differences)
+        let noun = group.cause != nil ? "broker" : group.kind == .link ? "pair" : "item"
+        return ClusterDifference(
+            kind: group.kind, subject: counted(group.members.count, noun), here: group.here, there: group.there,
+            sinceMillis: group.sinceMillis, text: group.headline,
+            advice: "\(group.advice). Affected: \(group.members.joined(separator: ", "))")
+    }
+
+    private func summary(_ report: DifferenceReport, rows: Int) -> String {
         let palette = Palette(isOn: colour)
         let up = report.nodes.count { $0.error == nil }
         let what = "\(counted(report.comparedBrokers, "broker")), \(counted(report.comparedTopics, "topic"))"
@@ -35,14 +51,14 @@ public struct DifferenceTable: Sendable {
         let nodes = up == report.nodes.count ? counted(up, "node") : "\(up) of \(report.nodes.count) nodes"
         if !report.unknownTopics.isEmpty, report.differences.isEmpty {
             return palette.paint("\(counted(report.unknownTopics.count, "unknown topic"))", .red)
-                + "; in the rest \(nodes) agree: \(what)"
+                + "; otherwise \(nodes) agree: \(what)"
         }
         if report.incomplete == true, report.differences.isEmpty {
             return palette.paint("not everything could be compared", .red)
                 + "; no difference between \(nodes) in \(what)"
         }
         if report.differences.isEmpty { return palette.paint("\(nodes) agree", .green) + ": \(what)" }
-        return palette.paint(counted(report.differences.count, "difference"), .red) + " between \(nodes): \(what)"
+        return palette.paint(counted(rows, "difference"), .red) + " between \(nodes): \(what)"
     }
 
     private func table(_ differences: [ClusterDifference]) -> [String] {
@@ -80,7 +96,7 @@ public struct DifferenceTable: Sendable {
     private func sentences(_ text: String, _ advice: String) -> String {
         let word = advice.prefix { $0 != " " }
         // Names and commands keep their spelling.
-        let isPlain = word.allSatisfy(\.isLetter) && word != "mqadmin"
+        let isPlain = word.allSatisfy(\.isLetter) && word != "mqadmin" && word != "hearsay"
         return "\(text). " + (isPlain ? word.prefix(1).uppercased() + advice.dropFirst() : advice)
     }
 

@@ -10,6 +10,10 @@ struct EventFilter: Sendable {
 
     /// Whether the heartbeats on a link were last reported as stopped. Links without a report are absent.
     private var isStopped: [Link: Bool] = [:]
+    /// The stopped links whose brokers are known to reach other nodes.
+    private var partitioned: Set<Link> = []
+    /// The groups that a node reported as masterless only because it is partitioned from the master.
+    private var hiddenGroups: Set<Link> = []
 
     private static let removals = ["expired", "connectionClosed", "unregistered"]
     /// The events that already state the change of a problem, by the kind of problem.
@@ -29,7 +33,8 @@ struct EventFilter: Sendable {
             }
         }
         var lines: [EventGroup] = []
-        for event in events.map(\.withCause) {
+        for recorded in events {
+            let event = recorded.withCause
             if event.nodes.isEmpty { lines.append(EventGroup(event, at: nil)) }
             for node in event.nodes {
                 func isNear(_ kinds: [String]) -> Bool {
@@ -40,8 +45,11 @@ struct EventFilter: Sendable {
                     }
                 }
                 if event.kind.hasPrefix("problem"), isNear(Self.statements[event.cause ?? ""] ?? []) { continue }
-                // Released nodes record `healed` also when they remove the late broker.
-                if event.kind == "healed", event.cause == "lateHere", isNear(Self.removals) { continue }
+                if event.kind == "healed", recorded.cause == nil, let cause = event.cause, cause != "content" {
+                    // Released nodes also record this while the partition lasts. It is true only from the affected node,
+                    // and only if that node has not just removed the broker.
+                    if cause != "lateHere" || isNear(Self.removals) { continue }
+                }
                 if let line = line(for: event, at: node) { lines.append(line) }
             }
         }
@@ -57,24 +65,33 @@ struct EventFilter: Sendable {
             return change(link, isStopped: true, event)
         case ("diverged", "lateThere"), ("diverged", "missingThere"):
             return change(Link(node: event.subject ?? node, broker: broker), isStopped: true, event)
-        case ("healed", "lateHere"), ("problemEnded", "silentBroker"), (EventGroup.heartbeatsResumed, _):
+        case ("healed", "lateHere"), ("healed", "missingHere"), ("problemEnded", "silentBroker"),
+            (EventGroup.heartbeatsResumed, _):
             return change(link, isStopped: false, event)
-        case ("healed", "lateThere"), ("healed", "missingThere"), ("healed", "missingHere"),
-            ("problemClosed", "silentBroker"):
-            return nil
+        case ("healed", "lateThere"), ("healed", "missingThere"):
+            return change(Link(node: event.subject ?? node, broker: broker), isStopped: false, event)
+        case ("problemClosed", "silentBroker"): return nil
         case ("registered", _) where isStopped[link] == true, ("released", _) where isStopped[link] != nil:
             return change(link, isStopped: false, event)
+        case ("problemBegan", "masterless") where partitioned.contains(Link(node: node, broker: "\(broker):0")):
+            hiddenGroups.insert(link)
+            return nil
+        case (_, "masterless") where hiddenGroups.contains(link):
+            hiddenGroups.remove(link)
+            return nil
         case ("held", _) where isStopped[link] == true: return nil
         default: return EventGroup(event, at: node)
         }
     }
 
     private mutating func change(_ link: Link, isStopped: Bool, _ event: ClusterHistory.Event) -> EventGroup? {
+        let isPartition = isStopped && ["lateHere", "lateThere"].contains(event.cause)
+        if isPartition { partitioned.insert(link) } else if !isStopped { partitioned.remove(link) }
         guard self.isStopped.updateValue(isStopped, forKey: link) != isStopped else { return nil }
         var line = EventGroup(event, at: link.node)
         (line.kind, line.phase) =
             isStopped ? (EventGroup.heartbeatsStopped, .began) : (EventGroup.heartbeatsResumed, .ended)
-        line.cause = nil
+        line.cause = isPartition ? EventGroup.partition : nil
         return line
     }
 }

@@ -29,7 +29,8 @@ public struct EventGroup: Hashable, Sendable, Encodable {
     /// - Only while polling: `nodeUp`, `nodeDown`, and `note` for a line that the polling program added.
     public var kind: String
     /// For the three problem kinds, the raw value of a `ClusterFinding.Kind`. For `diverged` and `healed`, the kind of
-    /// difference (`content`, `keyValue`, ...), if the node reports it. Otherwise nil.
+    /// difference (`content`, `keyValue`, ...), if the node reports it. For `heartbeatsStopped`, `partition` if other nodes
+    /// are known to receive the heartbeats of all members. Otherwise nil.
     public var cause: String?
     /// Whether it is bad news, good news or neither.
     public var phase: Phase
@@ -63,14 +64,14 @@ public struct EventGrouper: Sendable {
     public mutating func lines(for events: [ClusterHistory.Event]) -> [EventGroup] {
         var lines = Self.merged(filter.lines(for: events), within: Self.nodeWindow) { line in
             // Only the texts of kinds with a summary are known to differ in nothing but times and counts.
-            [line.kind, line.cause ?? "", line.subject ?? "", line.isSummarised ? "" : line.headline]
+            [line.kind, line.causeKey, line.subject ?? "", line.isSummarised ? "" : line.headline]
         }
         for index in lines.indices {
             let nodes = lines[index].nodes
             lines[index].nodes = order.filter(nodes.contains) + nodes.filter { !order.contains($0) }
         }
         lines = Self.merged(lines, within: Self.window) { line in
-            line.isSummarised ? [line.kind, line.cause ?? ""] + line.nodes : nil
+            line.isSummarised ? [line.kind, line.causeKey] + line.nodes : nil
         }
         return lines.map { line in
             var line = line
@@ -110,14 +111,17 @@ public struct EventGrouper: Sendable {
 extension EventGroup {
     static let heartbeatsStopped = "heartbeatsStopped"
     static let heartbeatsResumed = "heartbeatsResumed"
+    static let partition = "partition"
 
     /// Whether `headline` names the nodes.
     var isAboutHeartbeats: Bool { kind == Self.heartbeatsStopped || kind == Self.heartbeatsResumed }
 
+    fileprivate var causeKey: String { isAboutHeartbeats ? "" : cause ?? "" }
     fileprivate var isSummarised: Bool { summary != nil }
 
     fileprivate mutating func absorb(_ other: EventGroup) {
         lastWallMillis = max(lastWallMillis, other.lastWallMillis)
+        if other.cause != cause { cause = nil }
         nodes += other.nodes.filter { !nodes.contains($0) }
         if other.subject != subject { members += other.members }
     }

@@ -2,6 +2,10 @@
 // here it becomes one row with the nodes on either side.
 
 extension ClusterComparison {
+    /// The subjects of differences that the nodes find by comparing digests, without knowing the keys or brokers.
+    static let wholeStore = "KV store"
+    static let allPermissions = "write permissions"
+
     /// What nodes report of each other, one row per kind and subject.
     static func reported(_ readings: [NodeReading]) -> [ClusterDifference] {
         var findings: [ClusterDifference.Key: Finding] = [:]
@@ -94,8 +98,8 @@ extension GossipStatus.Divergence {
         if let broker, commonKind == .permission { return broker }
         if let broker { return id.map { "\(broker):\($0)" } ?? broker }
         switch commonKind {
-        case .keyValue: return "KV store"
-        case .permission: return "write permissions"
+        case .keyValue: return ClusterComparison.wholeStore
+        case .permission: return ClusterComparison.allPermissions
         default: return peer
         }
     }

@@ -5,11 +5,25 @@ extension ClusterComparison {
     /// The namespace that routes are made with; the only one clients see.
     static let orderNamespace = "ORDER_TOPIC_CONFIG"
 
-    /// Keys of ORDER_TOPIC_CONFIG that nodes do not agree about.
+    /// The keys whose values differ between nodes. Apache's NameServers cannot list their namespaces, so only ORDER_TOPIC_CONFIG
+    /// is compared with them. Drain marks are compared in `routing`.
     static func keyValues(_ readings: [NodeReading]) -> [ClusterDifference] {
-        let nodes = readings.filter { $0.isUp && $0.orderTopics != nil }
-        return Set(nodes.flatMap { ($0.orderTopics ?? [:]).keys }).sorted().compactMap { key in
-            let sides = sides(nodes) { Optional($0.orderTopics?[key]) }
+        let others = Set(readings.flatMap { ($0.keyValues ?? [:]).keys }).subtracting([
+            orderNamespace, DrainMark.namespace,
+        ])
+        return keyValues(in: orderNamespace, readings) { $0.orderTopics }
+            + others.sorted().flatMap { namespace in
+                keyValues(in: namespace, readings) { $0.keyValues.map { $0[namespace] ?? [:] } }
+            }
+    }
+
+    /// - Parameter table: a node's keys and values in the namespace; nil if they are not known.
+    private static func keyValues(
+        in namespace: String, _ readings: [NodeReading], table: (NodeReading) -> [String: String]?
+    ) -> [ClusterDifference] {
+        let nodes = readings.filter { $0.isUp && table($0) != nil }
+        return Set(nodes.flatMap { (table($0) ?? [:]).keys }).sorted().compactMap { key in
+            let sides = sides(nodes) { Optional(table($0)?[key]) }
             guard sides.count > 1 else { return nil }
             // Who lacks a key stands on the other side, however many they are.
             let ordered = sides.filter { $0.value != nil } + sides.filter { $0.value == nil }
@@ -18,22 +32,22 @@ extension ClusterComparison {
             }.joined(separator: "; ")
             // They differ since the last of them changed.
             let changed = nodes.compactMap { node in
-                node.lastChange("keyValueChanged") { $0.hasPrefix("configuration \(orderNamespace)/\(key) ") }
+                node.lastChange("keyValueChanged") { $0.hasPrefix("configuration \(namespace)/\(key) ") }
             }
             return ClusterDifference(
-                kind: .keyValue, subject: "\(orderNamespace)/\(key)", here: ordered[0].members.map(\.name),
+                kind: .keyValue, subject: "\(namespace)/\(key)", here: ordered[0].members.map(\.name),
                 there: ordered.dropFirst().flatMap(\.members).map(\.name), sinceMillis: changed.min(), text: text,
-                advice: keyValueAdvice(key, ordered))
+                advice: keyValueAdvice(namespace, key, ordered))
         }
     }
 
     private static func keyValueAdvice(
-        _ key: String, _ sides: [(value: String?, members: [NodeReading])]
+        _ namespace: String, _ key: String, _ sides: [(value: String?, members: [NodeReading])]
     ) -> String {
         let values = sides.compactMap(\.value)
         let decision = values.count == 1 ? "to set it everywhere, " : "decide which value is right; to set the first, "
         let targets = sides.dropFirst().flatMap(\.members).map(\.address.description).joined(separator: ";")
-        let put = "hearsay admin kv put " + shellArguments([orderNamespace, key, values[0]], options: ["-n", targets])
+        let put = "hearsay admin kv put " + shellArguments([namespace, key, values[0]], options: ["-n", targets])
         let delete =
             sides.contains { $0.value == nil }
             ? "; if it was deleted on purpose, hearsay admin kv delete on the others" : ""

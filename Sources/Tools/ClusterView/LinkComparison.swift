@@ -22,8 +22,9 @@ extension ClusterComparison {
                 differences.append(
                     ClusterDifference(
                         kind: .link, subject: "\(node.name) and \(other.name)", here: [node.name], there: [other.name],
-                        sinceMillis: down, text: "both answer here, and do not compare with each other\(problem)",
-                        advice: "check the network between their gossip ports, and the section gossip of both"))
+                        sinceMillis: down,
+                        text: "\(node.name) and \(other.name) are up, but have no gossip connection\(problem)",
+                        advice: "check the network between their gossip ports, and the gossip settings of both"))
             }
         }
         return differences

@@ -44,8 +44,8 @@ public struct LiveScreen: Sendable {
         lines += BrokerTable(palette: palette, width: width)
             .lines(model, within: room - alarms.count, atLeast: 1)
         lines += [""] + alarms + ["", "EVENTS, UTC"]
-        let events = model.events.suffix(max(Self.eventLines, height - lines.count))
-        lines += events.isEmpty ? ["  none yet"] : events.map { "  \($0.line)" }
+        let events = model.eventGroups.suffix(max(Self.eventLines, height - lines.count))
+        lines += events.isEmpty ? ["  none yet"] : events.map(line)
         return lines.map { cut(printable($0)) }
     }
 
@@ -74,7 +74,7 @@ public struct LiveScreen: Sendable {
         let order = broken + model.nodes.indices.filter { model.nodes[$0].status != nil }
         for node in order.prefix(limit).sorted().map({ model.nodes[$0] }) {
             guard node.reading.isUp, let status = node.status else {
-                let word = node.reading.isHung ? "hangs" : "down"
+                let word = node.reading.isHung ? "hung" : "down"
                 table.add([
                     node.name, node.address.description, palette.paint("\(word): \(node.error ?? "")", .red),
                 ])
@@ -82,7 +82,8 @@ public struct LiveScreen: Sendable {
             }
             table.add([
                 node.name, node.address.description, state(of: node.reading), node.gossip?.mode ?? "-",
-                DurationText.short(status.uptimeMillis), "\(status.totals.brokers)", "\(status.totals.topics)",
+                DurationText.short(status.uptimeMillis), "\(node.reading.replicas.count)",
+                "\(node.reading.topicCount ?? 0)",
                 rate(node.registrationsPerSecond), rate(node.lookupsPerSecond),
             ])
         }
@@ -98,7 +99,7 @@ public struct LiveScreen: Sendable {
 
     // MARK: Problems and differences
 
-    /// As much of them as fits: rather all without what to do than one with it.
+    /// As many as fit: all without their advice are more useful than one with it.
     private func alarms(_ model: ClusterModel, within room: Int) -> [String] {
         for (limit, hasAdvice) in [(Self.alarmLimit, true), (Self.alarmLimit, false), (2, false)] {
             let lines = alarms(model, limit: limit, hasAdvice: hasAdvice)
@@ -108,32 +109,14 @@ public struct LiveScreen: Sendable {
     }
 
     private func alarms(_ model: ClusterModel, limit: Int, hasAdvice: Bool, isWrapped: Bool = true) -> [String] {
-        var lines: [String] = []
-        func add(_ title: String, _ since: Int64?, _ text: String, _ advice: String, _ colour: Palette.Colour) {
-            let since = since.map { " for \(DurationText.short($0))" } ?? ""
-            let line = "  \(palette.paint(title, colour))\(since): \(text)"
-            lines += isWrapped ? wrapped(line, to: width, indent: 4) : [line]
-            if hasAdvice { lines += wrapped("    \(advice)", to: width, indent: 4) }
-        }
-        if !model.findings.isEmpty { lines.append("PROBLEMS") }
-        for finding in model.findings.prefix(limit) {
-            add(
-                finding.subject, finding.sinceMillis, finding.text, finding.advice,
-                finding.severity == .critical ? .red : .yellow)
-        }
-        if model.findings.count > limit { lines.append("  and \(model.findings.count - limit) more: hearsay status") }
-        let differences = model.otherDifferences
-        if differences.isEmpty {
-            return lines.isEmpty ? ["DIVERGENCE  " + palette.paint("none", .green)] : lines
-        }
-        lines.append("DIVERGENCE")
-        for difference in differences.prefix(limit) {
-            add(
-                "\(difference.kind.rawValue) \(difference.subject)", difference.sinceMillis, difference.text,
-                difference.advice, .red)
-        }
-        if differences.count > limit { lines.append("  and \(differences.count - limit) more: hearsay diff") }
-        return lines
+        let text = GroupText(palette: palette, width: isWrapped ? width : .max, limit: limit, hasDetails: hasAdvice)
+        let lines = text.sections(model.problemGroups, model.differenceGroups).filter { !$0.isEmpty }
+        return lines.isEmpty ? ["DIVERGENCE  " + palette.paint("none", .green)] : lines
+    }
+
+    private func line(_ event: EventGroup) -> String {
+        let nodes = event.nodes.isEmpty || event.isAboutHeartbeats ? "" : event.nodes.joined(separator: ",") + " "
+        return "  \(timeOfDay(event.wallMillis)) \(nodes)\(event.headline)"
     }
 
     private func rate(_ value: Double) -> String {

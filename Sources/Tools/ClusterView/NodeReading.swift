@@ -35,6 +35,8 @@ public struct NodeReading: Sendable {
     public var topics: Set<String>?
     /// Its ORDER_TOPIC_CONFIG; nil when it was not asked or refuses.
     public var orderTopics: [String: String]?
+    /// All its key-values by namespace; nil if they were not requested, or if the node cannot list them.
+    public var keyValues: [String: [String: String]]?
     /// The route of the topic that was asked for; nil when it has none.
     public var route: TopicRouteData?
     /// What it refuses to say, one clause each.
@@ -52,6 +54,9 @@ public struct NodeReading: Sendable {
 
     /// `ns-2 (10.0.0.7:9876)`, or the address alone when it is the name.
     var place: String { name == address.description ? name : "\(name) (\(address))" }
+
+    /// The number of topics that it has routes for; nil if it does not report it.
+    public var topicCount: Int? { status.map { $0.servedTopics ?? $0.totals.topics } }
 
     /// All replicas in its tables.
     public var replicas: [ReplicaKey: Replica] {

@@ -132,6 +132,14 @@ public struct NodeStatus: Codable, Hashable, Sendable {
         public var hosts: [String]
     }
 
+    /// An ordered topic whose `orderTopicConf` lists broker groups that its route lacks.
+    public struct BrokenOrder: Codable, Hashable, Sendable {
+        /// The topic.
+        public var topic: String
+        /// Those broker groups.
+        public var missing: [String]
+    }
+
     /// One change of the tables.
     public struct Event: Codable, Hashable, Sendable {
         /// Counts up from 1 within one life of the node.
@@ -180,6 +188,10 @@ public struct NodeStatus: Codable, Hashable, Sendable {
     public var views: [View]?
     /// The topics that are most often asked for in vain; nil for none.
     public var missingTopics: [MissingTopic]?
+    /// Ordered topics that do not match their routes; nil for none, and from older nodes.
+    public var brokenOrders: [BrokenOrder]?
+    /// The number of topics with a route, including those of learned brokers; nil if it equals `totals.topics`.
+    public var servedTopics: Int?
     /// Events after the one asked for, oldest first.
     public var events: [Event]
     /// The newest event's number, 0 before the first.

@@ -17,7 +17,7 @@ public struct ProblemGroup: Hashable, Sendable, Encodable {
     /// What to do.
     public var advice: String
     /// The list behind the line, never empty: the subjects of the findings (`broker-a`, `broker-a:1`, `topic Orders`), or the
-    /// `members` of a single finding that has some.
+    /// `members` of a single finding that has some. For `noBrokers` it can be the brokers that do not reach the node.
     public var members: [String]
 
     /// Groups findings and keeps their order.

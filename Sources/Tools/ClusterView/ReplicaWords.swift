@@ -53,62 +53,60 @@ struct ReplicaWords {
     }
 
     var missingText: String {
-        let names = enumeration(there.map(\.node.name))
-        let other: String
-        if let freshest {
-            other = "while \(freshest.view.node.name) heard it \(DurationText.short(freshest.age)) ago"
-        } else {
-            other = "while \(enumeration(here.map(\.node.name))) \(here.count == 1 ? "lists" : "list") it"
-        }
-        return "\(names) \(absence) \(other)"
+        let listed = "\(enumeration(here.map(\.node.name))) \(here.count == 1 ? "lists" : "list") it"
+        return "\(enumeration(there.map(\.node.name))) \(absence), but \(latestHeartbeat ?? listed)"
+    }
+
+    private var latestHeartbeat: String? {
+        freshest.map { "\($0.view.node.name) received a heartbeat \(DurationText.short($0.age)) ago" }
     }
 
     private var absence: String {
         let many = there.count > 1
         if case .learned(_, let origin, _) = there[0].sight {
-            return "\(many ? "serve" : "serves") it only as learned from \(origin ?? "a peer")"
+            return "\(many ? "know" : "knows") \(key) only from \(origin ?? "a peer")"
         }
         if let departure {
             let ago = DurationText.short(departure.ago)
             switch departure.event.kind {
-            case "expired": return "dropped it \(ago) ago, after silence,"
-            case "connectionClosed": return "dropped it \(ago) ago, when its connection closed,"
-            case "unregistered": return "dropped it \(ago) ago, when it said goodbye,"
-            default: return "refused it \(ago) ago (\(departure.event.text))"
+            case "expired": return "removed \(key) \(ago) ago after its timeout"
+            case "connectionClosed": return "removed \(key) \(ago) ago when its connection closed"
+            case "unregistered": return "removed \(key) \(ago) ago when it unregistered"
+            default: return "refused \(key) \(ago) ago (\(departure.event.text))"
             }
         }
         if let status = lacking.status, status.lastEventSequence == UInt64(status.events.count) {
             return many
-                ? "have not heard it since they started"
-                : "has not heard it since its start \(DurationText.short(status.uptimeMillis)) ago"
+                ? "have received no heartbeat from \(key) since they started"
+                : "has received no heartbeat from \(key) since it started \(DurationText.short(status.uptimeMillis)) ago"
         }
-        return many ? "do not list it" : "does not list it"
+        return many ? "do not list \(key)" : "does not list \(key)"
     }
 
     var missingAdvice: String {
         if let freshest, freshest.age > Lateness.limit(timeout: freshest.timeout) {
             let rest = DurationText.short(freshest.timeout - freshest.age)
-            return "see whether it runs on \(host): no node hears it any more, "
-                + "and \(freshest.view.node.name) drops it in \(rest)"
+            return "check that it is running on \(host): no node receives its heartbeats, "
+                + "and \(freshest.view.node.name) removes it in \(rest)"
         }
         switch departure?.event.kind {
         case "refused", "conflict":
             return "look for the reason in the log of \(lacking.place) and of the broker on \(host)"
         case "unregistered":
             return "if it was stopped on purpose, \(enumeration(here.map(\.node.name))) "
-                + "\(here.count == 1 ? "drops" : "drop") it by itself when its timeout has passed; "
-                + "otherwise it is back at its next heartbeat"
+                + "\(here.count == 1 ? "removes" : "remove") it after its timeout; "
+                + "otherwise it returns with its next heartbeat"
         case "connectionClosed":
             return "wait for its next heartbeat (30 s), which brings it back; if not, \(checkNetwork)"
         default: break
         }
         if departure == nil, let status = lacking.status, status.uptimeMillis < Self.settledUptime {
             return "wait for its next registration (30 s): \(lacking.name) started only "
-                + "\(DurationText.short(status.uptimeMillis)) ago; if it stays away, \(checkNetwork)"
+                + "\(DurationText.short(status.uptimeMillis)) ago; if it does not register, \(checkNetwork)"
         }
         // A node that has heard the broker before is in its namesrvAddr.
         if departure != nil { return checkNetwork }
-        return checkNetwork + ", and that its namesrvAddr names "
+        return checkNetwork + ", and that its namesrvAddr lists "
             + enumeration(there.map { $0.node.address.description })
     }
 
@@ -119,8 +117,8 @@ struct ReplicaWords {
     var lateText: String {
         let names = enumeration(there.map(\.node.name))
         let age = there.compactMap { $0.sight.firstHand?.age }.max() ?? 0
-        let other = freshest.map { " while \($0.view.node.name) heard it \(DurationText.short($0.age)) ago" } ?? ""
-        return "\(names) \(there.count == 1 ? "has" : "have") not heard it for \(DurationText.short(age))\(other)"
+        return "\(names) \(there.count == 1 ? "has" : "have") received no heartbeat from \(key) for "
+            + DurationText.short(age) + (latestHeartbeat.map { ", but \($0)" } ?? "")
     }
 
     var lateAdvice: String {
@@ -128,11 +126,11 @@ struct ReplicaWords {
             switch view.sight {
             case .protected(_, _, let held):
                 let time = held.map { "for \(DurationText.short($0)) more, " } ?? ""
-                return "\(view.node.name) keeps it \(time)as long as a peer hears it"
+                return "\(view.node.name) keeps it \(time)as long as a peer receives its heartbeats"
             case .heard(let age, let timeout):
                 return age > timeout
-                    ? "\(view.node.name) drops it at its next scan"
-                    : "\(view.node.name) drops it in \(DurationText.short(timeout - age))"
+                    ? "\(view.node.name) removes it at its next scan"
+                    : "\(view.node.name) removes it in \(DurationText.short(timeout - age))"
             default: return ""
             }
         }

@@ -7,7 +7,7 @@ extension ClusterJudgement {
     static func routing(_ readings: [NodeReading]) -> [ClusterFinding] {
         let statuses = readings.compactMap { reading in reading.status.map { (node: reading.name, status: $0) } }
         return drained(statuses) + wiped(statuses) + views(statuses.map(\.status))
-            + missingTopics(statuses.map(\.status))
+            + brokenOrders(readings) + missingTopics(statuses.map(\.status))
     }
 
     private typealias Statuses = [(node: String, status: NodeStatus)]
@@ -24,8 +24,8 @@ extension ClusterJudgement {
             let extent = marks.allSatisfy(\.isForced) ? "" : ", except for topics that no other broker takes"
             return ClusterFinding(
                 kind: .drained, severity: .notice, subject: name, sinceMillis: marks.compactMap(\.sinceMillis).max(),
-                text: "it is drained\(place(nodes, of: statuses)): producers are not sent to it\(extent)",
-                advice: "when the work on it is done: hearsay undrain \(shellArguments([name], options: []))")
+                text: "\(name) is drained\(place(nodes, of: statuses)): producers do not send to it\(extent)",
+                advice: "after the maintenance, run hearsay undrain \(shellArguments([name], options: []))")
         }
     }
 
@@ -34,8 +34,9 @@ extension ClusterJudgement {
             let nodes = statuses.filter { $0.status.wiped?.contains(name) == true }
             return ClusterFinding(
                 kind: .wiped, severity: .notice, subject: name,
-                text: "its write permission is wiped\(place(nodes, of: statuses)), until its topics next change",
-                advice: "hearsay drain lasts longer; to restore the permission: hearsay admin perm add "
+                text:
+                    "the write permission of \(name) is wiped\(place(nodes, of: statuses)), until its topics next change",
+                advice: "use hearsay drain to keep it read-only; to restore the permission, run hearsay admin perm add "
                     + shellArguments([name], options: []))
         }
     }
@@ -46,12 +47,28 @@ extension ClusterJudgement {
             let omitted = ClusterFinding(
                 kind: .unmappedBroker, subject: "view \(name)",
                 text:
-                    "there is no outer address for \(enumeration(shortened(unmapped))), so its clients are not sent there",
-                advice: "add the addresses to the view, or give it a default, and reload the nodes")
+                    "view \(name) has no outer address for \(enumeration(shortened(unmapped)))",
+                advice:
+                    "add the addresses to the view, or give it a default, and reload the nodes; until then, the view's "
+                    + "routes leave these brokers out", members: unmapped)
             let clash = ClusterFinding(
                 kind: .addressClash, subject: "view \(name)", text: shortened(clashes).joined(separator: "; "),
-                advice: "give each broker its own outer address, and no two of one host ports that are 2 apart")
+                advice: "give each broker its own outer address; on one host, no two ports may be exactly 2 apart")
             return (unmapped.isEmpty ? [] : [omitted]) + (clashes.isEmpty ? [] : [clash])
+        }
+    }
+
+    /// A node that is still warming up lacks brokers anyway, so its report does not count.
+    private static func brokenOrders(_ readings: [NodeReading]) -> [ClusterFinding] {
+        let orders = readings.filter { $0.gossip?.state != "warming" }.flatMap { $0.status?.brokenOrders ?? [] }
+        return Dictionary(grouping: orders, by: \.topic).map { topic, orders in
+            let missing = Set(orders.flatMap(\.missing)).sorted()
+            return ClusterFinding(
+                kind: .orderedTopic, subject: "topic \(topic)",
+                text: "the order of topic \(topic) lists \(enumeration(shortened(missing))), which its route lacks",
+                advice: "start the missing brokers, or remove them from the key \(topic) in ORDER_TOPIC_CONFIG; until "
+                    + "then, sends to their queues fail, and RocketMQ's proxy fails for the whole topic",
+                members: missing)
         }
     }
 
@@ -61,9 +78,9 @@ extension ClusterJudgement {
             return ClusterFinding(
                 kind: .missingTopic, severity: .notice, subject: "topic \(name)",
                 sinceMillis: misses.map(\.sinceMillis).max(),
-                text: "it has no route, and is asked for again and again"
+                text: "topic \(name) has no route, but is requested repeatedly"
                     + (hosts.isEmpty ? "" : " by \(enumeration(hosts))"),
-                advice: "for the cause: hearsay route \(shellArguments([name], options: []))")
+                advice: "to see the cause, run hearsay route \(shellArguments([name], options: []))")
         }
     }
 }

@@ -72,20 +72,20 @@ struct TopicWords {
             text: "\(enumeration(holders)) \(verb("have", holders)) \(it), \(lacking.names) "
                 + (deleted.isEmpty
                     ? "\(verb("lack", lacking.nodes)) \(it)"
-                    : "\(lacking.nodes.count == 1 ? "was" : "were") told to delete \(it)"),
+                    : "\(lacking.nodes.count == 1 ? "was" : "were") asked to delete \(it)"),
             advice: advice)
     }
 
     private func adviceForLacked(_ lacking: Side, _ it: String, _ holders: [String]) -> String {
         if let node = lacking.nodes.first(where: hasHeardWholeRegistration) {
             return
-                "look at the broker: it has registered at \(node.name) without \(it), so \(enumeration(holders)) "
+                "check the broker: it has registered at \(node.name) without \(it), so \(enumeration(holders)) "
                 + "\(verb("keep", holders)) what \(broker) has dropped; a restart clears that (brokers are back within 30 s), "
                 + "and deleteTopicWithBrokerRegistration=true prevents it"
         }
         return
-            "look at the broker (its topics.json, or mqadmin topicList): if \(broker) has \(it), its next registration "
-            + "(30 s) should mend \(lacking.names); if it has dropped \(it), a restart of \(enumeration(holders)) clears "
+            "check the broker (its topics.json, or mqadmin topicList): if \(broker) has \(it), its next registration "
+            + "(30 s) should fix \(lacking.names); if it has dropped \(it), a restart of \(enumeration(holders)) clears "
             + "what is left over"
     }
 
@@ -118,7 +118,7 @@ struct TopicWords {
             + open.compactMap { $0.lastChange("writePermissionAdded", isAboutGroup) }
         return difference(
             .permission, broker,
-            "writing is wiped at \(enumeration(wiped.map(\.name))) and not at \(enumeration(open.map(\.name))), "
+            "the write permission of \(broker) is wiped at \(enumeration(wiped.map(\.name))) and not at \(enumeration(open.map(\.name))), "
                 + "for \(counted(topics.count, "topic"))",
             "to wipe it everywhere, hearsay admin perm wipe \(arguments(broker, at: open)); "
                 + "to undo it, hearsay admin perm add \(arguments(broker, at: wiped))",
@@ -136,7 +136,7 @@ struct TopicWords {
     private func isAboutGroup(_ text: String) -> Bool { text.hasSuffix(" of \(broker) by request") }
 
     private var permission: ClusterDifference {
-        let text = sides.map { "\($0.names) \(verb("say", $0.nodes)) \($0.shape?.permText ?? "-")" }
+        let text = sides.map { "\($0.names) \(verb("have", $0.nodes)) \($0.shape?.permText ?? "-")" }
         return difference(
             .permission, subject, text.joined(separator: "; "),
             "set it again at the broker (mqadmin updateTopic -t \(shellWord(topics[0])) -p PERM), "
@@ -145,12 +145,12 @@ struct TopicWords {
 
     private var content: ClusterDifference {
         let text = sides.map { side in
-            "\(side.names) \(verb("say", side.nodes)) "
+            "\(side.names) \(verb("have", side.nodes)) "
                 + "\(side.shape.map { "\($0.sizeText), \($0.permText)" } ?? "nothing")"
         }
         return difference(
             .content, subject, text.joined(separator: "; "),
-            "wait for the next registration of \(broker) (30 s), which should settle it; if it lasts, look for refused "
+            "wait for the next registration of \(broker) (30 s), which should fix it; if it lasts, look for refused "
                 + "registrations of \(broker) in the nodes' logs, or set it again at the broker "
                 + "(mqadmin updateTopic -t \(shellWord(topics[0])) -r READ -w WRITE)")
     }

@@ -41,6 +41,29 @@ public struct TextTable: Sendable {
         return table
     }
 
+    /// The lines of the table. If it is wider than `width`, the further columns continue in blocks below, each with the first
+    /// `repeating` columns again.
+    public func blocks(width: Int, repeating: Int) -> [String] {
+        func part(_ range: Range<Int>) -> [String] {
+            let indices = Array(0..<repeating) + range
+            var table = TextTable(indices.map { columns[$0] })
+            table.rows = rows.map { row in indices.filter { $0 < row.count }.map { row[$0] } }
+            return table.lines
+        }
+        func fits(_ lines: [String]) -> Bool { lines.allSatisfy { Self.columns($0) <= width } }
+        let whole = lines
+        guard !fits(whole), repeating < columns.count else { return whole }
+        var blocks: [[String]] = []
+        var start = repeating
+        while start < columns.count {
+            var end = start + 1
+            while end < columns.count, fits(part(start..<end + 1)) { end += 1 }
+            blocks.append(part(start..<end))
+            start = end
+        }
+        return Array(blocks.joined(separator: [""]))
+    }
+
     /// The title line and the rows, each without blanks at its end.
     public var lines: [String] {
         var widths = columns.map { Self.columns($0.title) }

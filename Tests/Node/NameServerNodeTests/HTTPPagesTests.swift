@@ -77,7 +77,7 @@ import Testing
         #expect(answer.status == 503)
         #expect(
             answer.text.hasPrefix(
-                #"{"ready":false,"reasons":[{"reason":"waitForService","text":"needWaitForService keeps"#))
+                #"{"ready":false,"reasons":[{"reason":"waitForService","text":"needWaitForService delays"#))
         #expect(try waiting.get("/rocketmq/nsaddr").text == Self.allNodes)
         #expect(try waiting.get("/livez").status == 200)
         #expect(try waiting.get("/api/topics/A").status == 503)

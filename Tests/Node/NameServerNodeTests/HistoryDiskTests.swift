@@ -1,4 +1,5 @@
 import Basics
+import GossipCore
 import NameServerCore
 import Platform
 import Simulator
@@ -66,7 +67,7 @@ import Testing
         stage.run(1)
         _ = try stage.start()
         stage.run(5)
-        #expect(kinds(stage.file) == ["k", "started"])
+        #expect(kinds(stage.file) == ["k", "crashed", "started"])
         stage.stop()
     }
 
@@ -79,10 +80,23 @@ import Testing
         #expect(ReadinessReport(node).isReady && ReadinessReport(node).warnings.map(\.word) == ["storage"])
         stage.platform.failsFileWrites = false
         stage.run(60)
-        #expect(kinds(stage.file) == ["started"] && stage.file.contains("\ttraffic\t"))
+        #expect(kinds(stage.file) == ["started", "problemBegan", "problemEnded"] && stage.file.contains("\ttraffic\t"))
         #expect(ReadinessReport(node).warnings.isEmpty)
         // One that is full at the end does not keep the node.
         stage.platform.failsFileWrites = true
+        stage.stop()
+    }
+
+    @Test func aFloodIsCountedAndASingleFailureIsNot() throws {
+        let stage = Stage()
+        let node = try stage.start()
+        for kind in [GossipEvent.Kind.refused, .diverged] {
+            for _ in 0..<120 { node.history?.add(GossipEvent(kind: kind, level: .info, text: "x")) }
+        }
+        stage.run(5)
+        #expect(
+            kinds(stage.file).count { $0 == "diverged" } == 120 && kinds(stage.file).count { $0 == "refused" } == 51)
+        #expect(stage.file.contains("\t70 more events of kind refused were not recorded\n"))
         stage.stop()
     }
 

@@ -28,6 +28,16 @@ import Testing
         #expect(told(log, ["latest": 1]).hasPrefix(#"{"events":[{"wallMillis":2000"#))
     }
 
+    /// The line keeps the five columns that released versions read.
+    @Test func causeAndSubjectAreReadBack() {
+        var log = HistoryLog()
+        let topic = HistoryEntry.Topic(cause: "lateThere", broker: "a;b", id: 1, subject: "ns;2")
+        let line = log.add("diverged", topic.broker, topic.detail, "t", at: at(1))
+        #expect(line.count { $0 == UInt8(ascii: "\t") } == 4)
+        #expect(HistoryLog(reading: log.bytes).entries(ofKindsStartingWith: ["div"]).map(\.topic) == [topic])
+        #expect(told(log).contains(#""broker":"a;b","id":1,"text":"t","cause":"lateThere","subject":"ns;2"}"#))
+    }
+
     /// A crash tears the last line, a full disk leaves zeros, people edit: what is no line of ours is left out.
     @Test(arguments: [
         "", "\n\n", "1\tk\t\t\tx", "1\tk\t\t\tx\n1\tk\t\t", "1\tk\t\t\tx\n\u{0}\u{0}\u{0}", "1\tk\t\t\tx\nhello\n",

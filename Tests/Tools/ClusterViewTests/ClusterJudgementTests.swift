@@ -131,10 +131,10 @@ import Testing
         #expect(acting.strictExitStatus == 0)
         #expect(ClusterStatus(cluster: "c", [silent(1)]).strictExitStatus == 2)
         #expect(
-            status.lines(colour: false).prefix(4) == [
-                "PROBLEMS", "  a: it has no master, only the slave 1: nobody can send to it",
-                "    start a:0, or make a slave the master; a group that is only to be read says so with brokerPermission=4 in its "
-                    + "broker.conf", "",
+            status.lines(colour: false).suffix(5) == [
+                "PROBLEMS", "  broker group a has no master, so producers cannot send to it",
+                "    to do: start a:0, or promote a slave; if the group is meant to be read-only, set brokerPermission=4 in its "
+                    + "broker.conf", "", "NOT OK: broker group a has no master, so producers cannot send to it",
             ])
     }
 

@@ -29,26 +29,28 @@ import Testing
             ])
         #expect(
             status.lines(colour: false) == [
-                "PROBLEMS", "  ns-5: it does not answer: no answer in time",
-                "    start it, or check the network from here to 10.0.1.5:9876", "",
                 "NODE  ADDRESS        SOFTWARE        GOSSIP   STATE          UP  BROKERS  TOPICS  AGREEMENT",
                 "ns-1  10.0.1.1:9876  hearsay test    observe  ready    60 m 0 s        1       7  differs from ns-2",
                 "ns-2  10.0.1.2:9876  hearsay test    protect  warming  60 m 0 s        0       7  differs from ns-1, ns-3, ns-4",
                 "ns-3  10.0.1.3:9876  hearsay 0.1.0   off      up       60 m 0 s        1       7  differs from ns-2",
                 "ns-4  10.0.1.4:9876  RocketMQ 5.3.3  -        up              -        1       -  differs from ns-2",
-                "ns-5  10.0.1.5:9876  down: no answer in time",
+                "ns-5  10.0.1.5:9876  -               -        down            -        -       -  -",
                 "",
-                "NODE  PEER           SESSION  ROUND TRIP  LAST EXCHANGE  GOSSIP   STATE  AGREES  PROBLEM",
+                "NODE  PEER           SESSION  ROUND TRIP  LAST EXCHANGE  GOSSIP   STATE  AGREES",
                 "ns-1  ns-2           up          0.21 ms      0.8 s ago  observe  ready  no",
                 "ns-1  ns-3           up          0.21 ms      0.8 s ago  observe  ready  yes",
-                "ns-2  10.0.1.1:9877  down              -              -  -        -      -       another label",
+                "ns-2  10.0.1.1:9877  down              -              -  -        -      -",
+                "  ns-2 to 10.0.1.1:9877: another label",
                 "",
                 "BROKER  ID  ROLE    ADDRESS          TOPICS   ns-1     ns-2   ns-3    ns-4  ns-5",
                 "a        0  master  127.0.0.1:10911       3  0.4 s  missing  0.4 s  listed     ?",
-                "  listed: this NameServer tells no ages",
+                "  listed: this NameServer does not report heartbeat times",
                 "",
-                "1 difference; hearsay diff says what to do:",
-                "  missing a:0: ns-2 has not heard it since its start 60 m 0 s ago while ns-1 heard it 0.4 s ago",
+                "PROBLEMS", "  ns-5 does not answer: no answer in time",
+                "    to do: start it, or check the network from here to 10.0.1.5:9876", "",
+                "DIVERGENCE", "  ns-2 receives no heartbeats from a:0",
+                "    to do: check the network from 127.0.0.1 to ns-2 (10.0.1.2:9876), and that its namesrvAddr lists 10.0.1.2:9876",
+                "", "NOT OK: ns-5 does not answer: no answer in time (and 1 more)",
             ])
         #expect(status.exitStatus == 1)
     }
@@ -73,12 +75,15 @@ import Testing
         #expect(
             String(decoding: data, as: UTF8.self)
                 == #"{"brokers":[{"address":"127.0.0.1:10911","cluster":"C","id":0,"name":"a","nodes":{"ns-1":{"ageMillis":50000,"#
-                + #""isLate":true,"kind":"heard","timeoutMillis":120000},"ns-2":{"kind":"unknown"}}}],"cluster":"c","#
+                + #""isLate":true,"kind":"heard","timeoutMillis":120000},"ns-2":{"kind":"unknown"}}}],"cluster":"c","differenceGroups":[],"#
                 + #""findings":[{"advice":"start it, or check the network from here to 10.0.1.2:9876","kind":"nodeDown","#
-                + #""severity":"critical","subject":"ns-2","text":"it does not answer: no answer in time"}],"#
+                + #""severity":"critical","subject":"ns-2","text":"ns-2 does not answer: no answer in time"}],"#
                 + #""isHealthy":false,"nodes":[{"address":"10.0.1.1:9876","brokers":1,"differsFrom":[],"isHung":false,"isUp":true,"#
                 + #""name":"ns-1","peers":[],"software":"hearsay test","topics":7,"uptimeMillis":3600000},"#
-                + #"{"address":"10.0.1.2:9876","error":"no answer in time","isHung":false,"isUp":false,"name":"ns-2","peers":[]}]}"#
+                + #"{"address":"10.0.1.2:9876","error":"no answer in time","isHung":false,"isUp":false,"name":"ns-2","peers":[]}],"#
+                + #""problemGroups":[{"advice":"start it, or check the network from here to 10.0.1.2:9876","#
+                + #""headline":"ns-2 does not answer: no answer in time","kind":"nodeDown","members":["ns-2"],"#
+                + #""severity":"critical","subject":"ns-2"}],"verdict":"NOT OK: ns-2 does not answer: no answer in time"}"#
         )
     }
 }

@@ -29,8 +29,8 @@ struct Scene: Sendable, CustomTestStringConvertible {
             nodes: [ours(1, [broker("a", 0, age: 2_000)]), ours(2, [broker("a", 0, age: 38_000)])],
             rows: ["late a:0 ns-1|ns-2 38000"],
             words: [
-                "ns-2 has not heard it for 38 s while ns-1 heard it 2.0 s ago",
-                "check the network from 127.0.0.1 to ns-2 (10.0.1.2:9876); ns-2 drops it in 82 s",
+                "ns-2 has received no heartbeat from a:0 for 38 s, but ns-1 received a heartbeat 2.0 s ago",
+                "check the network from 127.0.0.1 to ns-2 (10.0.1.2:9876); ns-2 removes it in 82 s",
             ]),
         Scene(
             name: "a broker that everybody has lost is dead, not different",
@@ -55,7 +55,7 @@ struct Scene: Sendable, CustomTestStringConvertible {
             ],
             rows: ["missing a:0 ns-1|ns-2 38000"],
             words: [
-                "ns-2 dropped it 38 s ago, after silence, while ns-1 heard it 2.0 s ago",
+                "ns-2 removed a:0 38 s ago after its timeout, but ns-1 received a heartbeat 2.0 s ago",
                 "check the network from 10.0.0.5 to ns-2 (10.0.1.2:9876)",
             ]),
         Scene(
@@ -73,19 +73,19 @@ struct Scene: Sendable, CustomTestStringConvertible {
                 ours(2, [], events: [event(1, "unregistered", "a", ago: 9_000)]),
             ],
             rows: ["missing a:0 ns-1|ns-2 9000"],
-            words: ["when it said goodbye", "if it was stopped on purpose, ns-1 drops it by itself"]),
+            words: ["when it unregistered", "if it was stopped on purpose, ns-1 removes it after its timeout"]),
         Scene(
             name: "refused",
             nodes: [
                 ours(1, [broker("a", 0, age: 2_000)]), ours(2, [], events: [event(1, "refused", "a", ago: 1_000)]),
             ],
             rows: ["missing a:0 ns-1|ns-2 1000"],
-            words: ["ns-2 refused it 1.0 s ago (a:0 refused)", "look for the reason in the log of ns-2"]),
+            words: ["ns-2 refused a:0 1.0 s ago (a:0 refused)", "look for the reason in the log of ns-2"]),
         Scene(
             name: "a node that has just started",
             nodes: [ours(1, [broker("a", 0, age: 2_000)]), ours(2, [], uptime: 12_000)],
             rows: ["missing a:0 ns-1|ns-2 -"],
-            words: ["has not heard it since its start 12 s ago", "wait for its next registration (30 s)"]),
+            words: ["no heartbeat from a:0 since it started 12 s ago", "wait for its next registration (30 s)"]),
         // How long it lasts is bounded by the first registration anywhere.
         Scene(
             name: "never heard, though old",
@@ -93,14 +93,14 @@ struct Scene: Sendable, CustomTestStringConvertible {
                 ours(1, [broker("a", 0, age: 2_000)], events: [event(7, "registered", "a", ago: 90_000)]), ours(2, []),
             ],
             rows: ["missing a:0 ns-1|ns-2 90000"],
-            words: ["since its start 60 m 0 s ago", "check the network"]),
+            words: ["since it started 60 m 0 s ago", "check the network"]),
         // Sixty-four events later nobody knows any more.
         Scene(
             name: "forgotten why",
             nodes: [
                 ours(1, [broker("a", 0, age: 2_000)]), ours(2, [], events: [event(900, "registered", "b", ago: 1)]),
             ],
-            rows: ["missing a:0 ns-1|ns-2 -"], words: ["ns-2 does not list it while"]),
+            rows: ["missing a:0 ns-1|ns-2 -"], words: ["ns-2 does not list a:0, but"]),
         Scene(
             name: "the last node that remembers a dead broker",
             nodes: [
@@ -108,7 +108,7 @@ struct Scene: Sendable, CustomTestStringConvertible {
                 ours(3, []),
             ],
             rows: ["missing a:0 ns-1|ns-2,ns-3 3000"],
-            words: ["see whether it runs on 127.0.0.1: no node hears it any more, and ns-1 drops it in 20 s"]),
+            words: ["running on 127.0.0.1: no node receives its heartbeats, and ns-1 removes it in 20 s"]),
         Scene(
             name: "a node that does not answer has no opinion",
             nodes: [ours(1, [broker("a", 0, age: 1)]), silent(2), ours(3, [broker("a", 0, age: 1)])],
@@ -122,13 +122,13 @@ struct Scene: Sendable, CustomTestStringConvertible {
             ],
             rows: ["missing a:0 ns-1|ns-2 -"],
             words: [
-                "ns-2 does not list it while ns-1 lists it",
-                "check the network from 10.0.0.5 to ns-2 (10.0.1.2:9876), and that its namesrvAddr names 10.0.1.2:9876",
+                "ns-2 does not list a:0, but ns-1 lists it",
+                "check the network from 10.0.0.5 to ns-2 (10.0.1.2:9876), and that its namesrvAddr lists 10.0.1.2:9876",
             ]),
         Scene(
             name: "Apache's beside ours",
             nodes: [ours(1, [broker("a", 0, age: 2_000)]), apache(2, [])], rows: ["missing a:0 ns-1|ns-2 -"],
-            words: ["ns-2 does not list it while ns-1 heard it 2.0 s ago"]),
+            words: ["ns-2 does not list a:0, but ns-1 received a heartbeat 2.0 s ago"]),
         Scene(
             name: "two addresses",
             nodes: [
@@ -137,7 +137,7 @@ struct Scene: Sendable, CustomTestStringConvertible {
                 apache(3, [("a", 0, "10.0.0.6:10911", "C")]),
             ],
             rows: ["duplicateID a:0 ns-2,ns-3|ns-1 -"],
-            words: ["its address is 10.0.0.6:10911 at ns-2 and ns-3; 10.0.0.5:10911 at ns-1"]),
+            words: ["the address of a:0 is 10.0.0.6:10911 at ns-2 and ns-3; 10.0.0.5:10911 at ns-1"]),
         Scene(
             name: "two brokers in turns",
             nodes: [oursTorn(1, sinceMillis: 60_000), ours(2, [broker("a", 0, age: 1, address: "h:1")]), silent(3)],
@@ -146,8 +146,8 @@ struct Scene: Sendable, CustomTestStringConvertible {
             name: "two brokers in turns, at the only node",
             nodes: [oursTorn(1, sinceMillis: 60_000)], rows: ["duplicateID a:0 |ns-1 60000"],
             words: [
-                "2 brokers claim it, at h:1 and h:2, and clients are sent to one and to the other",
-                "give each of them a brokerName or brokerId of its own",
+                "2 brokers register as a:0, from h:1 and h:2, and the routes alternate between them",
+                "give each broker its own brokerName or brokerId",
             ]),
         Scene(
             name: "two clusters",

@@ -53,21 +53,23 @@ import Testing
             explanation.lines(colour: false) == [
                 "a:0 (master) at 10.0.0.5:10911, cluster C",
                 "  NODE  SERVES  WHY",
-                "  ns-1  yes     heard by itself 2.0 s ago (whole registration 14 s ago); drops it in 118 s unless heard again",
-                "  ns-2  yes     protected: not heard here for 2 m 20 s of 2 m 0 s, but kept, for 45 s more, since ns-1 heard it "
-                    + "31 s ago and ns-3 41 s ago",
-                "  ns-3  yes     learned from ns-1, which heard it 31 s ago; not heard here; provisional, until it registers "
-                    + "here or a peer hears it again",
-                "  ns-4  no      dropped 38 s ago: a:0 at 10.0.0.5:10911 expired: no heartbeat for 120 s",
-                "  ns-5  yes     listed by RocketMQ 5.3.3 that tells no ages; the route of topic a leads to it (1 read and 1 "
-                    + "write queues, rwx)",
+                "  ns-1  yes     first-hand: last heartbeat 2.0 s ago (full registration 14 s ago); expires in 118 s without "
+                    + "another heartbeat",
+                "  ns-2  yes     protected: no heartbeat here for 2 m 20 s (timeout 2 m 0 s); kept for 45 s more because ns-1 "
+                    + "received a heartbeat 31 s ago and ns-3 41 s ago",
+                "  ns-3  yes     learned from ns-1, which received a heartbeat 31 s ago; not registered here; provisional until "
+                    + "it registers here or a peer receives another heartbeat",
+                "  ns-4  no      removed 38 s ago: a:0 at 10.0.0.5:10911 expired: no heartbeat for 120 s",
+                "  ns-5  yes     listed by RocketMQ 5.3.3, which does not report heartbeat times; the route of topic a leads to "
+                    + "it (1 read and 1 write queues, rwx)",
                 "  ns-6  no      not listed",
                 "  ns-7  ?       it does not answer: no answer in time",
-                "  ns-8  yes     heard by itself 50 s ago; late: drops it in 70 s unless heard again; ns-1 heard it 2.1 s ago",
-                "  ns-9  no      excluded from routes 4.0 s ago: its machine has not answered for 38 s: 3 of 3 nodes; back with "
-                    + "its first answer, else dropped in 74 s",
-                "  ns-0  yes     heard by itself 46 s ago; late: drops it in 74 s unless heard again; its machine has not answered "
-                    + "for 38 s: 3 of 3 nodes, but most hosts are silent: check the network first",
+                "  ns-8  yes     first-hand: last heartbeat 50 s ago; late: expires in 70 s without another heartbeat; ns-1 "
+                    + "received a heartbeat 2.1 s ago",
+                "  ns-9  no      excluded from routes 4.0 s ago: its machine has not answered for 38 s: 3 of 3 nodes; returns "
+                    + "when it answers, otherwise expires in 74 s",
+                "  ns-0  yes     first-hand: last heartbeat 46 s ago; late: expires in 74 s without another heartbeat; its machine "
+                    + "has not answered for 38 s: 3 of 3 nodes, but most hosts are silent: check the network first",
             ])
         #expect(explanation.exitStatus == 1)
         #expect(explanation.errors == ["ns-7": "no answer in time"])
@@ -107,8 +109,8 @@ import Testing
         node.status?.brokers[0].connected = false
         #expect(
             BrokerExplanation("a", [node]).replicas[0].nodes[0].why
-                == "heard by itself 1.0 s ago; its connection is closed; drops it in 119 s unless heard again; "
-                + "held for 0.9 s more, while peers are asked")
+                == "first-hand: last heartbeat 1.0 s ago; its connection is closed; expires in 119 s without another heartbeat; "
+                + "kept for 0.9 s more while peers are asked")
     }
 
     @Test func severalClaimantsAreNamed() {
@@ -116,7 +118,8 @@ import Testing
         #expect(opinion.claimants == ["h:1", "h:2"])
         #expect(
             opinion.why.hasSuffix(
-                "; claimed by 2 brokers, at h:1 and h:2, for 60 s: give each a brokerName or brokerId of its own"))
+                "; 2 brokers have used this name and id, from h:1 and h:2, for 60 s: give each its own brokerName or brokerId"
+            ))
     }
 
     @Test func anotherAddressIsSaid() {

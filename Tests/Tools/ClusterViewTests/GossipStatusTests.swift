@@ -157,7 +157,7 @@ import Testing
                 == .learned(milliseconds: 4_000, origin: "ns-1", isProvisional: false))
         let found = ClusterComparison.differences([ours(1, [broker("a", 0, age: 2_000)]), other])
         #expect(found.map(\.row).first?.hasPrefix("missing a:0 ns-1|ns-2") == true)
-        #expect(found[0].text == "ns-2 serves it only as learned from ns-1 while ns-1 heard it 2.0 s ago")
+        #expect(found[0].text == "ns-2 knows a:0 only from ns-1, but ns-1 received a heartbeat 2.0 s ago")
     }
 }
 

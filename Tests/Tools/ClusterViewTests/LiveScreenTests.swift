@@ -49,20 +49,21 @@ import Testing
                 "",
                 "NODE  ADDRESS         STATE    GOSSIP     UP  BROKERS  TOPICS  REGISTRATIONS/S  LOOKUPS/S",
                 "ns-1  127.0.0.1:9876  ready    protect  12 s        2       7              0.0        0.0",
-                "ns-2  127.0.0.1:9877  warming  protect  12 s        1       7              0.0        0.0",
+                "ns-2  127.0.0.1:9877  warming  protect  12 s        2       7              0.0        0.0",
                 "",
                 "BROKER    ID  ROLE    ADDRESS          TOPICS   ns-1        ns-2",
                 "broker-a   0  master  127.0.0.1:10911       3  0.4 s  2 m 10 s p",
                 "broker-b   0  master  127.0.0.1:10911       3  0.9 s     0.9 s l",
-                "  p: late here, kept because a peer hears it; l: not heard here, learned from a peer",
+                "  p: protected; late at this node, but a peer receives its heartbeats",
+                "  l: learned from a peer, not registered at this node",
                 "",
                 "DIVERGENCE",
-                "  missing broker-b:0: ns-2 serves it only as learned from ns-1 while ns-1 heard it 0.9 s ago",
-                "    wait for its next registration (30 s): ns-2 started only 12 s ago; if it stays away, check the network "
-                    + "from 127.0.0.1 to ns-2 (127.0.0.1:9877)",
-                "  late broker-a:0 for 2 m 10 s: ns-2 has not heard it for 2 m 10 s while ns-1 heard it 0.4 s ago",
-                "    check the network from 127.0.0.1 to ns-2 (127.0.0.1:9877); ns-2 keeps it for 90 s more, as long as a "
-                    + "peer hears it",
+                "  ns-2 has just started and waits for broker-b:0",
+                "    to do: wait for its next registration (30 s): ns-2 started only 12 s ago; if it does not register, check "
+                    + "the network from 127.0.0.1 to ns-2 (127.0.0.1:9877)",
+                "  ns-2 receives no heartbeats from broker-a:0 (for 2 m 10 s)",
+                "    to do: check the network from 127.0.0.1 to ns-2 (127.0.0.1:9877); ns-2 keeps it for 90 s more, as long as "
+                    + "a peer receives its heartbeats",
                 "",
                 "EVENTS, UTC",
                 "  none yet",
@@ -81,8 +82,8 @@ import Testing
         #expect(lines.count == 24)
         #expect(lines.contains { $0.hasPrefix("zoo ") && $0.hasSuffix(" missing") })
         #expect(lines.contains("  and 94 more brokers"))
-        #expect(lines.contains { $0.hasPrefix("  missing zoo:0: ns-2 has not heard it since its start 12 s ago") })
-        #expect(lines.suffix(3) == ["  event 6", "  event 7", "  event 8"])
+        #expect(lines.contains { $0 == "  ns-2 has just started and waits for zoo:0" })
+        #expect(lines.suffix(3) == (6...8).map { "  00:00:00 event \($0)" })
     }
 
     @Test func manyDifferencesAreCounted() {
@@ -91,8 +92,11 @@ import Testing
         ])
         cluster.differences = ClusterComparison.brokerDifferences(cluster.nodes.map(\.reading))
         let lines = LiveScreen(width: 200, height: 60, colour: false).summary(cluster)
-        #expect(lines.count { $0.hasPrefix("  missing ") } == 4)
-        #expect(lines.last == "  and 5 more: hearsay diff")
+        #expect(lines.suffix(4).prefix(2) == ["DIVERGENCE", "  ns-2 has just started and waits for 9 brokers"])
+        for index in cluster.differences.indices { cluster.differences[index].there = ["ns-\(index)"] }
+        let separate = LiveScreen(width: 200, height: 60, colour: false).summary(cluster)
+        #expect(separate.count { $0.contains(" has just started ") } == 4)
+        #expect(separate.last == "  and 5 more: hearsay diff")
     }
 
     @Test func aNodeThatIsDownAndABrokerThatIsMissing() {
@@ -111,14 +115,14 @@ import Testing
         if isBroken { cluster.nodes[0].status = nil }
         if isBroken { cluster.nodes[0].error = "connect to 127.0.0.1:9876: connection refused" }
         cluster = ClusterModel(cluster: "demo", readings: cluster.nodes.map(\.reading))
-        cluster.add((0..<50).map { .init(time: WallTime(milliseconds: $0), line: "12:00:00 ns-1 event \($0)") })
+        cluster.add((0..<50).map { .init(time: WallTime(milliseconds: $0), line: "ns-1 event \($0)") })
         let lines = LiveScreen(width: 80, height: 24, colour: false, page: "http://127.0.0.1:9870/").lines(cluster)
         #expect(lines.count <= 24, "\(lines.joined(separator: "\n"))")
         // The nodes' columns are all there while they are three.
         if nodes == 3 { #expect(lines.contains { $0.hasPrefix("BROKER") && $0.hasSuffix("ns-3") }) }
-        #expect(lines.contains { $0.hasSuffix("LOOKUPS/S") } && lines.last == "  12:00:00 ns-1 event 49")
+        #expect(lines.contains { $0.hasSuffix("LOOKUPS/S") } && lines.last == "  00:00:00 ns-1 event 49")
         if isBroken {
-            #expect(lines.contains { $0.hasPrefix("  ns-1: it does not answer: connect to 127.0.0.1:9876:") })
+            #expect(lines.contains { $0.hasPrefix("  ns-1 does not answer: connect to 127.0.0.1:9876:") })
         }
     }
 

@@ -79,7 +79,7 @@ import Testing
     @Test(arguments: [
         // Refusals before the answer, how the node counts, how often it was asked.
         (2, String?.none, 3),
-        (99, "it does not tell its brokers: code 1, java.util.ConcurrentModificationException", 3),
+        (99, "it does not list its brokers: code 1, java.util.ConcurrentModificationException", 3),
     ])
     func aNodeThatSaysAskAgainIsAskedAgain(_ refusals: Int, _ error: String?, _ asked: Int) throws {
         let stage = try Stage(1)
@@ -102,8 +102,8 @@ import Testing
         #expect(node.isUp && node.topics == nil && node.orderTopics == nil)
         #expect(
             node.notes.sorted() == [
+                "it does not list ORDER_TOPIC_CONFIG: its answer cannot be read",
                 "it does not list its topics: code 1, refused",
-                "it does not tell ORDER_TOPIC_CONFIG: its answer cannot be read",
             ])
     }
 
@@ -178,7 +178,8 @@ import Testing
             #expect(report.comparedTopics == count)
             #expect(
                 report.notes
-                    == (count == 4 ? ["compared 4 of 15 topics; --topic-limit compares more, --topics chooses"] : []))
+                    == (count == 4
+                        ? ["compared 4 of 15 topics; raise --topic-limit, or select topics with --topics"] : []))
         }
     }
 
@@ -242,7 +243,7 @@ import Testing
         let report = try stage.search(options: options, nodes: nodes)
         #expect(lost.count(RequestCode.getRouteInfoByTopic) == 1)
         #expect(report.differences.map(\.row) == ["unreachable ns-2 ns-1|ns-2 -"])
-        #expect(report.notes.contains { $0.hasPrefix("ns-2: it was lost while routes were compared") })
+        #expect(report.notes.contains { $0.hasPrefix("ns-2: it stopped answering while routes were compared") })
     }
 
     /// It could be connected to again, and again, once for each topic.
@@ -254,7 +255,7 @@ import Testing
         let report = try stage.search(options: options)
         #expect(stage.servers[1].count(RequestCode.getRouteInfoByTopic) == 1)
         #expect(report.comparedTopics == 15 && report.differences == [])
-        #expect(report.notes.map { $0.prefix(42) } == ["ns-2: it was lost while routes were compar"])
+        #expect(report.notes.map { $0.prefix(46) } == ["ns-2: it stopped answering while routes were c"])
     }
 
     /// A node that was down at first is compared in full once it is up.

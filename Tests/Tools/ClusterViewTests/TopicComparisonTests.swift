@@ -33,7 +33,7 @@ private func queues(_ brokers: KeyValuePairs<String, (Int32, Int32, Int32)>) -> 
         #expect(found.map(\.row) == ["topic T on b ns-1|ns-2 -"])
         #expect(found[0].text == "ns-1 has it, ns-2 lacks it")
         // Both count as many topics: the node that heard a registration without this one is right.
-        #expect(found[0].advice.hasPrefix("look at the broker: it has registered at ns-2 without it, so ns-1 keeps"))
+        #expect(found[0].advice.hasPrefix("check the broker: it has registered at ns-2 without it, so ns-1 keeps"))
     }
 
     @Test func aTopicDeletedAtOneNode() {
@@ -42,7 +42,7 @@ private func queues(_ brokers: KeyValuePairs<String, (Int32, Int32, Int32)>) -> 
         let full = queues(["a": (8, 8, 6)])
         let found = rows(nodes, ["T": [full, .none], "Tea": [.none, full]])
         #expect(found.map(\.row) == ["topic T on a ns-1|ns-2 12000", "topic Tea on a ns-2|ns-1 -"])
-        #expect(found[0].text == "ns-1 has it, ns-2 was told to delete it")
+        #expect(found[0].text == "ns-1 has it, ns-2 was asked to delete it")
         #expect(found[0].advice.hasPrefix("delete it at ns-1 too"))
     }
 
@@ -64,7 +64,7 @@ private func queues(_ brokers: KeyValuePairs<String, (Int32, Int32, Int32)>) -> 
         let nodes = [ours(1, both), ours(2, [broker("a", 0, age: 1, registrationAge: 90_000)])]
         let found = rows(nodes, ["T": [queues(["a": (8, 8, 6)]), .none]])
         #expect(found.map(\.row) == ["topic T on a ns-1|ns-2 -"])
-        #expect(found[0].advice.contains("its next registration (30 s) should mend ns-2"))
+        #expect(found[0].advice.contains("its next registration (30 s) should fix ns-2"))
     }
 
     /// A table in pieces, of which one did not arrive.
@@ -72,7 +72,7 @@ private func queues(_ brokers: KeyValuePairs<String, (Int32, Int32, Int32)>) -> 
         var whole = both
         whole[0].topics = 5
         let found = rows([ours(1, whole), ours(2, both)], ["T": [queues(["a": (8, 8, 6)]), .none]])
-        #expect(found[0].advice.contains("its next registration (30 s) should mend ns-2"))
+        #expect(found[0].advice.contains("its next registration (30 s) should fix ns-2"))
     }
 
     /// One missing broker is one difference, not one for each of its topics.
@@ -106,7 +106,7 @@ private func queues(_ brokers: KeyValuePairs<String, (Int32, Int32, Int32)>) -> 
                 "U": [queues(["a": (2, 2, 7)]), queues(["a": (2, 2, 5)]), queues(["a": (2, 2, 7)])],
             ])
         #expect(found.map(\.row) == ["permission a ns-1,ns-3|ns-2 -"])
-        #expect(found[0].text == "writing is wiped at ns-2 and not at ns-1 and ns-3, for 2 topics")
+        #expect(found[0].text == "the write permission of a is wiped at ns-2 and not at ns-1 and ns-3, for 2 topics")
         #expect(
             found[0].advice
                 == "to wipe it everywhere, hearsay admin perm wipe a -n '10.0.1.1:9876;10.0.1.3:9876'; "
@@ -131,6 +131,6 @@ private func queues(_ brokers: KeyValuePairs<String, (Int32, Int32, Int32)>) -> 
         let (eight, four) = (queues(["a": (8, 8, 6)]), queues(["a": (4, 8, 6)]))
         #expect(
             rows(nodes, ["T": [eight, four, eight]])[0].text
-                == "ns-1 and ns-3 say 8 read and 8 write queues, rw-; ns-2 says 4 read and 8 write queues, rw-")
+                == "ns-1 and ns-3 have 8 read and 8 write queues, rw-; ns-2 has 4 read and 8 write queues, rw-")
     }
 }

@@ -14,12 +14,44 @@ extension Gossip {
         if let change { tell(change) }
     }
 
+    /// Removes a difference and logs that it is resolved. A late broker is removed without a log line, because it also stops
+    /// being late when it dies or expires, while the partition lasts.
     mutating func clear(_ kind: DivergenceKind, peer: Int, subject: UInt64 = 0, now: Instant) {
-        clear(DivergenceTable.Key(peer: peer, kind: kind, subject: subject), now: now)
+        let key = DivergenceTable.Key(peer: peer, kind: kind, subject: subject)
+        clear(key, isResolved: kind != .lateHere && kind != .lateThere, now: now)
     }
 
-    private mutating func clear(_ key: DivergenceTable.Key, now: Instant) {
-        if let change = divergences.cleared(key, at: now) { tell(change) }
+    /// This node has received a heartbeat from a replica that was late.
+    mutating func heartbeatArrived(from replica: UInt64, peer: Int, now: Instant) {
+        clear(DivergenceTable.Key(peer: peer, kind: .lateHere, subject: replica), isResolved: true, now: now)
+    }
+
+    private mutating func clear(_ key: DivergenceTable.Key, isResolved: Bool, now: Instant) {
+        if let change = divergences.cleared(key, at: now), isResolved { tell(change) }
+    }
+
+    /// The brokers whose heartbeats reach a peer but not this node, in no particular order and possibly repeated.
+    public var cutOffBrokers: [ReplicaIdentity] {
+        divergences.entries.compactMap { key, entry in
+            key.kind == .lateHere || key.kind == .missingHere ? entry.divergence.replica : nil
+        }
+    }
+
+    private func resolution(of found: Divergence) -> String {
+        let (node, broker) = (settings.node, found.replica?.label ?? "a broker")
+        return switch found.kind {
+        case .lateHere: "\(node) receives heartbeats from \(broker) again"
+        case .lateThere: "\(found.peer) receives heartbeats from \(broker) again"
+        case .missingHere: "\(broker) is now registered at \(node) too"
+        case .missingThere: "\(broker) is now registered at \(found.peer) too"
+        case .content: "the registrations of \(broker) at \(node) and \(found.peer) no longer differ"
+        case .versionOnly: "the DataVersions at \(node) and \(found.peer) no longer differ"
+        case .permission: "the permissions and topics of \(node) and \(found.peer) no longer differ"
+        case .keyValue: "the key-values of \(node) and \(found.peer) no longer differ"
+        case .duplicateID: "only one node uses the name \(found.peer) now"
+        case .clock: "the clocks of \(node) and \(found.peer) agree again"
+        case .configuration: "the gossip settings of \(node) and \(found.peer) match again"
+        }
     }
 
     private mutating func tell(_ change: DivergenceTable.Change) {
@@ -32,10 +64,9 @@ extension Gossip {
                 .diverged, level, peer: found.peer, replica: found.replica, divergence: found.kind,
                 "\(found.text). \(found.advice)")
         case .healed(let found, let duration):
-            let subject = found.replica.map { "\($0.label): " } ?? ""
             log(
                 .healed, peer: found.peer, replica: found.replica, divergence: found.kind,
-                "\(subject)\(found.kind.name) with \(found.peer) is over after \(duration.wholeMilliseconds) ms")
+                "\(resolution(of: found)) (after \(duration.wholeMilliseconds / 1_000) s)")
         }
     }
 
@@ -46,12 +77,12 @@ extension Gossip {
         mark(
             .versionOnly, peer, digest.root == own.sketch.root && digest.versionXor != own.versionDigest, now,
             "\(here) and \(name) hold the same registrations under different DataVersions",
-            "Nothing to do when a broker has just registered; if it stays, one of the two misses registrations")
+            "This is normal just after a registration. If it lasts, one of the two nodes misses registrations")
         mark(
             .keyValue, peer, digest.keyValueDigest != keyValueDigest, now,
-            "the key-value configurations of \(here) and \(name) differ",
-            "Run hearsay diff to see the keys, then hearsay admin kv put or delete, which tells every node; mqadmin stops at the "
-                + "first one that it cannot reach")
+            "the key-values of \(here) and \(name) differ",
+            "Run hearsay diff to see the keys, then fix them with hearsay admin kv put or delete. Unlike mqadmin, these "
+                + "commands continue after a node that they cannot reach")
         mark(
             .permission, peer,
             digest.root == own.sketch.root && digest.administrationDigest != administrationDigest
@@ -77,7 +108,7 @@ extension Gossip {
         if peers[peer].session.asks.isEmpty, divergences.keys(peer: peer, of: [.lateThere]).isEmpty { return }
         let asked = Set(peers[peer].session.asks)
         for key in divergences.keys(peer: peer, of: [.lateThere], where: { !asked.contains($0.subject) }) {
-            clear(key, now: now)
+            clear(key, isResolved: isRegistered(key.subject, at: peer) && asked.count < GossipLimits.asks, now: now)
         }
         let missing = Set(peers[peer].session.onlyHere)
         for hash in peers[peer].session.asks {
@@ -89,19 +120,27 @@ extension Gossip {
             }
             let isRecent = now - hearing.lastHeard < Self.lateAfter(hearing) * 3 / 4
             let key = DivergenceTable.Key(peer: peer, kind: .lateThere, subject: hash)
-            if isRecent, divergences.isReported(key) == true { continue }
+            // A healthy broker is not recent just before each heartbeat, so a reported partition ends only when it is late here too.
+            if divergences.isReported(key) == true, now - hearing.lastHeard < Self.lateAfter(hearing) { continue }
             guard isRecent, let identity = tables.summary(of: entry.token)?.identity
             else {
                 clear(.lateThere, peer: peer, subject: hash, now: now)
                 continue
             }
-            let name = peers[peer].name
+            let (name, node) = (peers[peer].name, settings.node)
             note(
                 .lateThere, peer: peer, subject: hash, identity,
-                text: "\(identity.label) has fallen silent at \(name), while this node heard it "
+                text: "\(name) receives no heartbeats from \(identity.label), but \(node) received one "
                     + "\((now - hearing.lastHeard).wholeMilliseconds) ms ago",
                 advice: "Check the network from \(identity.address) to \(name)", now: now)
         }
+    }
+
+    /// Whether the peer's latest digest is known to contain the replica. A peer also stops asking about a replica that it removed.
+    private func isRegistered(_ replica: UInt64, at peer: Int) -> Bool {
+        guard let entry = own.replica(hash: replica), let root = peers[peer].session.digest?.root else { return false }
+        return peers[peer].session.compared == RootPair(own: own.sketch.root, peer: root)
+            && !peers[peer].session.onlyHere.contains(entry.item)
     }
 
     /// The replicas that the two nodes hold differently, by kind.
@@ -121,7 +160,8 @@ extension Gossip {
         let isNamed = peers[peer].session.unnamed.isEmpty || !mayJudge
         let kinds: [DivergenceKind] = isNamed ? [.missingHere, .missingThere, .content] : [.missingThere]
         for key in divergences.keys(peer: peer, of: kinds, where: { !present.contains($0) }) {
-            clear(key, now: now)
+            // The difference also ends when the broker leaves the node that had it.
+            clear(key, isResolved: mayJudge && own.replica(hash: key.subject) != nil, now: now)
         }
         let unreported = present.sorted().filter { divergences.isReported($0) != true }
         let isWhole = unreported.allSatisfy { divergences.isReported($0) != nil }
@@ -181,11 +221,11 @@ extension Gossip {
         note(
             key.kind, peer: key.peer, subject: key.subject, identity,
             text: isHere
-                ? "\(identity.label) registered something else at \(name) than here"
-                : "\(name) has \(identity.label), which is not registered here",
+                ? "the registrations of \(identity.label) at \(node) and \(name) differ"
+                : "\(identity.label) is registered at \(name), but not at \(node)",
             advice: isHere
-                ? "Its next registration should bring both together; if not, check that it reaches \(node) and \(name) alike"
-                : "Check that the broker's namesrvAddr names \(node), and the network from \(identity.address) to it",
+                ? "Its next registration should fix this. If not, check that it reaches both \(node) and \(name)"
+                : "Check that the broker's namesrvAddr lists \(node), and the network from \(identity.address) to it",
             now: now)
     }
 
@@ -193,14 +233,14 @@ extension Gossip {
         _ entry: FirstHandSet.Replica, _ key: DivergenceTable.Key, _ tables: borrowing some FirstHandTables & ~Copyable,
         _ now: Instant
     ) {
-        let name = peers[key.peer].name
+        let (name, node) = (peers[key.peer].name, settings.node)
         let identity = tables.summary(of: entry.token)?.identity
         let label = identity?.label ?? "a broker"
         note(
             .missingThere, peer: key.peer, subject: key.subject, identity,
-            text: "\(name) lacks \(label), which is registered here",
+            text: "\(label) is registered at \(node), but not at \(name)",
             advice:
-                "Check that the broker's namesrvAddr names \(name), and the network from \(identity?.address ?? "it") to \(name)",
+                "Check that the broker's namesrvAddr lists \(name), and the network from \(identity?.address ?? "it") to \(name)",
             now: now)
     }
 }

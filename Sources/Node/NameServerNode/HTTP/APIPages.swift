@@ -38,10 +38,12 @@ extension HTTPShell {
             return .object { node.hot.pointee.core.encodeTopics(prefix: prefix, after: after, limit: limit, to: &$0) }
         case ("topics", 3): return route(of: request.path[2])
         case ("gossip", 2):
-            guard let gossip = node.gossip else { return failure(.notFound, "this node does not gossip (gossip.mode)") }
+            guard let gossip = node.gossip else {
+                return failure(.notFound, "gossip is off on this node (gossip.mode)")
+            }
             return .object { gossip.encodeStatus(to: &$0) }
         case ("explain", 3): return explanation(of: request.path[2])
-        default: return failure(.notFound, "/api lists what there is")
+        default: return failure(.notFound, "unknown path; /api lists all paths")
         }
     }
 
@@ -70,8 +72,9 @@ extension HTTPShell {
         switch node.inspectTables({ $0.encodeRoute(of: topic, now: now, into: &output) }) {
         case .route: return .json(.ok, output)
         case .missing:
-            return failure(.notFound, "no route for the topic \(topic): clients are told that it does not exist")
-        case .notReady: return failure(.serviceUnavailable, "not ready: clients are told to keep the route they have")
+            return failure(.notFound, "no route for the topic \(topic); clients get TOPIC_NOT_EXIST")
+        case .notReady:
+            return failure(.serviceUnavailable, "this node is not ready; clients keep the route that they have")
         }
     }
 
@@ -96,7 +99,9 @@ extension HTTPShell {
         return Int(text).flatMap { range.contains($0) ? $0 : nil }
     }
 
-    private func badNumber(_ name: String) -> HTTPResponse { failure(.badRequest, "\(name) is no number in its range") }
+    private func badNumber(_ name: String) -> HTTPResponse {
+        failure(.badRequest, "\(name) must be a number within its range")
+    }
 
     private func failure(_ status: HTTPStatus, _ text: String) -> HTTPResponse {
         .object(status) { $0.member("error", text) }

@@ -116,7 +116,7 @@ final class HTTPShell: HTTPHandler {
             return reply.send(HTTPResponse(contentType: MetricsText.contentType, body: text.output.array()))
         }
         let age: StaticString = "hearsay_broker_age_seconds"
-        text.family(age, .gauge, "Since the broker was last heard first-hand.")
+        text.family(age, .gauge, "Time since the broker's last first-hand heartbeat. Only with http.brokerMetrics.")
         walk(text.output.array(), MetricsText.contentType, reply) { tables, place, now, output in
             tables.forEachBroker(from: place, limit: BrokerWalk.brokersPerTurn, now: now) { broker, time in
                 MetricsText.append(
@@ -154,5 +154,5 @@ final class HTTPShell: HTTPHandler {
 }
 
 extension HTTPResponse {
-    static let notFound = HTTPResponse(.notFound, text: "404 Not Found: /api lists what there is")
+    static let notFound = HTTPResponse(.notFound, text: "404 Not Found: /api lists all paths")
 }

@@ -3,17 +3,16 @@ import HTTPServer
 /// `/api`: what there is besides the page.
 enum IndexPage {
     private static let entries: [(path: String, text: String)] = [
-        ("/", "the page of the whole cluster"),
-        ("livez", "the node answers"), ("readyz", "whether clients should ask it, and why not"),
-        ("metrics", "for Prometheus"), ("api/status", "the node in numbers"), ("api/brokers", "its broker table"),
-        ("api/topics", "its topics: ?prefix=, ?limit=, ?after=; /api/topics/NAME is a topic's route as clients get it"),
+        ("/", "the web console for the whole cluster"),
+        ("livez", "liveness: 200 while the node answers"),
+        ("readyz", "readiness: 200 if clients should use this node, otherwise 503 and the reason"),
+        ("metrics", "metrics for Prometheus"), ("api/status", "the node's totals and counters"),
+        ("api/brokers", "its broker table"),
+        ("api/topics", "its topics (?prefix=, ?limit=, ?after=); /api/topics/NAME is the route that clients get"),
         ("api/gossip", "peers, divergences, protected and learned brokers"),
-        ("api/events", "the last changes of its tables"),
-        (
-            "api/history",
-            "events and traffic of the last days: ?since= and ?until= in milliseconds since 1970, ?latest="
-        ),
-        ("api/stream", "what happens, as server-sent events; /api/explain/NAME is all about one broker group"),
+        ("api/events", "the latest changes of its tables"),
+        ("api/history", "stored events and traffic (?since= and ?until= in milliseconds since 1970, ?latest=)"),
+        ("api/stream", "live events, as server-sent events; /api/explain/NAME describes one broker group"),
         ("rocketmq/nsaddr", "the addresses of all NameServers, for RocketMQ's clients and brokers"),
     ]
 

@@ -1,6 +1,6 @@
-// `/metrics`. Names that begin with rocketmq_namesrv_ are those of rocketmq-rust's NameServer for the same meaning, so that
-// its dashboards show our nodes, too; what only Hearsay has begins with hearsay_. There is no series for each topic, and
-// for each broker only when asked for, so that the page costs the same whatever the tables hold.
+// `/metrics`. Names that begin with rocketmq_namesrv_ are those of rocketmq-rust's NameServer for the same meaning; other
+// names begin with hearsay_. There is no series per topic. Unless http.brokerMetrics is set, only a few brokers with problems
+// have their own series, so the size of the page does not depend on the tables.
 
 import Basics
 import FailureDetector
@@ -17,6 +17,7 @@ extension HTTPShell {
         appendRequests(&text)
         appendLatency(&text)
         appendTables(&text)
+        appendBrokerProblems(&text)
         appendConnections(&text)
         appendAccess(&text)
         if let gossip = node.gossip {
@@ -28,14 +29,15 @@ extension HTTPShell {
 
     private func appendNode(_ text: inout MetricsText) {
         let readiness = ReadinessReport(node)
-        text.single("rocketmq_nameserver_up", .gauge, 1, "The NameServer is up.")
-        text.family("hearsay_build_info", .gauge, "The node and its software.")
+        text.single("rocketmq_nameserver_up", .gauge, 1, "Always 1 while the node runs.")
+        text.family("hearsay_build_info", .gauge, "Always 1. The labels give the node's name, version and commit.")
         text.sample(
             1,
             ["node": node.options.name, "version": node.options.software, "commit": node.options.commit ?? "unknown"])
         text.single(
-            "hearsay_ready", .gauge, readiness.isReady, "Whether clients should ask this node; /readyz says why not.")
-        text.family("hearsay_loop_lag_seconds", .histogram, "How late the event loop comes to what is due.")
+            "hearsay_ready", .gauge, readiness.isReady,
+            "1 if clients should use this node. If it is 0, /readyz gives the reason.")
+        text.family("hearsay_loop_lag_seconds", .histogram, "How late the event loop runs its timers.")
         text.histogram(lag.counts, bounds: LoopLag.bounds, sum: lag.total)
     }
 
@@ -55,38 +57,39 @@ extension HTTPShell {
             text.sample(count.succeeded, ["code": code, "result": "success"])
             text.sample(count.failed, ["code": code, "result": "error"])
         }
-        text.single("rocketmq_namesrv_route_request_total", .counter, counters.lookups, "Route requests.")
-        text.family("rocketmq_namesrv_route_errors_total", .counter, "Route requests that got no route, by cause.")
+        text.single("rocketmq_namesrv_route_request_total", .counter, counters.lookups, "Route lookups.")
+        text.family("rocketmq_namesrv_route_errors_total", .counter, "Route lookups that got no route, by cause.")
         text.sample(counters.lookupMisses, ["result": "not_found"])
         text.sample(counters.refusedLookups, ["result": "rejected"])
         text.family(
-            "rocketmq_namesrv_route_cache_events_total", .counter, "Routes answered from the cache and encoded anew.")
+            "rocketmq_namesrv_route_cache_events_total", .counter, "Hits and misses of the route cache.")
         text.sample(counters.cachedRoutes, ["result": "hit"])
         text.sample(counters.encodedRoutes, ["result": "miss"])
         text.single(
             "rocketmq_namesrv_broker_registrations_total", .counter, counters.registrations,
-            "Accepted registrations, heartbeats among them.")
+            "Accepted registrations, including heartbeats.")
         text.family(
-            "hearsay_registrations_total", .counter, "Accepted registrations that repeated the last one, and others.")
+            "hearsay_registrations_total", .counter,
+            "Accepted registrations, by whether they repeated the previous one or changed it.")
         text.sample(counters.heartbeats, ["kind": "repeated"])
         text.sample(counters.changedRegistrations, ["kind": "changed"])
         text.single(
             "hearsay_light_heartbeats_total", .counter, counters.lightHeartbeats,
-            "Signs of life without content: BROKER_HEARTBEAT and QUERY_DATA_VERSION.")
+            "Heartbeats without a registration: BROKER_HEARTBEAT and QUERY_DATA_VERSION.")
         text.single("hearsay_decoded_bodies_total", .counter, counters.decodedBodies, "Registration bodies parsed.")
     }
 
     private func appendLatency(_ text: inout MetricsText) {
         text.family(
             "rocketmq_namesrv_request_handler_latency", .histogram,
-            "From reading a request to its answer, in microseconds, by class.")
+            "Time from reading a request to answering it, in microseconds, by request class.")
         for kind in RequestKind.allCases {
             let (counts, sum) = node.hot.pointee.latency.figures(kind)
             text.histogram(counts, micros: RequestLatency.bounds, sum: sum, ("request_type", kind.label))
         }
         text.family(
             "rocketmq_namesrv_route_end_to_end_latency", .histogram,
-            "From reading a route request to handing its answer to the connection, in microseconds.")
+            "Time from reading a route lookup to passing its answer to the connection, in microseconds.")
         let (counts, sum) = node.hot.pointee.latency.figures(.routeRead)
         text.histogram(counts, micros: RequestLatency.bounds, sum: sum, ("result", "success"))
     }
@@ -100,33 +103,35 @@ extension HTTPShell {
             ($0.figures(now: now), $0.eventCounts, $0.troubles(at: wallTime))
         }
         text.single(
-            "rocketmq_namesrv_active_brokers", .gauge, figures.brokers, "Brokers heard first-hand, slaves among them.")
-        text.single("hearsay_groups", .gauge, figures.groups, "Broker groups heard first-hand.")
-        text.single("hearsay_topics", .gauge, figures.topics, "Topics heard first-hand.")
-        text.single("hearsay_clusters", .gauge, figures.clusters, "Clusters heard first-hand.")
+            "rocketmq_namesrv_active_brokers", .gauge, figures.brokers,
+            "Brokers registered first-hand with this node, including slaves.")
+        text.single("hearsay_groups", .gauge, figures.groups, "Broker groups registered first-hand.")
+        text.single("hearsay_topics", .gauge, figures.topics, "Topics registered first-hand.")
+        text.single("hearsay_clusters", .gauge, figures.clusters, "Broker clusters registered first-hand.")
         text.single(
-            "hearsay_learned_brokers", .gauge, figures.learned, "Brokers served although only other nodes hear them.")
+            "hearsay_learned_brokers", .gauge, figures.learned,
+            "Brokers in the routes that this node knows only from its peers.")
         text.single(
             "hearsay_protected_brokers", .gauge, figures.held,
-            "Brokers that are silent here for too long and kept because another node hears them.")
+            "Brokers whose timeout has passed at this node, and that stay because a peer receives their heartbeats.")
         text.single(
             "hearsay_longest_hold_seconds", .gauge, figures.longestHold,
-            "For how long the first of the protected brokers would be gone.")
+            "The longest time that a protected broker has been kept beyond its timeout.")
         text.single(
             "hearsay_aside_brokers", .gauge, figures.aside,
-            "Brokers left out of routes before their timeout, since no node gets an answer from them.")
+            "Brokers excluded from routes before their timeout, because no node gets an answer from them.")
         text.single(
             "hearsay_closing_brokers", .gauge, figures.closing,
-            "Brokers in doubt after a close or a refusal, kept while every node probes them.")
+            "Brokers whose connection closed or was refused, and that stay while the nodes probe them.")
         text.single(
             "hearsay_contested_brokers", .gauge, figures.contested,
-            "Broker names and ids that several brokers claim, so that clients are sent to one and to the other.")
+            "Pairs of broker name and id that several brokers use, so that the routes alternate between them.")
         text.single(
             "hearsay_masterless_groups", .gauge, troubles.masterless,
-            "Broker groups with topics to write to and without a master; those whose slave acts as master are none.")
+            "Broker groups that have writable topics but no master, and no slave that acts as master.")
         text.single(
             "hearsay_lost_brokers", .gauge, troubles.lost,
-            "Brokers that left without a goodbye within the last hour and have not come back.")
+            "Brokers that disappeared without unregistering in the last hour and have not returned.")
         let (drained, wiped) = node.inspectTables { ($0.drainedCount, $0.wipedBrokers.count) }
         text.single("hearsay_drained_brokers", .gauge, drained, "Broker groups that are marked as drained.")
         text.single("hearsay_wiped_brokers", .gauge, wiped, "Broker groups whose write permission is wiped.")
@@ -137,49 +142,78 @@ extension HTTPShell {
             "rocketmq_namesrv_route_cache_bytes", .gauge, figures.routeCacheBytes,
             "Bytes of encoded routes in the cache.")
         text.single(
-            "hearsay_route_cache_limit_bytes", .gauge, figures.routeCacheLimit, "Bytes that the cache may hold.")
+            "hearsay_route_cache_limit_bytes", .gauge, figures.routeCacheLimit, "The size limit of the route cache.")
         text.single("hearsay_key_value_bytes", .gauge, figures.keyValueBytes, "Bytes of the key-value configuration.")
         text.single(
             "hearsay_storage_failing", .gauge, node.keyValues?.trouble != nil || node.history?.isDiskFailing == true,
-            "Whether the disk takes no more, so that key-values cannot change; /readyz says why.")
+            "1 if the node cannot write to its disk. /readyz gives the error.")
         text.single(
             "hearsay_unsaved_key_values", .gauge, node.keyValues?.unsavedCount ?? 0,
-            "Changes of key-values by other nodes that are in force and not on disk yet.")
+            "Key-value changes from peers that are in effect but not yet written to disk.")
         text.family("hearsay_table_events_total", .counter, "Changes of the tables by kind.")
         for (kind, count) in events { text.sample(count, ["kind": kind.rawValue]) }
-        text.family("hearsay_evictions_total", .counter, "Brokers that left the tables, by cause.")
+        text.family("hearsay_evictions_total", .counter, "Brokers removed from the tables, by cause.")
         let causes: [TableEvent.Kind] = [.expired, .connectionClosed, .unregistered, .conflict]
         for (kind, count) in events where causes.contains(kind) { text.sample(count, ["cause": kind.rawValue]) }
+    }
+
+    /// The number of brokers that `hearsay_broker_problem` names for each problem. The alert rules name up to five.
+    private static let namedBrokerLimit = 10
+
+    private func appendBrokerProblems(_ text: inout MetricsText) {
+        typealias Broker = (name: String, id: Int64)
+        let wallTime = node.platform.wallTime
+        func named(_ brokers: [ReplicaIdentity]) -> [Broker] { brokers.map { ($0.name, $0.id) } }
+        let masterless = node.inspectTables { $0.masterlessGroups }.filter { $0.why == .lost }
+        let problems: [(String, [Broker])] = [
+            ("masterless", masterless.map { ($0.name, 0) }),
+            ("lost", named(node.inspectTables { $0.lostBrokers(at: wallTime) })),
+            ("excluded", named(node.inspectTables { $0.excludedBrokers })),
+            ("contested", node.inspectTables { $0.contestedBrokers }),
+            ("cut", named(node.inspectGossip { $0.cutOffBrokers } ?? [])),
+        ]
+        text.family(
+            "hearsay_broker_problem", .gauge,
+            "1 for a broker with a problem: masterless, lost, excluded, contested, or cut (only peers receive its heartbeats). At most 10 brokers per problem."
+        )
+        for (problem, brokers) in problems {
+            var shown: [Broker] = []
+            for broker in brokers.sorted(by: <) where shown.count < Self.namedBrokerLimit {
+                if let last = shown.last, last == broker { continue }
+                shown.append(broker)
+                text.sample(1, ["problem": problem, "broker": broker.name, "id": "\(broker.id)"])
+            }
+        }
     }
 
     private func appendConnections(_ text: inout MetricsText) {
         let counts = node.connectionCounts
         text.single(
             "rocketmq_namesrv_active_connections", .gauge, node.connectionCount,
-            "Connections of brokers, clients and tools.")
-        text.family("rocketmq_namesrv_connection_events_total", .counter, "Connections that came and went.")
+            "Open connections of brokers, clients and tools.")
+        text.family("rocketmq_namesrv_connection_events_total", .counter, "Connections accepted and closed.")
         text.sample(counts.accepted, ["event": "admitted"])
         text.sample(counts.endings.values.reduce(0, +), ["event": "closed"])
-        text.family("hearsay_connections_closed_total", .counter, "Connections that ended, by cause.")
+        text.family("hearsay_connections_closed_total", .counter, "Closed connections, by cause.")
         for ending in ConnectionCounts.Ending.allCases {
             text.sample(counts.endings[ending, default: 0], ["cause": ending.rawValue])
         }
         text.single(
             "hearsay_displaced_connections_total", .counter, counts.displaced,
-            "Connections closed to make room for others: limits.connections is reached.")
+            "Connections closed to make room for new ones, because limits.connections was reached.")
         let served = server.counters
-        text.family("hearsay_http_requests_total", .counter, "Answers of this port by status.")
+        text.family("hearsay_http_requests_total", .counter, "HTTP responses by status code.")
         for status in served.answers.keys.sorted(by: { $0.rawValue < $1.rawValue }) {
             text.sample(served.answers[status, default: 0], ["code": "\(status.rawValue)"])
         }
-        text.single("hearsay_http_connections", .gauge, server.openConnections, "Connections at this port.")
-        text.single("hearsay_http_event_streams", .gauge, server.openEventStreams, "Event streams among them.")
+        text.single("hearsay_http_connections", .gauge, server.openConnections, "Open HTTP connections.")
+        text.single("hearsay_http_event_streams", .gauge, server.openEventStreams, "Open HTTP event streams.")
         text.single(
             "hearsay_http_dropped_event_streams_total", .counter, served.droppedEventStreams,
-            "Event streams whose readers did not keep up.")
+            "Event streams closed because their readers were too slow.")
         text.single(
             "hearsay_http_displaced_connections_total", .counter, served.displacedConnections,
-            "Connections that came when all places were taken, so that another one had to go or they got 503.")
+            "HTTP connections that arrived at the connection limit, and displaced another one or got 503.")
     }
 
     // MARK: Gossip
@@ -187,48 +221,56 @@ extension HTTPShell {
     private func appendGossip(_ gossip: GossipShell, _ text: inout MetricsText) {
         let figures = gossip.core.pointee.figures(now: node.platform.now)
         let counters = gossip.core.pointee.counters
-        text.family("hearsay_gossip_info", .gauge, "How the node gossips.")
+        text.family("hearsay_gossip_info", .gauge, "Always 1. The labels give the gossip mode and the cluster label.")
         text.sample(1, ["mode": gossip.options.settings.mode.name, "label": gossip.options.settings.label])
-        text.family("hearsay_gossip_state", .gauge, "1 for the state that the node is in.")
+        text.family("hearsay_gossip_state", .gauge, "1 for the current state of the node, 0 for the others.")
         for state in NodeState.allCases { text.sample(figures.state == state, ["state": state.name]) }
         text.single(
             "hearsay_gossip_local_health", .gauge, figures.localHealth,
-            "0 is well, 8 is worst: exchanges that fail here.")
+            "A score that rises when this node's gossip exchanges fail: 0 is healthy, 8 is worst.")
         text.single(
             "hearsay_gossip_late_brokers", .gauge, figures.late,
-            "Brokers that have been silent here for unusually long.")
-        text.single("hearsay_gossip_tombstones", .gauge, figures.tombstones, "Goodbyes remembered.")
-        text.single("hearsay_gossip_exchanges_total", .counter, counters.exchanges, "Exchanges with peers completed.")
+            "Brokers whose heartbeat is overdue at this node.")
+        text.single(
+            "hearsay_gossip_tombstones", .gauge, figures.tombstones, "Broker unregistrations that the node remembers.")
+        text.single("hearsay_gossip_exchanges_total", .counter, counters.exchanges, "Completed gossip exchanges.")
         text.single(
             "hearsay_gossip_missed_exchanges_total", .counter, counters.missedExchanges,
-            "Exchanges that got no answer in time.")
+            "Gossip exchanges that timed out.")
         text.family("hearsay_gossip_frames_total", .counter, "Frames to and from peers.")
         text.sample(counters.framesSent, ["direction": "sent"])
         text.sample(counters.framesReceived, ["direction": "received"])
         text.family("hearsay_gossip_bytes_total", .counter, "Bytes of frames to and from peers.")
         text.sample(counters.bytesSent, ["direction": "sent"])
         text.sample(counters.bytesReceived, ["direction": "received"])
-        text.family("hearsay_gossip_refusals_total", .counter, "What was turned down, by kind.")
+        text.family(
+            "hearsay_gossip_refusals_total", .counter,
+            "Gossip frames, connections and operations that were refused, by kind.")
         text.sample(counters.malformedFrames, ["kind": "malformed_frame"])
         text.sample(counters.unsolicitedAnswers, ["kind": "unsolicited_answer"])
         text.sample(counters.refusedLinks, ["kind": "link"])
         text.sample(counters.refusedOperations, ["kind": "operation"])
         text.sample(counters.busyAnswers, ["kind": "busy"])
         text.single(
-            "hearsay_gossip_dropped_sends_total", .counter, gossip.droppedSends, "Sends to peers that did not read.")
+            "hearsay_gossip_dropped_sends_total", .counter, gossip.droppedSends,
+            "Gossip messages dropped because a peer did not read them.")
         text.single(
-            "hearsay_gossip_reconciliations_total", .counter, counters.reconciliations, "Differences worked out.")
-        text.single("hearsay_gossip_holds_total", .counter, counters.holds, "Removals put off.")
+            "hearsay_gossip_reconciliations_total", .counter, counters.reconciliations,
+            "Set reconciliations with peers.")
+        text.single(
+            "hearsay_gossip_holds_total", .counter, counters.holds,
+            "Broker removals postponed because a peer received a heartbeat.")
         appendExclusions(of: gossip.node, &text)
         text.single("hearsay_gossip_learned_total", .counter, counters.learned, "Registrations learned from peers.")
         text.single(
             "hearsay_gossip_operations_total", .counter, counters.operations,
-            "Operators' writes at other nodes taken over.")
+            "Administrative changes replicated from peers.")
         text.single(
-            "hearsay_gossip_stall_seconds_total", .counter, figures.stalled, "Time that this node's clock has lost.")
+            "hearsay_gossip_stall_seconds_total", .counter, figures.stalled,
+            "Time that this node's clock has lost in pauses.")
         text.single(
             "hearsay_gossip_uncounted_divergences_total", .counter, figures.uncountedDivergences,
-            "Divergences that found no room in the table.")
+            "Divergences not tracked because the table was full.")
     }
 
     /// How well the nodes tell the dead from the living.
@@ -236,18 +278,19 @@ extension HTTPShell {
         let (figures, counters) = node.inspectTables { ($0.detector.figures, $0.detector.counters) }
         text.single(
             "hearsay_spared_brokers", .gauge, figures.keptInOutage,
-            "Brokers that no node gets an answer from, left in the routes because so many hosts are silent.")
+            "Unreachable brokers that stay in the routes because many hosts are unreachable at once.")
         text.single(
             "hearsay_gossip_put_aside_total", .counter, counters.exclusions,
             "Brokers excluded from routes before their timeout.")
         text.single(
-            "hearsay_gossip_brought_back_total", .counter, counters.returns, "Of those, the ones that returned.")
+            "hearsay_gossip_brought_back_total", .counter, counters.returns,
+            "Excluded brokers that returned to the routes.")
         text.single(
             "hearsay_gossip_false_removals_total", .counter, counters.returnsWithoutHeartbeat,
-            "Of those, the ones that had lived all the while.")
+            "Excluded brokers that turned out to have been running all the time.")
         text.family(
             "hearsay_removal_delay_seconds", .histogram,
-            "From a silent broker's last sign of life to its removal from the routes.")
+            "Time from a broker's last heartbeat or probe answer to its removal from the routes.")
         var (counts, sum) = ([Int](repeating: 0, count: Self.delayBounds.count + 1), Duration.zero)
         for (values, count) in counters.removalDelays.counted {
             let delay = Duration.nanoseconds(values.upperBound)
@@ -263,24 +306,27 @@ extension HTTPShell {
     ]
 
     private func appendPeers(_ peers: [GossipFigures.Peer], _ text: inout MetricsText) {
-        text.family("hearsay_divergences", .gauge, "How this node's first-hand tables differ from a peer's, by kind.")
+        text.family(
+            "hearsay_divergences", .gauge, "Differences between the first-hand tables of this node and a peer, by kind."
+        )
         for peer in peers {
             for kind in DivergenceKind.allCases {
                 text.sample(peer.divergences[kind, default: 0], ["kind": kind.name, "peer": peer.name])
             }
         }
-        text.family("hearsay_gossip_peer_connected", .gauge, "Whether the peer takes part now.")
+        text.family("hearsay_gossip_peer_connected", .gauge, "1 if the peer is connected.")
         for peer in peers { text.sample(peer.isConnected, ["peer": peer.name]) }
-        text.family("hearsay_gossip_peer_ready", .gauge, "Whether the peer says that it is ready.")
+        text.family("hearsay_gossip_peer_ready", .gauge, "1 if the peer reports that it is ready.")
         for peer in peers { text.sample(peer.state == .ready, ["peer": peer.name]) }
-        text.family("hearsay_gossip_peer_exchanges_total", .counter, "Exchanges with the peer completed.")
+        text.family("hearsay_gossip_peer_exchanges_total", .counter, "Completed gossip exchanges with the peer.")
         for peer in peers { text.sample(peer.exchanges, ["peer": peer.name]) }
-        text.family("hearsay_gossip_peer_silence_seconds", .gauge, "Since the last exchange with the peer.")
+        text.family("hearsay_gossip_peer_silence_seconds", .gauge, "Time since the last exchange with the peer.")
         for peer in peers { if let time = peer.sinceExchange { text.sample(time, ["peer": peer.name]) } }
         text.family("hearsay_gossip_peer_round_trip_seconds", .gauge, "How long the last exchange with the peer took.")
         for peer in peers where peer.sinceExchange != nil { text.sample(peer.roundTrip, ["peer": peer.name]) }
         text.family(
-            "hearsay_gossip_peer_stall_seconds_total", .counter, "Time that the peer's clock has lost, as seen here.")
+            "hearsay_gossip_peer_stall_seconds_total", .counter,
+            "Time that the peer's clock has lost in pauses, as this node measures it.")
         for peer in peers { text.sample(peer.stalled, ["peer": peer.name]) }
     }
 
@@ -289,7 +335,7 @@ extension HTTPShell {
             "process_start_time_seconds", .gauge, Duration.milliseconds(startedAt.milliseconds),
             "When the node started, in seconds since 1970.")
         guard let figures = options.processFigures?() else { return }
-        text.single("process_resident_memory_bytes", .gauge, figures.residentBytes, "Memory of the process.")
-        text.single("process_cpu_seconds_total", .counter, figures.cpuTime, "Processor time of the process.")
+        text.single("process_resident_memory_bytes", .gauge, figures.residentBytes, "Resident memory of the process.")
+        text.single("process_cpu_seconds_total", .counter, figures.cpuTime, "CPU time of the process.")
     }
 }

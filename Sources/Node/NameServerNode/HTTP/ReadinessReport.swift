@@ -26,9 +26,11 @@ struct ReadinessReport {
         switch state {
         case .ready: nil
         case .warming:
-            Obstacle(word: state.name, text: "it has started and cannot know yet that it has heard of every broker")
-        case .isolated: Obstacle(word: state.name, text: "no peer answers and most brokers are silent: it is cut off")
-        case .draining: Obstacle(word: state.name, text: "it is about to stop")
+            Obstacle(word: state.name, text: "this node has just started, and brokers may still be registering")
+        case .isolated:
+            Obstacle(
+                word: state.name, text: "this node is cut off: no peer answers, and most brokers send no heartbeats")
+        case .draining: Obstacle(word: state.name, text: "this node is shutting down")
         }
     }
 
@@ -39,7 +41,7 @@ struct ReadinessReport {
             obstacles.append(
                 Obstacle(
                     word: "waitForService",
-                    text: "needWaitForService keeps it from answering routes for another "
+                    text: "needWaitForService delays route lookups for another "
                         + "\(rest.wholeMilliseconds) ms"))
         }
         if let known = node.knownBrokers, !known.awaited.isEmpty {
@@ -47,15 +49,17 @@ struct ReadinessReport {
             obstacles.append(
                 Obstacle(
                     word: NodeState.warming.name,
-                    text: "it has restarted and waits up to \(seconds) s for \(known.awaitedText) to register again"))
+                    text:
+                        "this node has restarted and waits up to \(seconds) s for \(known.awaitedText) to register again"
+                ))
         }
         if let state = node.inspectGossip({ $0.state }), var obstacle = Self.obstacle(in: state),
             !obstacles.contains(where: { $0.word == obstacle.word })
         {
             if let (sources, brokers) = node.inspectGossip({ $0.takeover }) ?? nil {
                 obstacle.text =
-                    "it has started and takes over what \(sources.joined(separator: " and ")) "
-                    + "\(sources.count == 1 ? "serves" : "serve"): \(brokers) brokers so far"
+                    "this node has just started and copies the routes of \(sources.joined(separator: " and ")): "
+                    + "\(brokers) brokers so far"
             }
             obstacles.append(obstacle)
         }
@@ -63,21 +67,22 @@ struct ReadinessReport {
             obstacles.append(
                 Obstacle(
                     word: "noBrokers",
-                    text: "brokers register with \(peers.joined(separator: ", ")) but none with this node: their "
-                        + "namesrvAddr lacks it, or they cannot reach it"))
+                    text: "brokers register with \(peers.joined(separator: ", ")) but none with this node: it is "
+                        + "missing from their namesrvAddr, or they cannot reach it"))
         }
         if node.inspectGossip({ $0.isShutOut(at: now) }) == true {
             warnings.append(
                 Obstacle(
                     word: "shutOut",
-                    text: "other nodes are up, and none takes part with it: hearsay status says what does not fit"))
+                    text: "other nodes are up, but none gossips with this node; hearsay status shows the reason"))
         }
         if let trouble = node.keyValues?.trouble {
             let count = node.keyValues?.unsavedCount ?? 0
-            let text = "key-values cannot be written, and \(count) changes of other nodes wait in memory: \(trouble)"
+            let unsaved = count == 0 ? "" : ", and \(count) changes of other nodes wait in memory"
+            let text = "key-values cannot be written to disk, so changes are refused\(unsaved): \(trouble)"
             warnings.append(Obstacle(word: "storage", text: text))
         } else if let trouble = node.history?.trouble, node.history?.isDiskFailing == true {
-            warnings.append(Obstacle(word: "storage", text: "its disk takes no more: \(trouble)"))
+            warnings.append(Obstacle(word: "storage", text: "the event history cannot be written to disk: \(trouble)"))
         }
     }
 

@@ -29,13 +29,21 @@ final class HistoryKeeper {
     /// How long the end of the node waits for the last write.
     private static let longestClose = Duration.seconds(1)
 
+    /// The time between two checks for problems, and so the precision of their events.
+    private static let checkInterval = Duration.seconds(1)
+    /// A check that is later than this shows that the node was paused. Every pause above the clients' timeout of 3 s does.
+    private static let pauseLimit = Duration.seconds(2)
+
     private(set) var log: HistoryLog
     /// Why the file cannot be written; nil while it can.
     private(set) var trouble: PlatformError?
 
     private unowned let node: NameServerNode
     private let path: String?
-    private var limiter = LogLimiter()
+    /// How many events of each kind there were since the last check.
+    private var counts: [String: Int] = [:]
+    private var problems: ProblemWatch
+    private var nextCheck = Instant.zero
     private var unwritten: [UInt8] = []
     private var fileBytes = 0
     /// Whether the file must be replaced: it is not there, or holds what is no history.
@@ -46,6 +54,7 @@ final class HistoryKeeper {
     private var sampled = (at: Instant.zero, lookups: 0, registrations: 0)
     private lazy var writeTimer = node.platform.makeTimer { [weak self] in self?.write() }
     private lazy var sampleTimer = node.platform.makeTimer { [weak self] in self?.sample() }
+    private lazy var checkTimer = node.platform.makeTimer { [weak self] in self?.check() }
     private lazy var closeTimer = node.platform.makeTimer { [weak self] in self?.closed() }
 
     /// Goes on from what the file holds. One that cannot be read is no reason not to start.
@@ -54,13 +63,21 @@ final class HistoryKeeper {
         path = options.path
         // What is wrong with the disk is told when it is written to.
         let content = path.flatMap { try? node.platform.files.read($0, limit: Self.fileLimit + HistoryLog.byteLimit) }
-        log = HistoryLog(reading: content ?? [])
+        let log = HistoryLog(reading: content ?? [])
+        self.log = log
         fileBytes = content?.count ?? 0
         isUnfit = content == nil || log.bytes.count != fileBytes
+        problems = ProblemWatch(continuing: log, at: node.platform.now)
     }
 
     func start() {
-        add("started", "this node has started: \(node.options.software)")
+        if let last = log.last, last.kind != "stopped" {
+            let text =
+                "this node ended without a shutdown (crash, kill or power loss), at this time or up to 30 s later"
+            append("crashed", "", "", text, at: last.time)
+        }
+        add(HistoryEntry(kind: "started", text: "this node has started: \(node.options.software)"))
+        scheduleCheck()
         sampled.at = node.platform.now
         sampleTimer.start(at: sampled.at + Self.sampleInterval)
     }
@@ -68,7 +85,9 @@ final class HistoryKeeper {
     /// Writes what has not been written, and calls back in any case.
     func close(completion: @escaping () -> Void) {
         sampleTimer.cancel()
-        add("stopped", "this node has stopped")
+        checkTimer.cancel()
+        recordOmissions()
+        add(HistoryEntry(kind: "stopped", text: "this node has stopped"))
         guard path != nil, trouble == nil else { return completion() }
         onClosed = completion
         closeTimer.start(at: node.platform.now + Self.longestClose)
@@ -86,21 +105,66 @@ final class HistoryKeeper {
     // MARK: What happens
 
     func add(_ event: TableEvent) {
-        add(event.kind.rawValue, event.text, event.broker?.name ?? "", event.broker.map { "\($0.id)" } ?? "")
+        problems.take(event)
+        let topic = HistoryEntry.Topic(broker: event.broker?.name ?? "", id: event.broker?.id)
+        add(HistoryEntry(kind: event.kind.rawValue, topic: topic, text: event.text))
     }
 
     func add(_ event: GossipEvent) {
-        add(event.kind.rawValue, event.text, event.replica?.name ?? "", event.replica.map { "\($0.id)" } ?? "")
+        let topic = HistoryEntry.Topic(
+            cause: event.divergence?.name ?? "", broker: event.replica?.name ?? "", id: event.replica?.id,
+            subject: event.peer ?? "")
+        add(HistoryEntry(kind: event.kind.rawValue, topic: topic, text: event.text))
     }
 
-    private func add(_ kind: String, _ text: String, _ broker: String = "", _ id: String = "") {
-        let (passes, suppressed) = limiter.admit(kind, now: node.platform.now)
-        if suppressed > 0 { append(kind, "", "", "\(suppressed) more of the same were left out") }
-        if passes { append(kind, broker, id, text) }
+    private func add(_ entry: HistoryEntry, at time: WallTime? = nil) {
+        let count = counts[entry.kind, default: 0] + 1
+        counts[entry.kind] = count
+        guard count <= Self.limit(of: entry.kind) else { return }
+        append(entry.kind, entry.topic.broker, entry.topic.detail, entry.text, at: time)
     }
 
-    private func append(_ kind: String, _ subject: String, _ detail: String, _ text: String) {
-        let line = log.add(kind, subject, detail, text, at: node.platform.wallTime)
+    /// How many events of a kind are recorded between two checks, so that a flood does not displace the whole history. One
+    /// network failure changes the state of many brokers at once; other events are as frequent as a client makes them.
+    private static func limit(of kind: String) -> Int {
+        switch kind {
+        case "refused", "conflict", "reregistered", "lateUnregister", "keyValueChanged", "propertiesChanged",
+            "topicDeleted", "topicRegistered":
+            50
+        default: 1_000
+        }
+    }
+
+    private func recordOmissions() {
+        for (kind, count) in counts.sorted(by: { $0.key < $1.key }) where count > Self.limit(of: kind) {
+            append(kind, "", "", "\(count - Self.limit(of: kind)) more events of kind \(kind) were not recorded")
+        }
+        counts.removeAll(keepingCapacity: true)
+    }
+
+    private func scheduleCheck() {
+        nextCheck = node.platform.now + Self.checkInterval
+        checkTimer.start(at: nextCheck)
+    }
+
+    private func check() {
+        let delay = node.platform.now - nextCheck
+        recordOmissions()
+        if delay > Self.pauseLimit {
+            // The brokers seem silent until the sockets have been read, so they are checked the next time.
+            let start = WallTime(milliseconds: node.platform.wallTime.milliseconds - delay.wholeMilliseconds)
+            let pause = NodeProblem.nodeHung.entry("this node is paused, and answers no requests")
+            add(pause, at: start)
+            let text = "this node runs again after a pause of \(delay.wholeMilliseconds / 1_000) s"
+            add(HistoryEntry(kind: NodeProblem.ended, topic: pause.topic, text: text))
+        } else if node.shutdownPhase == .running {
+            for entry in problems.changes(at: node) { add(entry) }
+        }
+        scheduleCheck()
+    }
+
+    private func append(_ kind: String, _ subject: String, _ detail: String, _ text: String, at time: WallTime? = nil) {
+        let line = log.add(kind, subject, detail, text, at: time ?? node.platform.wallTime)
         guard path != nil else { return }
         unwritten += line
         if unwritten.count > HistoryLog.byteLimit { (unwritten, isUnfit) = ([], true) }
@@ -163,11 +227,11 @@ final class HistoryKeeper {
 extension NodeLog {
     fileprivate func historyNotWritten(_ error: PlatformError) {
         logger.warning(
-            "the history cannot be written, and lasts as long as this process",
+            "cannot write the event history to disk; it is kept in memory until the disk is writable again",
             metadata: ["event": "history", "error": "\(error)"])
     }
 
     fileprivate func historyWritten() {
-        logger.notice("the history is written again", metadata: ["event": "history"])
+        logger.notice("the event history is written to disk again", metadata: ["event": "history"])
     }
 }

@@ -3,6 +3,7 @@
 //     1766458364123 ⇥ connectionClosed ⇥ broker-a ⇥ 0 ⇥ broker-a:0 at 10.0.0.1:10911 removed: its connection closed
 //     1766458390000 ⇥ traffic ⇥ 5120 ⇥ 48 ⇥ 30000              lookups and registrations within so many milliseconds
 //
+// `HistoryEntry.Topic.detail` describes the fourth column of an event.
 // The time is in milliseconds since 1970. Memory holds what the file does, so nothing reads the file but the next start.
 
 import Basics
@@ -106,6 +107,22 @@ struct HistoryLog {
 
     // MARK: Questions
 
+    /// The time and kind of the last line; nil if there is none.
+    var last: (time: WallTime, kind: String)? {
+        marks.indices.last.map { (WallTime(milliseconds: marks[$0].time), columns(of: $0)[1]) }
+    }
+
+    /// The events whose kind starts with one of the prefixes, the oldest first. Only those are decoded.
+    func entries(ofKindsStartingWith prefixes: [String]) -> [HistoryEntry] {
+        marks.indices.compactMap { index in
+            guard !marks[index].isTraffic,
+                let tab = bytes[Int(marks[index].start)...].firstIndex(of: UInt8(ascii: "\t")),
+                prefixes.contains(where: { bytes[(tab + 1)...].starts(with: $0.utf8) })
+            else { return nil }
+            return HistoryEntry(columns: columns(of: index))
+        }
+    }
+
     /// What is asked for.
     struct Question {
         /// Nothing older, in milliseconds since 1970.
@@ -142,13 +159,15 @@ struct HistoryLog {
             question.latest > 0
             ? events.suffix(min(question.latest, Self.answerLimit)) : events.prefix(Self.answerLimit)
         json.member("events", told) { json, index in
-            let columns = columns(of: index)
+            let entry = HistoryEntry(columns: columns(of: index))
             json.object { json in
                 json.member("wallMillis", marks[index].time)
-                json.member("kind", columns[1])
-                json.member("broker", columns[2].isEmpty ? nil : columns[2])
-                json.member("id", Int64(columns[3]))
-                json.member("text", columns[4])
+                json.member("kind", entry.kind)
+                json.member("broker", entry.topic.broker.isEmpty ? nil : entry.topic.broker)
+                json.member("id", entry.topic.id)
+                json.member("text", entry.text)
+                json.member("cause", entry.topic.cause.isEmpty ? nil : entry.topic.cause)
+                json.member("subject", entry.topic.subject.isEmpty ? nil : entry.topic.subject)
             }
         }
         let hasMore = question.latest == 0 && told.count < events.count

@@ -6,19 +6,19 @@ import TerminalText
 /// `hearsay clients`: who asks for which topics.
 struct ClientsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "clients", abstract: "Show who asks for which topics, and which topics nobody asks for.",
+        commandName: "clients", abstract: "Show which clients look up which topics, and which topics are unused.",
         discussion: """
-            Merges the route lookups of the last hour at all nodes. A client can go on asking for a topic that it no longer \
-            uses, and a producer that names its queues may never ask.
+            Merges the route lookups of the last hour from all nodes. A client can keep looking up a topic that it no longer \
+            uses, and a producer that selects its queues by name may never look one up.
 
-            Exits with 0 when the report is complete; with 1 when a node does not tell, or has reached its limit; with 2 for \
-            wrong usage, or when no node tells.
+            Exits with 0 if the report is complete. Exits with 1 if a node does not report its clients or has reached its \
+            limit. Exits with 2 for wrong usage, or if no node reports.
 
               hearsay clients --config cluster.yaml
               hearsay clients --topic Orders --json
             """)
 
-    @Option(help: "Only those who ask for this topic.") var topic: String?
+    @Option(help: "Show only the clients that look up this topic.") var topic: String?
     @OptionGroup var admin: AdminOptions
 
     func run() throws {

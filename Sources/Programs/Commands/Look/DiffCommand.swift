@@ -7,16 +7,17 @@ import Platform
 /// `hearsay diff`: who lacks what, since when, and what to do.
 struct DiffCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "diff", abstract: "Say in what the nodes of a cluster differ, since when, and what to do.",
+        commandName: "diff", abstract: "Show how the nodes of a cluster differ, since when, and what to do.",
         discussion: """
-            Compares what the nodes list (brokers, addresses, topics, queues, permissions, ORDER_TOPIC_CONFIG) and adds what \
-            their gossip reports. It works with Apache's NameServers, with ours, with gossip and without. What differs is read \
-            again twice before it is reported, so that a heartbeat under way is no difference.
+            Compares the brokers, addresses, topics, queues, permissions and key-values of all nodes, and adds the divergences \
+            that gossip reports. It also works without gossip and with Apache's NameServers; of their key-values, only \
+            ORDER_TOPIC_CONFIG is compared. A difference is reported only if it is found in three readings, so a registration \
+            in progress does not count.
 
-            HERE are the nodes that have it, THERE those that lack it or say otherwise.
+            Each row is one cause. HERE lists the nodes that have the item; THERE lists those that lack it or have another value.
 
-            Exits with 0 when the nodes agree; with 1 when they differ, one does not answer or not everything could be \
-            compared; with 2 for wrong usage, or when no node answers.
+            Exits with 0 if the nodes agree. Exits with 1 if they differ, a node does not answer, or not everything could be \
+            compared. Exits with 2 for wrong usage, or if no node answers.
 
               hearsay diff --config cluster.yaml
               hearsay diff --namesrv '10.0.0.1:9876;10.0.0.2:9876' --topics Orders,Payments --json
@@ -25,9 +26,10 @@ struct DiffCommand: ParsableCommand {
     @OptionGroup var nameServers: NameServerOptions
     @Option(parsing: .list, help: "Topics whose routes are compared: all, none, or names separated by commas.")
     var topics = "all"
-    @Option(help: "With --topics all: compare at most so many. Default: all.") var topicLimit: Int?
-    @Option(help: "Time between two readings of what differs.") var settle = TimeArgument(.seconds(2))
+    @Option(help: "With --topics all, the maximum number of topics to compare. Default: no limit.") var topicLimit: Int?
+    @Option(help: "Time between two readings.") var settle = TimeArgument(.seconds(2))
     @Option(help: "How long to wait for a node.") var timeout = TimeArgument(.seconds(3))
+    @Flag(help: "Print one row per difference, instead of one per cause.") var all = false
     @Flag(help: "Print JSON.") var json = false
 
     func run() throws {
@@ -42,7 +44,8 @@ struct DiffCommand: ParsableCommand {
         if json {
             printJSON(report)
         } else {
-            let table = DifferenceTable(width: Terminal()?.size.columns, colour: Colours.areWanted)
+            var table = DifferenceTable(width: Terminal()?.size.columns, colour: Colours.areWanted)
+            table.listsAll = all
             for line in table.lines(report) { printLine(line) }
         }
         if report.exitStatus != 0 { throw ExitCode(report.exitStatus) }

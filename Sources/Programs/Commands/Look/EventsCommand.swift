@@ -6,65 +6,121 @@ import Glibc
 import Platform
 import TerminalText
 
-/// `hearsay events`: what happened, as the nodes remember it.
+/// `hearsay events`: the event history of all nodes.
 struct EventsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "events", abstract: "Say what happened in a cluster, also before anybody looked.",
+        commandName: "events", abstract: "Show the event history of a cluster.",
         discussion: """
-            Every node remembers its last events, some ten thousand of them, beside its key-values; this asks all nodes and puts \
-            them in order. Times are those of this machine's time zone (TZ).
+            Every node stores about 10,000 events next to its key-values. This command merges them and prints one line per \
+            cause. Each problem that hearsay status shows has an event when it begins and one when it ends.
 
-            Exits with 0 when every node tells its events; with 1 when some does not; with 2 for wrong usage, or when none does.
+            A time is an age (90m, 8h), a time of day (03:00, 03:12:44) or a date (2026-12-23, '2026-12-23 03:00'), in the \
+            time zone of this host (TZ).
 
-              hearsay events --since 3h
+            Exits with 0 if every node returns its events, and with 1 if one does not. Exits with 2 for wrong usage, or if no \
+            node does.
+
+              hearsay events --since 02:50 --until 03:20
               hearsay events broker-a --since 1d --until 20h
+              hearsay events --node ns-2 --follow
             """)
 
-    @Argument(help: "Only what is about this broker: its name, or name:id for one replica.") var broker: String?
+    @Argument(help: "Show only the events about this broker: its name, or name:id for one replica.") var broker: String?
     @OptionGroup var nameServers: NameServerOptions
-    @Option(help: "How long ago to begin.") var since = TimeArgument(.seconds(3_600))
-    @Option(help: "How long ago to end.") var until = TimeArgument(.zero)
+    @Option(help: "Show only the events at this node and about it.") var node: String?
+    @Option(help: "The start of the period. Default: one hour before its end.") var since: MomentArgument?
+    @Option(help: "The end of the period. Default: now.") var until: MomentArgument?
+    @Flag(help: "Keep printing new events, until Ctrl-C.") var follow = false
+    @Flag(help: "Print one line per event, instead of one per cause.") var all = false
     @Option(help: "How long to wait for a node.") var timeout = TimeArgument(.seconds(3))
-    @Flag(help: "Print JSON.") var json = false
+    @Flag(help: "Print JSON. With --follow, print one object per event.") var json = false
 
     func run() throws {
-        guard until.duration < since.duration else { throw failUsage("--until must be less long ago than --since") }
+        guard !follow || until == nil else { throw failUsage("--follow cannot be combined with --until") }
         let run = try SurveyRun(nodes: [], nameServers, timeout: timeout)
-        let now = run.loop.wallTime.milliseconds
-        var history = run.history(
-            of: try nameServers.cluster().nodes,
-            since: WallTime(milliseconds: now - since.duration.wholeMilliseconds),
-            // The nodes' clocks may be a little ahead.
-            until: WallTime(milliseconds: until.duration == .zero ? .max : now - until.duration.wholeMilliseconds))
-        if let broker {
-            history.events.removeAll { event in
-                guard let name = event.broker else { return true }
-                return name != broker && event.id.map { "\(name):\($0)" } != broker
+        let (start, end) = try period(now: run.loop.wallTime.milliseconds)
+        let survey = run.history(
+            of: try nameServers.cluster().nodes, since: WallTime(milliseconds: start),
+            until: WallTime(milliseconds: end))
+        if follow { return try stream(survey, on: run.loop) }
+        let history = selection(of: run.result { _, finish in survey.start(completion: finish) })
+        try checkNode(in: history)
+        if let broker, history.events.isEmpty { try checkKnown(broker) }
+        let output = EventOutput(nodes: history.nodeNames, listsAll: all, isJSON: json)
+        if json {
+            printJSON(history)
+        } else if history.events.isEmpty, !history.isBlind {
+            printLine("no events were recorded in this period")
+        } else {
+            output.print(history.namedEvents)
+        }
+        output.report(silent: history.silent)
+        if !history.silent.isEmpty { throw ExitCode(history.isBlind ? 2 : 1) }
+    }
+
+    /// Prints the past events, then new ones until a signal arrives.
+    private func stream(_ survey: HistorySurvey, on loop: EventLoop) throws {
+        var output: EventOutput?
+        var failure: (any Error)?
+        var isStopped = false
+        var timer: (any PlatformTimer)?
+        func stop() {
+            isStopped = true
+            loop.stop()
+        }
+        func take(_ history: ClusterHistory) throws {
+            if let output { return output.follow(history) }
+            try checkNode(in: history)
+            output = EventOutput(nodes: history.nodeNames, listsAll: all, isJSON: json)
+            output?.print(history.namedEvents)
+            output?.report(silent: history.silent)
+            if history.isBlind { throw ExitCode(2) }
+        }
+        timer = loop.makeTimer {
+            survey.next { history in
+                guard !isStopped else { return }
+                do {
+                    try take(selection(of: history))
+                    timer?.start(at: loop.now + .seconds(1))
+                } catch {
+                    failure = error
+                    stop()
+                }
             }
-            if history.events.isEmpty { try checkKnown(broker) }
         }
-        if json { printJSON(history) } else { printLines(history) }
-        for (node, reason) in history.silent.sorted(by: { $0.key < $1.key }) {
-            printError("hearsay: \(node) tells no events: \(reason)")
-        }
-        if !history.silent.isEmpty { throw ExitCode(history.silent.count == history.nodeCount ? 2 : 1) }
+        for signal in [SIGINT, SIGTERM, SIGHUP] { loop.onSignal(signal) { stop() } }
+        timer?.start(at: loop.now)
+        loop.run()
+        output?.flush()
+        if let failure { throw failure }
+    }
+
+    /// A node that was given by its address and does not answer may have any name.
+    private func checkNode(in history: ClusterHistory) throws {
+        guard let node, !history.hasNode(node), history.silent.isEmpty || nameServers.clusterFile != nil else { return }
+        throw failUsage("there is no node '\(node)'; the nodes are \(enumeration(history.nodeNames))")
+    }
+
+    /// The start and the end in milliseconds since 1970.
+    private func period(now: Int64) throws -> (start: Int64, end: Int64) {
+        let start = since?.milliseconds(now: now)
+        // In `--since 23:00 --until 01:00`, the end is the first such time after the start.
+        let end = until?.milliseconds(now: now, after: since?.isAge == false ? start : nil) ?? now
+        guard (start ?? .min) < end else { throw failUsage("--since must be in the past, and earlier than --until") }
+        // The nodes' clocks may be a little ahead.
+        return (start ?? end - 3_600_000, end == now ? .max : end)
+    }
+
+    private func selection(of history: ClusterHistory) -> ClusterHistory {
+        var history = history
+        if let broker { history.keep(broker: broker) }
+        if let node { history.keep(node: node) }
+        return history
     }
 
     /// A name without events may be a quiet broker, or no broker at all.
     private func checkKnown(_ broker: String) throws {
         try AdminOptions(nameServers, timeout: timeout).checkKnown(String(broker.prefix { $0 != ":" }), as: .broker)
-    }
-
-    private func printLines(_ history: ClusterHistory) {
-        if history.events.isEmpty, history.silent.count < history.nodeCount {
-            return printLine("nothing happened in that time, as far as the nodes remember")
-        }
-        let width = history.events.map { $0.nodes.joined(separator: ",").count }.max() ?? 0
-        for event in history.events {
-            let nodes = event.nodes.joined(separator: ",")
-            let padding = String(repeating: " ", count: width - nodes.count)
-            printLine(printable("\(localTime(event.wallMillis))  \(nodes)\(padding)  \(event.text)"))
-        }
     }
 }
 

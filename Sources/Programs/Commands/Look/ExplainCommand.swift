@@ -7,14 +7,14 @@ import Platform
 /// `hearsay explain BROKER`: why each node serves a broker, or does not.
 struct ExplainCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "explain", abstract: "Say why each node sends clients to a broker, or does not.",
+        commandName: "explain", abstract: "Explain why a broker is or is not in the routes of each node.",
         discussion: """
-            Per node: heard by itself and how long ago; kept because which peer hears it and until when; learned from whom; \
-            dropped when and why. NameServers of Apache only say whether they list it.
+            For each node, shows the broker's last heartbeat, the peer that protects it or from which it was learned, or when \
+            and why it was removed. Apache's NameServers report only whether they list the broker.
 
-            Exits with 0 when every node serves the broker; with 1 when some does not, or does not answer; with 2 for wrong \
-            usage, or when no node serves it. With --topic: 0 when every node has a writable queue, 1 when one has not, 2 \
-            when no node tells.
+            Exits with 0 if every node serves the broker. Exits with 1 if a node does not serve it or does not answer. Exits \
+            with 2 for wrong usage, or if no node serves it. With --topic: 0 if every node has a writable queue, 1 if a node \
+            has none, and 2 if no node can explain the topic.
 
               hearsay explain broker-a --config cluster.yaml
               hearsay explain broker-a:1 --namesrv 10.0.0.1:9876,10.0.0.2:9876
@@ -22,13 +22,15 @@ struct ExplainCommand: ParsableCommand {
             """)
 
     @Argument(help: "A broker's name, or name:id for one replica.") var broker: String
-    @Flag(help: "The name is a topic's: say why it has no route, or no writable queue.") var topic = false
+    @Flag(help: "Treat the name as a topic, and explain why it has no route or no writable queue.") var topic = false
     @OptionGroup var nameServers: NameServerOptions
     @Option(help: "How long to wait for a node.") var timeout = TimeArgument(.seconds(3))
     @Flag(help: "Print JSON.") var json = false
 
     func run() throws {
-        guard !broker.isEmpty, broker.utf8.count <= 1_024 else { throw failUsage("a broker has 1 to 1024 bytes") }
+        guard !broker.isEmpty, broker.utf8.count <= 1_024 else {
+            throw failUsage("the broker name must have 1 to 1024 bytes")
+        }
         if topic { return try explainTopic() }
         let run = try SurveyRun(nodes: try nameServers.cluster().nodes, nameServers, timeout: timeout)
         let explanation = run.result { survey, finish in

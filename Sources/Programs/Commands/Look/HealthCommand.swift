@@ -7,10 +7,11 @@ struct HealthCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "health", abstract: "Check that the node on this host is alive; for container health checks.",
         discussion: """
-            Finds the nodes that this user runs here, connects to each, and waits until the node closes the connection in \
-            turn. No request is sent, so this works with any port, TLS mode and access rule. For readiness, ask /readyz.
+            Finds the nodes that the current user runs on this host. Connects to each, closes its own side, and waits for the \
+            node to close the other. No request is sent, so this works with any port, TLS mode and access rule. For \
+            readiness, use /readyz.
 
-            Exits with 0 when all are alive, and with 1 when one is not or none runs.
+            Exits with 0 if all nodes are alive. Exits with 1 if one is not, or if no node is running.
             """)
 
     @Option(name: [.customShort("n"), .long], parsing: .list, help: "Check these nodes instead: host or host:port.")
@@ -54,7 +55,7 @@ struct HealthCommand: ParsableCommand {
             var wanted = pollfd(fd: descriptor, events: Int16(event), revents: 0)
             return poll(&wanted, 1, milliseconds) == 1
         }
-        let late = "no reaction within \(milliseconds) ms"
+        let late = "no response within \(milliseconds) ms"
         guard connect(descriptor, target.ai_addr, target.ai_addrlen) == 0 || errno == EINPROGRESS else {
             return String(cString: strerror(errno))
         }

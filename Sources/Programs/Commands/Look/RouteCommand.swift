@@ -15,9 +15,10 @@ struct RouteCommand: ParsableCommand {
         commandName: "route",
         abstract: "Show the route of a topic: its brokers and queues.",
         discussion: """
-            Exits with 0 when there is a route; with 1 when the topic has none, or with --all-nodes when NameServers \
-            disagree; with 2 for wrong usage; with 3 when no NameServer answers. Where there is no route or no writable \
-            queue, Hearsay's nodes tell the cause.
+            If the topic has no route or no writable queue, Hearsay's nodes report the cause.
+
+            Exits with 0 if there is a route. Exits with 1 if there is none, or with --all-nodes if the NameServers disagree. \
+            Exits with 2 for wrong usage, and with 3 if no NameServer answers.
 
               hearsay route Orders --namesrv 10.0.0.1:9876,10.0.0.2:9876
               hearsay route Orders --config cluster.yaml --all-nodes
@@ -25,8 +26,8 @@ struct RouteCommand: ParsableCommand {
 
     @Argument(help: "The topic.") var topic: String
     @OptionGroup var nameServers: NameServerOptions
-    @Flag(help: "List the queues that producers write to and consumers read from, too.") var queues = false
-    @Flag(help: "Ask every NameServer, and say who differs.") var allNodes = false
+    @Flag(help: "Also list the queues that producers write to and consumers read from.") var queues = false
+    @Flag(help: "Ask every NameServer, and show which ones differ.") var allNodes = false
     @Option(help: "Show the route as the clients of this address view get it.") var view: String?
     @Option(help: "How long to wait for one NameServer.") var timeout = TimeArgument(.seconds(3))
     @Flag(help: "Print JSON.") var json = false
@@ -39,7 +40,7 @@ struct RouteCommand: ParsableCommand {
         options.nameServerTimeout = timeout.duration
         options.connectTimeout = timeout.duration
         options.sign = try nameServers.signing.signer()
-        guard view == nil || !allNodes else { throw failUsage("--view and --all-nodes exclude each other") }
+        guard view == nil || !allNodes else { throw failUsage("--view cannot be combined with --all-nodes") }
         var printer = RoutePrinter(topic: topic, listsQueues: queues, isJSON: json)
         let admin = AdminOptions(nameServers, timeout: timeout)
         let status: Int32

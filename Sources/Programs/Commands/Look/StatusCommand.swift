@@ -9,16 +9,15 @@ import Platform
 struct StatusCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "status",
-        abstract: "Show all nodes of a cluster: state, peers, agreement, brokers and their ages.",
+        abstract: "Show the nodes, peers and brokers of a cluster, and what is wrong.",
         discussion: """
-            Asks every node at the same time. NameServers of Apache take part: they tell which brokers they list, but no \
-            ages.
+            Asks all nodes at the same time. It also works with Apache's NameServers, which list their brokers but report no \
+            heartbeat times.
 
-            What is wrong stands on top: a node that is down, hangs, cannot write or does not fit in; a broker group without a \
-            master; a broker that no node hears.
+            Below the tables, each problem has one line per cause and says what to do. The last line is the verdict.
 
-            Exits with 0 when all nodes answer and agree; with 1 when one does not answer or they differ, with --strict also for \
-            every other problem; with 2 for wrong usage, or when no node answers.
+            Exits with 0 if all nodes answer and agree. Exits with 1 if a node does not answer or the nodes differ, and with \
+            --strict also for any other problem. Exits with 2 for wrong usage, or if no node answers.
 
               hearsay status --config cluster.yaml
               hearsay status --watch
@@ -27,14 +26,14 @@ struct StatusCommand: ParsableCommand {
 
     @OptionGroup var nameServers: NameServerOptions
     @Option(help: "How long to wait for a node.") var timeout = TimeArgument(.seconds(3))
-    @Flag(help: "Exit with 1 for every problem, also where all nodes answer and agree.") var strict = false
-    @Flag(help: "Show it live, until Ctrl-C.") var watch = false
+    @Flag(help: "Exit with 1 for any problem, even if all nodes answer and agree.") var strict = false
+    @Flag(help: "Update the screen every second, until Ctrl-C.") var watch = false
     @Flag(help: "Print JSON.") var json = false
 
     func run() throws {
         let (cluster, nodes) = try nameServers.cluster()
         if watch {
-            guard !json, !strict else { throw failUsage("--watch goes with neither --json nor --strict") }
+            guard !json, !strict else { throw failUsage("--watch cannot be combined with --json or --strict") }
             return try StatusWatch(cluster, nodes, nameServers).run()
         }
         let survey = try SurveyRun(nodes: nodes, nameServers, timeout: timeout)
@@ -42,11 +41,10 @@ struct StatusCommand: ParsableCommand {
         if json {
             printJSON(status)
         } else {
-            for line in status.lines(colour: Colours.areWanted, width: Terminal()?.size.columns ?? .max) {
+            let pages = try nameServers.pages(of: Set(status.nodes.filter(\.isUp).map(\.name)))
+            for line in status.lines(colour: Colours.areWanted, width: Terminal()?.size.columns ?? 80, notes: pages) {
                 printLine(line)
             }
-            let answering = Set(status.nodes.filter(\.isUp).map(\.name))
-            for page in try nameServers.pages(of: answering) { printLine(page) }
         }
         let exitStatus = strict ? status.strictExitStatus : status.exitStatus
         if exitStatus != 0 { throw ExitCode(exitStatus) }
@@ -63,7 +61,7 @@ extension NameServerOptions {
         return nodes.compactMap { node in
             guard let http = node.http else { return nil }
             return
-                "\(node.name) answers http://\(http.isEveryAddress ? Address(host: node.listen.host, port: http.port) : http)/"
+                "web console of \(node.name): http://\(http.isEveryAddress ? Address(host: node.listen.host, port: http.port) : http)/"
         }
     }
 
@@ -103,10 +101,9 @@ struct SurveyRun {
         survey = ClusterSurvey(platform: platform, nodes: nodes, options: options)
     }
 
-    /// What the nodes remember of a time.
-    func history(of nodes: [(name: String, address: Address)], since: WallTime, until: WallTime) -> ClusterHistory {
-        let history = HistorySurvey(platform: platform, nodes: nodes, since: since, until: until, options: options)
-        return result { _, finish in history.start(completion: finish) }
+    /// A survey of the nodes' events in a period, on this loop.
+    func history(of nodes: [(name: String, address: Address)], since: WallTime, until: WallTime) -> HistorySurvey {
+        HistorySurvey(platform: platform, nodes: nodes, since: since, until: until, options: options)
     }
 
     /// Time between two readings of nodes that differ, and how often they are read at the most: what is on its way from a broker

@@ -19,7 +19,7 @@ struct StatusWatch {
         poller = ClusterPoller(
             platform: try nameServers.tls.platform(over: loop), cluster: cluster, nodes: nodes, interval: .seconds(1),
             tellsFirstSight: false, sign: try nameServers.signing.signer())
-        screen = ClusterScreen(isPlain: false, hint: "Ctrl-C ends this", firstSummary: loop.now)
+        screen = ClusterScreen(isPlain: false, hint: "Ctrl-C quits", firstSummary: loop.now)
     }
 
     func run() {

@@ -1,0 +1,107 @@
+import Basics
+import NameServerCore
+import Platform
+
+/// Compares a node's current problems with those that its history has recorded, and returns the events for the changes.
+struct ProblemWatch {
+    /// The kind of event for a new list of nodes or new rules of a view.
+    static let configured = "configured"
+
+    /// Brokers have registered so long after a start: one and a half of RocketMQ's registration periods. `hearsay status` waits
+    /// as long before it reports a group whose master has not registered yet.
+    private static let settling = Duration.seconds(45)
+    /// The problems of routes are searched at most so often while the tables keep changing.
+    private static let routeInterval = Duration.seconds(2)
+
+    private let startedAt: Instant
+    /// The problems that have begun and not ended.
+    private var open: Set<HistoryEntry.Topic> = []
+    /// Those of them that began before the restart, and have not been found since.
+    private var inherited: Set<HistoryEntry.Topic> = []
+    /// The text of the last `configured` event, by setting.
+    private var settings: [String: String] = [:]
+    /// Since when each group has been without a master, until that is recorded.
+    private var awaitingMaster: [String: Instant] = [:]
+    /// The groups whose master was removed or excluded since the last check.
+    private var leftByMaster: Set<String> = []
+    private var routes: (entries: [HistoryEntry], event: UInt64, views: [AddressView], at: Instant)?
+
+    /// Continues with the problems that were open when the log ended.
+    init(continuing log: HistoryLog, at now: Instant) {
+        startedAt = now
+        for entry in log.entries(ofKindsStartingWith: ["problem", Self.configured]) {
+            switch entry.kind {
+            case Self.configured: settings[entry.topic.subject] = entry.text
+            case NodeProblem.began: open.insert(entry.topic)
+            default: open.remove(entry.topic)
+            }
+        }
+        inherited = open
+    }
+
+    /// Notes a change of the tables.
+    mutating func take(_ event: TableEvent) {
+        guard let broker = event.broker, broker.id == 0 else { return }
+        switch event.kind {
+        case .expired, .connectionClosed, .unregistered, .putAside, .learnedDropped: leftByMaster.insert(broker.name)
+        default: break
+        }
+    }
+
+    /// The events for what has changed since the last call.
+    mutating func changes(at node: NameServerNode) -> [HistoryEntry] {
+        let now = node.platform.now
+        let current = problems(at: node)
+        var changes = settingChanges(at: node)
+        let found = Set(current.map(\.topic))
+        inherited.subtract(found)
+        for topic in open.subtracting(found).sorted() {
+            // The tables are empty after a restart, which does not mean that the problems of brokers have ended.
+            let isAboutTables = topic.cause != NodeProblem.storage.rawValue
+            if inherited.contains(topic), isAboutTables, now - startedAt < Self.settling { continue }
+            open.remove(topic)
+            inherited.remove(topic)
+            guard let problem = NodeProblem(rawValue: topic.cause) else { continue }
+            changes.append(node.inspectTables { problem.end(of: topic, $0) })
+        }
+        let masterless = current.filter { $0.topic.cause == NodeProblem.masterless.rawValue }.map(\.topic.broker)
+        awaitingMaster = Dictionary(masterless.map { ($0, awaitingMaster[$0] ?? now) }) { first, _ in first }
+        for entry in current where !open.contains(entry.topic) && !mayBeStarting(entry.topic, now: now) {
+            open.insert(entry.topic)
+            changes.append(entry)
+        }
+        leftByMaster = []
+        return changes
+    }
+
+    /// Whether the problem is a group whose slave has merely registered before its master.
+    private func mayBeStarting(_ topic: HistoryEntry.Topic, now: Instant) -> Bool {
+        guard topic.cause == NodeProblem.masterless.rawValue, !leftByMaster.contains(topic.broker) else { return false }
+        return now - awaitingMaster[topic.broker, default: now] < Self.settling
+    }
+
+    private mutating func problems(at node: NameServerNode) -> [HistoryEntry] {
+        let (now, wallTime) = (node.platform.now, node.platform.wallTime)
+        let (event, views) = node.inspectTables { ($0.figures(now: now).lastEvent, $0.views) }
+        let isCurrent = routes.map { ($0.event == event && $0.views == views) || now - $0.at < Self.routeInterval }
+        if isCurrent != true { routes = (node.inspectTables { NodeProblem.ofRoutes($0) }, event, views, now) }
+        return NodeProblem.ofNode(node) + node.inspectTables { NodeProblem.ofBrokers($0, now: now, wallTime: wallTime) }
+            + (routes?.entries ?? [])
+    }
+
+    /// A node cannot know that its list of nodes or its views differ from those of its peers, so it records when they change.
+    private mutating func settingChanges(at node: NameServerNode) -> [HistoryEntry] {
+        var current: [String: String] = [:]
+        if let nodes = node.gossip?.options.nodes, !nodes.isEmpty {
+            current["nodes"] =
+                "the list of nodes is " + nodes.map(\.address.description).sorted().joined(separator: ", ")
+        }
+        for name in settings.keys where name.hasPrefix("view ") { current[name] = "\(name) was removed" }
+        for view in node.inspectTables({ $0.views }) {
+            current["view \(view.name)"] = "view \(view.name) has the rules \(view.rules.prefix(1_000))"
+        }
+        let changed = current.filter { settings[$0.key] != $0.value }.sorted { $0.key < $1.key }
+        settings = current
+        return changed.map { HistoryEntry(kind: Self.configured, topic: .init(subject: $0.key), text: $0.value) }
+    }
+}

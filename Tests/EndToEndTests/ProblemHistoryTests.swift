@@ -1,0 +1,265 @@
+import ClusterView
+import Foundation
+import TestSupport
+import Testing
+
+/// Nodes with one configuration file each, and brokers that are plain connections.
+private final class Stage {
+    let nodes: [ClusterMember]
+    let viewPort: PortReservation
+    private let directory = TemporaryDirectory()
+    private let ports: [(listen: PortReservation, gossip: PortReservation)]
+    /// By `name:id`, with one connection per node.
+    private var brokers: [String: (port: PortReservation, connections: [RawConnection])] = [:]
+
+    init(nodes count: Int) throws {
+        ports = try (0..<3).map { _ in (try PortReservation(), try PortReservation()) }
+        viewPort = try PortReservation()
+        nodes = ports.prefix(count).enumerated().map { [directory] index, ports in
+            ClusterMember(
+                name: "ns-\(index + 1)", reservation: ports.listen,
+                arguments: ["serve", "--config", directory.file("\(index).yaml"), "--node", "ns-\(index + 1)"],
+                greeting: "boot success")
+        }
+        for index in nodes.indices {
+            try configure(index)
+            try nodes[index].start()
+        }
+    }
+
+    /// Writes the file of one node. Two nodes gossip.
+    func configure(_ index: Int, listing count: Int? = nil, period: Int = 100, more: String = "") throws {
+        let entries = ports.prefix(count ?? nodes.count).enumerated().map { index, ports in
+            "  - {name: ns-\(index + 1), listen: '\(ports.listen.address)', gossip: '\(ports.gossip.address)'}\n"
+        }
+        let text = """
+            nodes:
+            \(entries.joined())timings: {heartbeat: 1s}
+            gossip: {mode: \(nodes.count > 1 ? "observe" : "'off'"), period: \(period)ms}
+            nameserver: {orderMessageEnable: true}
+            \(more)
+            """
+        try directory.write(text, to: "\(index).yaml")
+    }
+
+    func reload(_ index: Int, listing count: Int? = nil, more: String = "") throws {
+        try configure(index, listing: count, more: more)
+        try nodes[index].reload()
+    }
+
+    func register(_ name: String, _ id: Int = 0, at node: Int = 0, _ change: (inout Registration) -> Void = { _ in })
+        throws
+    {
+        let port = try brokers["\(name):\(id)"]?.port ?? PortReservation()
+        let connection = try nodes[node].connect()
+        let registration = Registration {
+            ($0.broker, $0.id, $0.address, $0.heartbeatTimeoutMillis) = (name, "\(id)", port.address, "600000")
+            change(&$0)
+        }
+        try connection.register(registration).expectOK()
+        brokers["\(name):\(id)", default: (port, [])].connections.append(connection)
+    }
+
+    func crash(_ broker: String) { for connection in brokers[broker]?.connections ?? [] { connection.close() } }
+
+    @discardableResult func run(_ words: String...) throws -> Command {
+        try Command(words + ["-n", nodes.map(\.address).joined(separator: ";")])
+    }
+
+    /// Sets the largest file that the first node may write.
+    func limitFiles(to size: String) throws {
+        let pid = try nodes[0].running().pid
+        let prlimit = try NodeProcess("/usr/bin/prlimit", arguments: ["--pid", "\(pid)", "--fsize=\(size):"])
+        #expect(try prlimit.waitForExit() == .exit(0), "\(prlimit.errorText)")
+    }
+
+    func shows(_ kind: ClusterFinding.Kind) throws -> Bool {
+        let findings = try JSONMeaning(try run("status", "--json").output)["findings"]?.elements ?? []
+        return findings.contains { $0["kind"]?.text == kind.rawValue }
+    }
+
+    /// The times of the events with this kind and cause.
+    func times(of event: String) throws -> [Int64] {
+        let events = try JSONMeaning(try run("events", "--json").output)["events"]?.elements ?? []
+        return events.filter {
+            [$0["kind"]?.text, $0["cause"]?.text].compactMap { $0 }.joined(separator: " ") == event
+        }
+        .compactMap { $0["wallMillis"]?.integer }
+    }
+}
+
+/// Every problem that `hearsay status` can show has an event when it begins and one when it ends.
+@Suite(.ownThread) struct ProblemHistoryTests {
+    private struct Story {
+        var nodes = 1
+        /// The events for the beginning and the end; by default `problemBegan` and `problemEnded` with the kind as their cause.
+        var events: (begin: String, end: String)?
+        var begin: (Stage) throws -> Void
+        var end: (Stage) throws -> Void
+    }
+
+    private static func losingMaster(isActing: Bool) -> Story {
+        func acting(_ registration: inout Registration) { if isActing { registration.enableActingMaster = "true" } }
+        return Story { stage in
+            for id in 0...1 { try stage.register("broker-a", id, acting) }
+            stage.crash("broker-a:0")
+        } end: {
+            try $0.register("broker-a", 0, acting)
+        }
+    }
+
+    private static func view(_ rules: String) -> Story {
+        func views(_ stage: Stage, _ rules: String) -> String {
+            "views: [{name: outside, port: \(stage.viewPort.port), \(rules)}]"
+        }
+        return Story { stage in
+            for id in 0...1 { try stage.register("a", id) }
+            try stage.reload(0, more: views(stage, rules))
+        } end: {
+            try $0.reload(0, more: views($0, "default: '{name}-{id}.example.com:{port}'"))
+        }
+    }
+
+    /// The switch has no default, so a new kind of finding needs a story.
+    private static func story(of kind: ClusterFinding.Kind) -> Story {
+        switch kind {
+        case .nodeDown:
+            Story(
+                events: ("stopped", "started"), begin: { try $0.nodes[0].terminate() }, end: { try $0.nodes[0].start() }
+            )
+        case .nodeHung:
+            Story { stage in
+                try stage.nodes[0].pause()
+                // It takes the timeout of 3 s, which makes the pause long enough to be recorded.
+                try stage.run("status")
+            } end: {
+                try $0.nodes[0].resume()
+            }
+        case .nodeMisfit:
+            Story(
+                nodes: 2, events: ("diverged configuration", "healed configuration"),
+                begin: { try restart($0, period: 200) }, end: { try restart($0, period: 100) })
+        case .storage:
+            Story { stage in
+                try stage.limitFiles(to: "4096")
+                #expect(
+                    try stage.run("admin", "kv", "put", "N", "k", String(repeating: "x", count: 9_000)).status
+                        == .exit(1))
+            } end: {
+                try $0.limitFiles(to: "unlimited")
+            }
+        case .noBrokers: Story(nodes: 2, begin: { try $0.register("a") }, end: { try $0.register("a", at: 1) })
+        case .oldNodeList:
+            Story(
+                nodes: 2, events: ("configured", "configured"), begin: { try $0.reload(0, listing: 3) },
+                end: { try $0.reload(0) })
+        case .masterless, .lostBroker: losingMaster(isActing: false)
+        case .actingMaster: losingMaster(isActing: true)
+        case .silentBroker:
+            Story(
+                begin: { try $0.register("a") { $0.heartbeatTimeoutMillis = "40000" } }, end: { try $0.register("a") })
+        case .addressClash: view("default: '{name}.example.com:10911'")
+        case .unmappedBroker: view("addresses: {'a:0': 'x:10'}")
+        case .orderedTopic:
+            Story { stage in
+                try stage.register("a")
+                try stage.run("admin", "kv", "put", "ORDER_TOPIC_CONFIG", "A", "a:8;b:8")
+                let status = try stage.run("status", "--strict")
+                #expect(status.status == .exit(1) && status.output.contains("topic A lists b,"), "\(status)")
+            } end: {
+                try $0.register("b")
+            }
+        case .drained: administering(["drain", "a", "--force"], ["undrain", "a"])
+        case .wiped: administering(["admin", "perm", "wipe", "a"], ["admin", "perm", "add", "a"])
+        case .missingTopic:
+            Story { stage in
+                let client = try stage.nodes[0].connect()
+                for _ in 0..<3 { _ = try client.route("A") }
+            } end: {
+                try $0.register("a")
+            }
+        }
+    }
+
+    private static func restart(_ stage: Stage, period: Int) throws {
+        try stage.nodes[1].terminate()
+        try stage.configure(1, period: period)
+        try stage.nodes[1].start()
+    }
+
+    private static func administering(_ begin: [String], _ end: [String]) -> Story {
+        func run(_ words: [String], _ stage: Stage) throws {
+            #expect(try Command(words + ["-n", stage.nodes[0].address]).status == .exit(0))
+        }
+        return Story { stage in
+            try stage.register("a")
+            try run(begin, stage)
+        } end: {
+            try run(end, $0)
+        }
+    }
+
+    private var now: Int64 { Int64(Date().timeIntervalSince1970 * 1_000) }
+
+    private func wait(_ what: String, until condition: () throws -> Bool) throws {
+        try #require(try poll(within: .seconds(90), every: .milliseconds(250), until: condition), "\(what)")
+    }
+
+    @Test(arguments: ClusterFinding.Kind.allCases) func aProblemBeginsAndEnds(_ kind: ClusterFinding.Kind) throws {
+        let story = Self.story(of: kind)
+        let events = story.events ?? ("problemBegan \(kind.rawValue)", "problemEnded \(kind.rawValue)")
+        let stage = try Stage(nodes: story.nodes)
+        if kind == .oldNodeList { try wait("the first list") { try !stage.times(of: "configured").isEmpty } }
+        try #require(try !stage.shows(kind))
+        let before = now
+        try story.begin(stage)
+        try wait("status shows it") { try stage.shows(kind) }
+        // A node that does not answer returns its events afterwards.
+        if kind != .nodeDown, kind != .nodeHung {
+            try wait("the first event") { try stage.times(of: events.begin).contains { $0 >= before } }
+        }
+        let repair = now
+        if story.events == nil, kind != .nodeHung { #expect(try stage.times(of: events.end).isEmpty) }
+        try story.end(stage)
+        try wait("status no longer shows it") { try !stage.shows(kind) }
+        try wait("the second event") { try stage.times(of: events.end).contains { $0 >= repair } }
+        #expect(try stage.times(of: events.begin).contains { before...repair ~= $0 })
+    }
+
+    @Test func aCrashIsRecordedAtTheNextStart() throws {
+        let stage = try Stage(nodes: 1)
+        try stage.nodes[0].terminate()
+        try stage.nodes[0].start()
+        try stage.register("a")
+        try stage.run("drain", "a", "--force")
+        try wait("the drain is recorded") { try !stage.times(of: "problemBegan drained").isEmpty }
+        try wait("the history is on disk") { stage.storedHistory.contains("problemBegan") }
+        #expect(try stage.times(of: "crashed").isEmpty)
+        try stage.nodes[0].kill()
+        let killed = now
+        try stage.nodes[0].start()
+        #expect(try stage.times(of: "crashed").map { $0 <= killed } == [true])
+        // The drain began in the last run. It does not begin again, and its end is recorded.
+        try stage.register("a")
+        try stage.register("b", 0) { $0.heartbeatTimeoutMillis = "4000" }
+        try wait("the node has checked") { try !stage.times(of: "problemBegan lostBroker").isEmpty }
+        try stage.run("undrain", "a")
+        try wait("the drain ends") { try !stage.times(of: "problemEnded drained").isEmpty }
+        #expect(try stage.times(of: "problemBegan drained").count == 1)
+    }
+
+    @Test func diffNamesAKeyInAnyNamespace() throws {
+        let stage = try Stage(nodes: 2)
+        try stage.nodes[0].connect().call(100, ["namespace": "MYNS", "key": "mykey", "value": "v"]).expectOK()
+        try wait("the nodes report it") { try !stage.times(of: "diverged keyValue").isEmpty }
+        let diff = try stage.run("diff", "--settle", "10ms")
+        #expect(diff.status == .exit(1) && diff.output.contains("MYNS/mykey"), "\(diff)")
+        #expect(diff.output.contains("kv put MYNS mykey v") && !diff.output.contains("hearsay diff"), "\(diff)")
+    }
+}
+
+extension Stage {
+    fileprivate var storedHistory: String {
+        (try? String(contentsOfFile: directory.file("data/ns-1/kvConfig.json.history"), encoding: .utf8)) ?? ""
+    }
+}

@@ -1,0 +1,132 @@
+import Testing
+
+@testable import ClusterView
+
+/// One cause is one line in the history, and a partition ends only when heartbeats arrive again.
+@Suite struct EventGroupTests {
+    private typealias Recorded = (node: Int, event: NodeHistory.Event)
+
+    private func event(
+        _ second: Int64, at node: Int, _ kind: String, _ broker: String = "a", cause: String? = nil, peer: Int? = nil,
+        text: String? = nil
+    ) -> Recorded {
+        let event = NodeHistory.Event(
+            wallMillis: second * 1_000, kind: kind, broker: broker, id: 0,
+            text: text ?? "\(broker) \(kind) at \(node)", cause: cause, subject: peer.map { "ns-\($0)" })
+        return (node, event)
+    }
+
+    private func history(_ events: [Recorded]) -> ClusterHistory {
+        ClusterHistory((1...3).map { node in ("ns-\(node)", events.filter { $0.node == node }.map(\.event)) })
+    }
+
+    private func lines(_ events: [Recorded]) -> [String] {
+        history(events).groups.map { "\($0.wallMillis / 1_000) \($0.nodes.joined(separator: ",")) \($0.headline)" }
+    }
+
+    /// What the nodes record when the heartbeats of a broker stop reaching ns-2.
+    private func cut(_ broker: String, at second: Int64) -> [Recorded] {
+        [1, 3].flatMap { peer in
+            [
+                event(second, at: 2, "diverged", broker, cause: "lateHere", peer: peer),
+                event(second + 5, at: peer, "diverged", broker, cause: "lateThere", peer: 2),
+            ]
+        } + [event(second + 38, at: 2, "problemBegan", broker, cause: "silentBroker")]
+    }
+
+    @Test func sixtyBrokersAreCutOffAndReturn() {
+        let events = (0..<60).flatMap { number -> [Recorded] in
+            let (name, phase) = ("b\(number + 10)", Int64(number / 2))
+            return cut(name, at: 100 + phase) + [
+                event(183 + phase, at: 2, "held", name), event(300 + phase, at: 2, "released", name),
+                event(301 + phase, at: 2, "healed", name, cause: "lateHere", peer: 1, text: "\(name) again"),
+                event(301 + phase, at: 2, "problemEnded", name, cause: "silentBroker"),
+                event(302 + phase, at: 1, "healed", name, cause: "lateThere", peer: 2, text: "\(name) again"),
+            ]
+        }
+        #expect(
+            lines(events) == [
+                "100 ns-2 ns-2 receives no heartbeats from 60 brokers",
+                "300 ns-2 ns-2 receives heartbeats from 60 brokers again",
+            ])
+        let groups = history(events).groups
+        #expect(
+            EventText(nodes: []) { _ in "T" }.lines(groups)[0]
+                == "T  ns-2  ns-2 receives no heartbeats from 60 brokers "
+                + "(b10:0, b11:0, b12:0 and 57 more): silent here, but not at other nodes")
+        #expect(groups.map(\.phase) == [.began, .ended] && groups[0].members == (10..<70).map { "b\($0):0" })
+    }
+
+    @Test func aRemovalDoesNotEndThePartition() {
+        let events =
+            cut("a", at: 100) + [
+                event(183, at: 2, "expired"), event(184, at: 2, "problemClosed", cause: "silentBroker"),
+                event(184, at: 2, "problemBegan", cause: "lostBroker"),
+                event(189, at: 2, "diverged", cause: "missingHere", peer: 1),
+                event(189, at: 1, "diverged", cause: "missingThere", peer: 2), event(900, at: 2, "registered"),
+                event(901, at: 2, "problemEnded", cause: "lostBroker"),
+            ]
+        #expect(
+            lines(events) == [
+                "100 ns-2 ns-2 receives no heartbeats from a:0", "183 ns-2 a expired at 2",
+                "900 ns-2 ns-2 receives heartbeats from a:0 again",
+            ])
+    }
+
+    @Test(arguments: [true, false]) func aGroupIsMasterlessUnlessOneNodeIsCutOffFromTheMaster(_ isCut: Bool) {
+        var masterless = [
+            event(184, at: 2, "problemBegan", cause: "masterless"),
+            event(190, at: 2, "problemClosed", cause: "masterless"),
+        ]
+        for index in masterless.indices { masterless[index].event.id = nil }
+        let groups = history((isCut ? cut("a", at: 100) : []) + masterless).groups
+        #expect(groups.map(\.kind) == (isCut ? ["heartbeatsStopped"] : ["problemBegan", "problemClosed"]))
+    }
+
+    /// The texts are those of commit 542e848, whose nodes record "is over" while the partition lasts.
+    @Test func eventsOfReleasedNodes() {
+        let label = "a:0 at 10.0.0.1:10911"
+        let there = "\(label) has fallen silent at ns-2, while this node heard it 9 ms ago. Check the network"
+        let events = [
+            event(
+                100, at: 2, "diverged", text: "\(label) has been silent here for 38000 ms, while ns-1 heard it 9 ms ago"
+            ),
+            event(105, at: 1, "diverged", text: there),
+            event(127, at: 1, "healed", text: "\(label): lateThere with ns-2 is over after 26829 ms"),
+            event(135, at: 1, "diverged", text: there), event(183, at: 2, "expired"),
+            event(183, at: 2, "healed", text: "\(label): lateHere with ns-1 is over after 83000 ms"),
+            event(189, at: 1, "diverged", text: "ns-2 lacks \(label), which is registered here. Check"),
+            event(189, at: 2, "diverged", text: "ns-1 has \(label), which is not registered here. Check"),
+            event(900, at: 2, "registered"),
+            event(901, at: 2, "healed", text: "\(label): missingHere with ns-1 is over after 711000 ms"),
+        ]
+        #expect(
+            lines(events) == [
+                "100 ns-2 ns-2 receives no heartbeats from a:0", "183 ns-2 a expired at 2",
+                "900 ns-2 ns-2 receives heartbeats from a:0 again",
+            ])
+    }
+
+    @Test func onlyBrokersWithTheSameNodesShareALine() {
+        let events =
+            ["a", "b"].flatMap { name in (1...3).map { event(Int64(10 + $0), at: $0, "expired", name) } }
+            + [event(14, at: 2, "expired", "c"), event(500, at: 2, "expired", "d")]
+        #expect(
+            lines(events) == [
+                "11 ns-1,ns-2,ns-3 2 brokers were removed: no heartbeat within the timeout", "14 ns-2 c expired at 2",
+                "500 ns-2 d expired at 2",
+            ])
+    }
+
+    @Test func theOrderOfOneBrokersEventsStays() {
+        let kinds = ["registered", "connectionClosed", "registered", "connectionClosed"]
+        let events = kinds.enumerated().map { event(Int64($0 + 1), at: 1, $1) }
+        #expect(history(events).groups.map(\.kind) == kinds)
+    }
+
+    @Test func aNodeIsSelectedWithWhatItsPeersSayAboutIt() {
+        var history = history(cut("a", at: 100) + [event(1, at: 1, "registered"), event(2, at: 2, "registered", "b")])
+        history.keep(node: "ns-2")
+        #expect(history.events.map(\.wallMillis) == [2_000, 100_000, 100_000, 105_000, 105_000, 138_000])
+    }
+}
