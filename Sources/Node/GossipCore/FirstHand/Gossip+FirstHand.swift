@@ -92,7 +92,7 @@ extension Gossip {
         let current = Set(silent.filter { own[$0] != nil }.map(\.number))
         for number in late.subtracting(current).sorted() {
             guard let entry = own[ReplicaToken(number: number)] else { continue }
-            for peer in peers.indices { clear(.lateHere, peer: peer, subject: entry.hash, now: now) }
+            for peer in peers.indices { heartbeatArrived(from: entry.hash, peer: peer, now: now) }
         }
         late = current
     }
