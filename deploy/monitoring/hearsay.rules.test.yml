@@ -1,98 +1,357 @@
 # promtool test rules hearsay.rules.test.yml
+# Each check lists all alerts that fire at that time, so a second alert for the same cause fails it.
 rule_files: [hearsay.rules.yml]
 evaluation_interval: 10s
 tests:
-  - name: a link is cut and heals
+  - name: 60 brokers are cut off from one node, which removes them later
     interval: 10s
     input_series:
-      - series: hearsay_divergences{job="hearsay",instance="ns-1:9878",kind="lateHere",peer="ns-2"}
-        values: 0 0 0 2 2 2 0 0
-      - series: hearsay_divergences{job="hearsay",instance="ns-1:9878",kind="missingHere",peer="ns-2"}
-        values: 0x20
+      - series: hearsay_divergences{job="hearsay",instance="ns-2:9878",kind="lateHere",peer="ns-1"}
+        values: 0 0 0 20 40 60x6 40 20 0x70
+      - series: hearsay_divergences{job="hearsay",instance="ns-2:9878",kind="missingHere",peer="ns-1"}
+        values: 0x11 20 40 60x46 0x30
+      - series: hearsay_divergences{job="hearsay",instance="ns-2:9878",kind="lateHere",peer="ns-3"}
+        values: 0 0 0 20 40 60x6 40 20 0x70
+      - series: hearsay_divergences{job="hearsay",instance="ns-2:9878",kind="missingHere",peer="ns-3"}
+        values: 0x11 20 40 60x46 0x30
+      - series: hearsay_divergences{job="hearsay",instance="ns-1:9878",kind="missingThere",peer="ns-2"}
+        values: 0x11 20 40 60x46 0x30
+      - series: hearsay_evictions_total{job="hearsay",instance="ns-2:9878",cause="expired"}
+        values: 0x11 20 40 60x76
+      - series: rocketmq_namesrv_active_brokers{job="hearsay",instance="ns-1:9878"}
+        values: 70x90
+      - series: rocketmq_namesrv_active_brokers{job="hearsay",instance="ns-2:9878"}
+        values: 70x11 50 30 10x46 70x30
+      - series: hearsay_masterless_groups{job="hearsay",instance="ns-2:9878"}
+        values: 0x13 2x46 0x30
+      - series: hearsay_lost_brokers{job="hearsay",instance="ns-2:9878"}
+        values: 0x11 20 40 60x46 0x30
+      - series: hearsay_aside_brokers{job="hearsay",instance="ns-2:9878"}
+        values: 0x90
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-2:9878",problem="cut",broker="broker-a",id="0"}
+        values: _ _ _ 1x57 stale
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-2:9878",problem="cut",broker="broker-b",id="1"}
+        values: _ _ _ 1x57 stale
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-2:9878",problem="masterless",broker="broker-a",id="0"}
+        values: _x14 1x46 stale
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 20s
+        exp_samples: []
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 30s
+        exp_samples:
+          - {labels: '{alertname="HearsayLinkCut", severity="critical", instance="ns-2:9878"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 130s
+        exp_samples:
+          - {labels: '{alertname="HearsayLinkCut", severity="critical", instance="ns-2:9878"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 300s
+        exp_samples:
+          - {labels: '{alertname="HearsayLinkCut", severity="critical", instance="ns-2:9878"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 590s
+        exp_samples:
+          - {labels: '{alertname="HearsayLinkCut", severity="critical", instance="ns-2:9878"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 620s
+        exp_samples: []
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 800s
+        exp_samples: []
     alert_rule_test:
-      - {eval_time: 20s, alertname: HearsayLinkCut, exp_alerts: []}
-      - eval_time: 30s
+      - eval_time: 60s
         alertname: HearsayLinkCut
         exp_alerts:
-          - exp_labels: {job: hearsay, instance: "ns-1:9878", kind: lateHere, peer: ns-2, severity: critical}
+          - exp_labels: {job: hearsay, instance: "ns-2:9878", severity: critical}
             exp_annotations:
-              summary: 2 brokers are silent at ns-1:9878, though ns-2 hears them
+              summary: >-
+                ns-2:9878 receives no heartbeats from 60 broker(s)
               description: >-
-                The network between these brokers and the node is cut. In modes off and observe they leave its routes at the
-                end of their timeout, in protect and replicate they stay. hearsay diff names them.
-      - {eval_time: 60s, alertname: HearsayLinkCut, exp_alerts: []}
-      - {eval_time: 60s, alertname: HearsayDivergence, exp_alerts: []}
-  - name: two brokers claim one name and id
+                Other nodes receive these heartbeats, so check the network from the brokers to this node. In gossip modes off and
+                observe, the node removes the brokers from its routes after their timeout. hearsay diff lists all of them.
+              brokers: >-
+                broker-a:0, broker-b:1
+  - name: a node keeps 60 brokers that are cut off
+    interval: 10s
+    input_series:
+      - series: hearsay_divergences{job="hearsay",instance="ns-2:9878",kind="lateHere",peer="ns-1"}
+        values: 60x60
+      - series: hearsay_protected_brokers{job="hearsay",instance="ns-2:9878"}
+        values: 60x60
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 500s
+        exp_samples:
+          - {labels: '{alertname="HearsayLinkCut", severity="critical", instance="ns-2:9878"}', value: 1}
+  - name: a master crashes and returns, then crashes and stays away
+    interval: 10s
+    input_series:
+      - series: hearsay_masterless_groups{job="hearsay",instance="ns-1:9878"}
+        values: 0 1 1 1 0 1x60
+      - series: hearsay_lost_brokers{job="hearsay",instance="ns-1:9878"}
+        values: 0 1 1 1 0 1x60
+      - series: hearsay_aside_brokers{job="hearsay",instance="ns-1:9878"}
+        values: 0x90
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-1:9878",problem="masterless",broker="broker-a",id="0"}
+        values: _ 1 1 1 stale 1x60
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-1:9878",problem="lost",broker="broker-a",id="0"}
+        values: _ 1 1 1 stale 1x60
+      - series: hearsay_masterless_groups{job="hearsay",instance="ns-2:9878"}
+        values: 0 1 1 1 0 1x60
+      - series: hearsay_lost_brokers{job="hearsay",instance="ns-2:9878"}
+        values: 0 1 1 1 0 1x60
+      - series: hearsay_aside_brokers{job="hearsay",instance="ns-2:9878"}
+        values: 0x90
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-2:9878",problem="masterless",broker="broker-a",id="0"}
+        values: _ 1 1 1 stale 1x60
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-2:9878",problem="lost",broker="broker-a",id="0"}
+        values: _ 1 1 1 stale 1x60
+      - series: hearsay_masterless_groups{job="hearsay",instance="ns-3:9878"}
+        values: 0 1 1 1 0 1x60
+      - series: hearsay_lost_brokers{job="hearsay",instance="ns-3:9878"}
+        values: 0 1 1 1 0 1x60
+      - series: hearsay_aside_brokers{job="hearsay",instance="ns-3:9878"}
+        values: 0x90
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-3:9878",problem="masterless",broker="broker-a",id="0"}
+        values: _ 1 1 1 stale 1x60
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-3:9878",problem="lost",broker="broker-a",id="0"}
+        values: _ 1 1 1 stale 1x60
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 100s
+        exp_samples: []
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 110s
+        exp_samples:
+          - {labels: '{alertname="HearsayGroupWithoutMaster", severity="critical", broker="broker-a", id="0"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 500s
+        exp_samples:
+          - {labels: '{alertname="HearsayGroupWithoutMaster", severity="critical", broker="broker-a", id="0"}', value: 1}
+    alert_rule_test:
+      - eval_time: 110s
+        alertname: HearsayGroupWithoutMaster
+        exp_alerts:
+          - exp_labels: {job: hearsay, broker: broker-a, id: "0", severity: critical}
+            exp_annotations:
+              summary: >-
+                No master in broker group broker-a
+              description: >-
+                Producers cannot send to a group without a master. Start the broker with id 0, or promote a slave. hearsay status
+                lists the groups.
+  - name: a master hangs
+    interval: 10s
+    input_series:
+      - series: hearsay_masterless_groups{job="hearsay",instance="ns-1:9878"}
+        values: 0x2 1x60
+      - series: hearsay_lost_brokers{job="hearsay",instance="ns-1:9878"}
+        values: 0x11 1x60
+      - series: hearsay_aside_brokers{job="hearsay",instance="ns-1:9878"}
+        values: 0x2 1x8 0x60
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-1:9878",problem="excluded",broker="broker-a",id="0"}
+        values: _x3 1x8 stale
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-1:9878",problem="lost",broker="broker-a",id="0"}
+        values: _x12 1x60
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-1:9878",problem="masterless",broker="broker-a",id="0"}
+        values: _x3 1x60
+      - series: hearsay_masterless_groups{job="hearsay",instance="ns-2:9878"}
+        values: 0x2 1x60
+      - series: hearsay_lost_brokers{job="hearsay",instance="ns-2:9878"}
+        values: 0x11 1x60
+      - series: hearsay_aside_brokers{job="hearsay",instance="ns-2:9878"}
+        values: 0x2 1x8 0x60
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-2:9878",problem="excluded",broker="broker-a",id="0"}
+        values: _x3 1x8 stale
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-2:9878",problem="lost",broker="broker-a",id="0"}
+        values: _x12 1x60
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-2:9878",problem="masterless",broker="broker-a",id="0"}
+        values: _x3 1x60
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 20s
+        exp_samples: []
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 30s
+        exp_samples:
+          - {labels: '{alertname="HearsayBrokersAside", severity="warning", broker="broker-a", id="0"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing",severity="critical"})
+        eval_time: 90s
+        exp_samples:
+          - {labels: '{alertname="HearsayGroupWithoutMaster", severity="critical", broker="broker-a", id="0"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 400s
+        exp_samples:
+          - {labels: '{alertname="HearsayGroupWithoutMaster", severity="critical", broker="broker-a", id="0"}', value: 1}
+  - name: a slave hangs
+    interval: 10s
+    input_series:
+      - series: hearsay_masterless_groups{job="hearsay",instance="ns-1:9878"}
+        values: 0x90
+      - series: hearsay_lost_brokers{job="hearsay",instance="ns-1:9878"}
+        values: 0x11 1x60
+      - series: hearsay_aside_brokers{job="hearsay",instance="ns-1:9878"}
+        values: 0x2 1x8 0x60
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-1:9878",problem="excluded",broker="broker-a",id="1"}
+        values: _x3 1x8 stale
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-1:9878",problem="lost",broker="broker-a",id="1"}
+        values: _x12 1x60
+      - series: hearsay_masterless_groups{job="hearsay",instance="ns-2:9878"}
+        values: 0x90
+      - series: hearsay_lost_brokers{job="hearsay",instance="ns-2:9878"}
+        values: 0x11 1x60
+      - series: hearsay_aside_brokers{job="hearsay",instance="ns-2:9878"}
+        values: 0x2 1x8 0x60
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-2:9878",problem="excluded",broker="broker-a",id="1"}
+        values: _x3 1x8 stale
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-2:9878",problem="lost",broker="broker-a",id="1"}
+        values: _x12 1x60
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 140s
+        exp_samples: []
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 150s
+        exp_samples:
+          - {labels: '{alertname="HearsayBrokerLost", severity="critical", broker="broker-a", id="1"}', value: 1}
+    alert_rule_test:
+      - eval_time: 150s
+        alertname: HearsayBrokerLost
+        exp_alerts:
+          - exp_labels: {job: hearsay, broker: broker-a, id: "1", severity: critical}
+            exp_annotations:
+              summary: >-
+                broker-a:1 disappeared without unregistering
+              description: >-
+                The broker crashed or cannot be reached. Check its process, its log and the network. If it was removed on purpose,
+                the alert ends after one hour; stop brokers with SIGTERM, so that they unregister.
+  - name: 60 brokers crash
+    interval: 10s
+    input_series:
+      - series: hearsay_masterless_groups{job="hearsay",instance="ns-1:9878"}
+        values: 0x90
+      - series: hearsay_lost_brokers{job="hearsay",instance="ns-1:9878"}
+        values: 0 0 60x90
+      - series: hearsay_aside_brokers{job="hearsay",instance="ns-1:9878"}
+        values: 0x90
+      - series: hearsay_evictions_total{job="hearsay",instance="ns-1:9878",cause="connectionClosed"}
+        values: 0 0 60x90
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-1:9878",problem="lost",broker="broker-a",id="0"}
+        values: _ _ 1x90
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-1:9878",problem="lost",broker="broker-b",id="0"}
+        values: _ _ 1x90
+      - series: hearsay_masterless_groups{job="hearsay",instance="ns-2:9878"}
+        values: 0x90
+      - series: hearsay_lost_brokers{job="hearsay",instance="ns-2:9878"}
+        values: 0 0 60x90
+      - series: hearsay_aside_brokers{job="hearsay",instance="ns-2:9878"}
+        values: 0x90
+      - series: hearsay_evictions_total{job="hearsay",instance="ns-2:9878",cause="connectionClosed"}
+        values: 0 0 60x90
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-2:9878",problem="lost",broker="broker-a",id="0"}
+        values: _ _ 1x90
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-2:9878",problem="lost",broker="broker-b",id="0"}
+        values: _ _ 1x90
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 30s
+        exp_samples:
+          - {labels: '{alertname="HearsayMassEviction", severity="critical"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 250s
+        exp_samples:
+          - {labels: '{alertname="HearsayMassEviction", severity="critical"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 500s
+        exp_samples:
+          - {labels: '{alertname="HearsayBrokerLost", severity="critical"}', value: 1}
+  - name: older nodes do not name the broker
+    interval: 10s
+    input_series:
+      - series: hearsay_masterless_groups{job="hearsay",instance="ns-1:9878"}
+        values: 1x60
+      - series: hearsay_lost_brokers{job="hearsay",instance="ns-1:9878"}
+        values: 1x60
+      - series: hearsay_aside_brokers{job="hearsay",instance="ns-1:9878"}
+        values: 0x90
+      - series: hearsay_masterless_groups{job="hearsay",instance="ns-2:9878"}
+        values: 1x60
+      - series: hearsay_lost_brokers{job="hearsay",instance="ns-2:9878"}
+        values: 1x60
+      - series: hearsay_aside_brokers{job="hearsay",instance="ns-2:9878"}
+        values: 0x90
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 300s
+        exp_samples:
+          - {labels: '{alertname="HearsayGroupWithoutMaster", severity="critical"}', value: 1}
+  - name: two brokers use the same name and id
     interval: 10s
     input_series:
       - series: hearsay_contested_brokers{job="hearsay",instance="ns-1:9878"}
         values: 0x2 1x2 0x2
-    alert_rule_test:
-      - {eval_time: 20s, alertname: HearsayBrokersContested, exp_alerts: []}
-      - eval_time: 30s
-        alertname: HearsayBrokersContested
-        exp_alerts:
-          - exp_labels: {job: hearsay, instance: "ns-1:9878", severity: critical}
-            exp_annotations:
-              summary: 1 broker names and ids at ns-1:9878 are claimed by several brokers
-              description: >-
-                Clients are sent to one and to the other in turns. hearsay diff names their addresses: give each broker a
-                brokerName or brokerId of its own.
-      - {eval_time: 60s, alertname: HearsayBrokersContested, exp_alerts: []}
-  - name: a master crashes and comes back, another one does not
-    interval: 10s
-    input_series:
-      - series: hearsay_masterless_groups{job="hearsay",instance="ns-1:9878"}
-        values: 0 1 1 1 0 1x20
-      - series: hearsay_lost_brokers{job="hearsay",instance="ns-1:9878"}
-        values: 0 1 1 1 0 1x20
-    alert_rule_test:
-      - {eval_time: 100s, alertname: HearsayGroupWithoutMaster, exp_alerts: []}
-      - eval_time: 110s
-        alertname: HearsayGroupWithoutMaster
-        exp_alerts:
-          - exp_labels: {job: hearsay, instance: "ns-1:9878", severity: critical}
-            exp_annotations:
-              summary: 1 broker groups at ns-1:9878 have no master
-              description: >-
-                Nobody can send to them. hearsay status names them: start the broker with id 0, or make a slave the master.
-      - {eval_time: 160s, alertname: HearsayBrokerLost, exp_alerts: []}
-      - eval_time: 170s
-        alertname: HearsayBrokerLost
-        exp_alerts:
-          - exp_labels: {job: hearsay, instance: "ns-1:9878", severity: critical}
-            exp_annotations:
-              summary: 1 brokers left ns-1:9878 without a goodbye and are not back
-              description: >-
-                They crashed, or the network to them is cut. hearsay status names those that no node hears. One that is to stay
-                away is forgotten after an hour; stopped by SIGTERM it would have said goodbye.
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-1:9878",problem="contested",broker="broker-a",id="0"}
+        values: _x3 1x2 stale
+      - series: hearsay_contested_brokers{job="hearsay",instance="ns-2:9878"}
+        values: 0x2 1x2 0x2
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-2:9878",problem="contested",broker="broker-a",id="0"}
+        values: _x3 1x2 stale
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 20s
+        exp_samples: []
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 30s
+        exp_samples:
+          - {labels: '{alertname="HearsayBrokersContested", severity="critical", broker="broker-a", id="0"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 60s
+        exp_samples: []
   - name: a difference must last
     interval: 10s
     input_series:
       - series: hearsay_divergences{job="hearsay",instance="ns-1:9878",kind="content",peer="ns-2"}
         values: 0 1x5 0 1x30
-    alert_rule_test:
-      - {eval_time: 60s, alertname: HearsayDivergence, exp_alerts: []}
-      - {eval_time: 190s, alertname: HearsayDivergence, exp_alerts: []}
-      - eval_time: 200s
-        alertname: HearsayDivergence
-        exp_alerts:
-          - exp_labels: {job: hearsay, instance: "ns-1:9878", kind: content, peer: ns-2, severity: warning}
-            exp_annotations:
-              summary: "ns-1:9878 and ns-2 differ: content (1)"
-              description: >-
-                Clients get different routes, depending on the node that they ask. hearsay diff says what and what to do.
-  - name: nodes go down, brokers leave, counts differ
+      - series: hearsay_divergences{job="hearsay",instance="ns-2:9878",kind="content",peer="ns-1"}
+        values: 0 1x5 0 1x30
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 60s
+        exp_samples: []
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 190s
+        exp_samples: []
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 200s
+        exp_samples:
+          - {labels: '{alertname="HearsayDivergence", severity="warning", kind="content"}', value: 1}
+  - name: a broker has never registered with one node
+    interval: 10s
+    input_series:
+      - series: hearsay_divergences{job="hearsay",instance="ns-2:9878",kind="missingHere",peer="ns-1"}
+        values: 1x60
+      - series: hearsay_divergences{job="hearsay",instance="ns-2:9878",kind="missingHere",peer="ns-3"}
+        values: 1x60
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 110s
+        exp_samples: []
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 120s
+        exp_samples:
+          - {labels: '{alertname="HearsayDivergence", severity="warning", instance="ns-2:9878", kind="missingHere"}', value: 1}
+  - name: a node is slow and goes down, brokers unregister, counts differ
     interval: 10s
     input_series:
       - series: up{job="hearsay",instance="ns-1:9878"}
-        values: 1 1 0x20
+        values: 1 1 0x60
       - series: up{job="other",instance="x:1"}
-        values: 0x30
-      - series: hearsay_evictions_total{job="hearsay",instance="ns-2:9878",cause="expired"}
-        values: 0 0 0 4 12 12 12 12
+        values: 0x60
+      - series: hearsay_gossip_peer_connected{job="hearsay",instance="ns-2:9878",peer="ns-1"}
+        values: 1 1 0x60
       - series: hearsay_evictions_total{job="hearsay",instance="ns-3:9878",cause="unregistered"}
-        values: 0 0 0 40 40 40 40 40
+        values: 0 0 0 40x60
       - series: rocketmq_namesrv_active_brokers{job="hearsay",instance="ns-1:9878"}
         values: 3x60
       - series: rocketmq_namesrv_active_brokers{job="hearsay",instance="ns-2:9878"}
@@ -114,59 +373,80 @@ tests:
       - series: rocketmq_namesrv_route_end_to_end_latency_bucket{job="hearsay",instance="ns-2:9878",le="+Inf"}
         values: 0+1000x80
     promql_expr_test:
-      - expr: count(ALERTS{alertstate="firing"}) by (alertname, instance)
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
         eval_time: 80s
         exp_samples:
-          - {labels: '{alertname="HearsayNodeDown", instance="ns-1:9878"}', value: 1}
-          - {labels: '{alertname="HearsayMassEviction", instance="ns-2:9878"}', value: 1}
-      - expr: count(ALERTS{alertstate="firing"}) by (alertname)
+          - {labels: '{alertname="HearsayNodeDown", severity="critical", instance="ns-1:9878"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
         eval_time: 400s
         exp_samples:
-          - {labels: '{alertname="HearsayBrokerCountsDiffer"}', value: 1}
-          - {labels: '{alertname="HearsayLookupsSlow"}', value: 1}
-          - {labels: '{alertname="HearsayLoopLag"}', value: 1}
-          - {labels: '{alertname="HearsayNodeDown"}', value: 1}
+          - {labels: '{alertname="HearsayBrokerCountsDiffer", severity="warning"}', value: 1}
+          - {labels: '{alertname="HearsayLookupsSlow", severity="warning", instance="ns-1:9878"}', value: 1}
+          - {labels: '{alertname="HearsayLoopLag", severity="warning", instance="ns-1:9878"}', value: 1}
+          - {labels: '{alertname="HearsayNodeDown", severity="critical", instance="ns-1:9878"}', value: 1}
+  - name: two running nodes have no gossip connection
+    interval: 10s
+    input_series:
+      - series: up{job="hearsay",instance="ns-1:9878"}
+        values: 1x20
+      - series: hearsay_gossip_peer_connected{job="hearsay",instance="ns-1:9878",peer="ns-2"}
+        values: 0x20
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 110s
+        exp_samples: []
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 120s
+        exp_samples:
+          - {labels: '{alertname="HearsayPeerUnreachable", severity="warning", instance="ns-1:9878", peer="ns-2"}', value: 1}
   - name: a disk is full for a while
     interval: 10s
     input_series:
       - series: hearsay_storage_failing{job="hearsay",instance="ns-1:9878"}
         values: 0 1 0 1 1 1 1 1 0
-    alert_rule_test:
-      - {eval_time: 50s, alertname: HearsayStorageFailing, exp_alerts: []}
-      - eval_time: 60s
-        alertname: HearsayStorageFailing
-        exp_alerts:
-          - exp_labels: {job: hearsay, instance: "ns-1:9878", severity: critical}
-            exp_annotations:
-              summary: NameServer ns-1:9878 cannot write its key-values
-              description: "http://ns-1:9878/readyz says why: a full or broken disk, or a folder it may not write to."
-      - {eval_time: 80s, alertname: HearsayStorageFailing, exp_alerts: []}
-  - name: brokers that no node gets an answer from
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 50s
+        exp_samples: []
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 60s
+        exp_samples:
+          - {labels: '{alertname="HearsayStorageFailing", severity="critical", instance="ns-1:9878"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 80s
+        exp_samples: []
+  - name: many brokers stop answering at the same time
     interval: 10s
     input_series:
-      - series: hearsay_aside_brokers{job="hearsay",instance="ns-1:9878"}
-        values: 0x2 1 0x3
       - series: hearsay_spared_brokers{job="hearsay",instance="ns-1:9878"}
         values: 0x4 7 0
-    alert_rule_test:
-      - {eval_time: 20s, alertname: HearsayBrokersAside, exp_alerts: []}
-      - eval_time: 30s
-        alertname: HearsayBrokersAside
-        exp_alerts:
-          - exp_labels: {job: hearsay, instance: "ns-1:9878", severity: critical}
-            exp_annotations:
-              summary: No node gets an answer from 1 brokers
-              description: >-
-                Their machines are silent or their processes hang, and clients are not sent to them any more. hearsay explain
-                says which node noticed what; they are back as soon as they answer.
-      - {eval_time: 30s, alertname: HearsayMassSilence, exp_alerts: []}
-      - eval_time: 50s
-        alertname: HearsayMassSilence
-        exp_alerts:
-          - exp_labels: {job: hearsay, instance: "ns-1:9878", severity: critical}
-            exp_annotations:
-              summary: 7 brokers fell silent together
-              description: >-
-                So many at once are rather cut off than dead: they stay in the routes until their own timeouts. Check the
-                network between the name servers and the brokers first.
-      - {eval_time: 60s, alertname: HearsayMassSilence, exp_alerts: []}
+      - series: hearsay_spared_brokers{job="hearsay",instance="ns-2:9878"}
+        values: 0x4 7 0
+      - series: hearsay_spared_brokers{job="hearsay",instance="ns-3:9878"}
+        values: 0x4 7 0
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 30s
+        exp_samples: []
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 50s
+        exp_samples:
+          - {labels: '{alertname="HearsayMassSilence", severity="critical"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 60s
+        exp_samples: []
+  - name: memory approaches the limit of 2 GiB
+    interval: 10s
+    input_series:
+      - series: process_resident_memory_bytes{job="hearsay",instance="ns-1:9878"}
+        values: 1800000000x70
+      - series: process_resident_memory_bytes{job="hearsay",instance="ns-2:9878"}
+        values: 1700000000x70
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 590s
+        exp_samples: []
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 600s
+        exp_samples:
+          - {labels: '{alertname="HearsayMemory", severity="warning", instance="ns-1:9878"}', value: 1}

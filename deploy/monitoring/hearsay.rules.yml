@@ -1,6 +1,9 @@
-# Prometheus alerts for a Hearsay cluster. Load with `rule_files: [hearsay.rules.yml]` in a Prometheus that scrapes
-# /metrics of every node under the job name `hearsay` (prometheus.yml beside this file). Checked by promtool, with
-# hearsay.rules.test.yml.
+# Prometheus alerts for a Hearsay cluster. Load them with `rule_files: [hearsay.rules.yml]` in a Prometheus that scrapes
+# /metrics of every node under the job name `hearsay` (see prometheus.yml). Test them with
+# `promtool test rules hearsay.rules.test.yml`.
+#
+# One cause raises one alert. Alerts about brokers are therefore aggregated over the nodes. Up to five brokers get an alert
+# each, with the labels `broker` and `id`; more brokers share one alert.
 groups:
   - name: hearsay-nodes
     rules:
@@ -12,8 +15,8 @@ groups:
         annotations:
           summary: "NameServer {{ $labels.instance }} is down"
           description: >-
-            Prometheus cannot scrape it. Clients and brokers use the other nodes meanwhile; look at the process, its log
-            and the network from Prometheus to it.
+            Prometheus cannot scrape the node. Clients and brokers use the other nodes. Check the process, its log and the
+            network from Prometheus to the node.
       - alert: HearsayNotReady
         expr: hearsay_ready == 0
         for: 5m
@@ -21,180 +24,203 @@ groups:
           severity: warning
         annotations:
           summary: "NameServer {{ $labels.instance }} is not ready"
-          description: "http://{{ $labels.instance }}/readyz says why: warming up, isolated, draining, or waiting for service."
+          description: >-
+            The node is warming up, isolated, shutting down or without brokers. Read the reason at
+            http://{{ $labels.instance }}/readyz.
       - alert: HearsayLoopLag
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(hearsay_loop_lag_seconds_bucket[5m]))) > 0.1
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "NameServer {{ $labels.instance }} answers late"
-          description: >-
-            In one of a hundred looks its event loop was more than 100 ms late. The machine has too little processor time,
-            or stands still now and then.
-      # In microseconds, as rocketmq-rust's NameServer tells it.
+          summary: "Event loop lag p99 is above 100 ms on {{ $labels.instance }}"
+          description: "The node answers late. Give it more CPU, and check whether its host is throttled or paused."
+      # The histogram is in microseconds.
       - alert: HearsayLookupsSlow
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(rocketmq_namesrv_route_end_to_end_latency_bucket[5m]))) > 50000
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "One of a hundred lookups at {{ $labels.instance }} takes more than 50 ms"
+          summary: "Route lookup latency p99 is above 50 ms on {{ $labels.instance }}"
           description: >-
-            From reading the request to its answer, the network left out. The machine has too little processor time, or large
-            registrations and lookups of large routes keep each other waiting.
+            This time does not include the network. Give the node more CPU, and check hearsay_requests_total for many
+            registrations or lookups of large routes.
       - alert: HearsayClockStalled
         expr: increase(hearsay_gossip_stall_seconds_total[10m]) > 5
         labels:
           severity: warning
         annotations:
-          summary: "NameServer {{ $labels.instance }} stood still"
-          description: "Its clock lost {{ $value | humanizeDuration }} in 10 minutes: a paused or migrated virtual machine."
-      # Nothing is lost so far, but every change of the configuration is refused.
+          summary: "NameServer {{ $labels.instance }} was paused"
+          description: >-
+            The node's clock lost more than 5 s in 10 minutes. Check whether its virtual machine was paused or migrated.
       - alert: HearsayStorageFailing
         expr: hearsay_storage_failing == 1
         for: 30s
         labels:
           severity: critical
         annotations:
-          summary: "NameServer {{ $labels.instance }} cannot write its key-values"
-          description: "http://{{ $labels.instance }}/readyz says why: a full or broken disk, or a folder it may not write to."
+          summary: "NameServer {{ $labels.instance }} cannot write to its disk"
+          description: >-
+            The node still serves routes, but refuses changes of key-values. Free disk space or fix the permissions of the data
+            directory; http://{{ $labels.instance }}/readyz shows the error.
+      # 80% of the memory limit in the Kubernetes manifest and the Helm chart.
       - alert: HearsayMemory
-        expr: process_resident_memory_bytes{job="hearsay"} > 4294967296
+        expr: process_resident_memory_bytes{job="hearsay"} > 1717986918
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "NameServer {{ $labels.instance }} uses more than 4 GiB"
-          description: "Look at topics, brokers, connections and the route cache in its metrics; limits are in cluster.yaml."
+          summary: "NameServer {{ $labels.instance }} uses more than 1.6 GiB of memory"
+          description: >-
+            The Kubernetes manifest limits a node to 2 GiB. Check the metrics for topics, brokers, connections and the route
+            cache. Then lower the limits in cluster.yaml, or raise both the memory limit and this threshold.
+  # The order matters in this group: later rules read the ALERTS series of earlier ones, to ignore their consequences.
   - name: hearsay-brokers
     rules:
-      # A broker that one node hears and another does not has lost its link to the latter. Proven by one exchange, so
-      # without a `for`.
+      # A late broker proves the partition, so there is no `for`. The alert continues after the node has removed the brokers.
       - alert: HearsayLinkCut
-        expr: hearsay_divergences{kind="lateHere"} > 0
+        expr: max by (job, instance) (sum by (job, instance, peer) (hearsay_divergences{kind=~"lateHere|missingHere"})) > 0 and on (job, instance) (hearsay_divergences{kind="lateHere"} > 0 or max_over_time(ALERTS{alertname="HearsayLinkCut"}[1m]))
         labels:
           severity: critical
         annotations:
-          summary: "{{ $value }} brokers are silent at {{ $labels.instance }}, though {{ $labels.peer }} hears them"
+          summary: "{{ $labels.instance }} receives no heartbeats from {{ $value }} broker(s)"
           description: >-
-            The network between these brokers and the node is cut. In modes off and observe they leave its routes at the end
-            of their timeout, in protect and replicate they stay. hearsay diff names them.
+            Other nodes receive these heartbeats, so check the network from the brokers to this node. In gossip modes off and
+            observe, the node removes the brokers from its routes after their timeout. hearsay diff lists all of them.
+          brokers: >-
+            {{ range $index, $series := printf "hearsay_broker_problem{problem='cut',job=%q,instance=%q}" $labels.job $labels.instance
+            | query | sortByLabel "broker" }}{{ if $index }}, {{ end }}{{ $series.Labels.broker }}:{{ $series.Labels.id }}{{ end }}
       - alert: HearsayDivergence
-        expr: hearsay_divergences{kind=~"missingHere|missingThere|content|permission|keyValue"} > 0
+        expr: (max by (job, instance, kind) (hearsay_divergences{kind="missingHere"}) > 0 unless on (job, instance) ALERTS{alertname="HearsayLinkCut"}) or max by (job, kind) (hearsay_divergences{kind=~"content|permission|keyValue"}) > 0
         for: 2m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} and {{ $labels.peer }} differ: {{ $labels.kind }} ({{ $value }})"
-          description: "Clients get different routes, depending on the node that they ask. hearsay diff says what and what to do."
+          summary: "The nodes have {{ $value }} difference(s) of kind {{ $labels.kind }}"
+          description: >-
+            Clients get different answers from different nodes. Run hearsay diff to see what differs and how to fix it.
       - alert: HearsayGroupWithoutMaster
-        expr: hearsay_masterless_groups > 0
+        expr: (max by (job, broker, id) (hearsay_broker_problem{problem="masterless"} and on (job, instance) hearsay_masterless_groups <= 5 unless on (job, instance) ALERTS{alertname="HearsayLinkCut"})) or on (job) max by (job) (hearsay_masterless_groups unless on (job, instance) ALERTS{alertname="HearsayLinkCut"}) > 0
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $value }} broker groups at {{ $labels.instance }} have no master"
+          summary: "No master in {{ if $labels.broker }}broker group {{ $labels.broker }}{{ else }}{{ $value }} broker group(s){{ end }}"
           description: >-
-            Nobody can send to them. hearsay status names them: start the broker with id 0, or make a slave the master.
+            Producers cannot send to a group without a master. Start the broker with id 0, or promote a slave. hearsay status
+            lists the groups.
+      - alert: HearsayMassEviction
+        expr: max by (job) (sum by (job, instance) (increase(hearsay_evictions_total{cause=~"expired|connectionClosed"}[5m])) unless on (job, instance) max_over_time(ALERTS{alertname="HearsayLinkCut"}[5m])) > 5
+        labels:
+          severity: critical
+        annotations:
+          summary: "A node removed more than 5 brokers within 5 minutes"
+          description: >-
+            Either many brokers died, or a node is cut off from them. Run hearsay status to see which brokers and nodes are
+            affected.
+      # A lost master whose slaves still run is reported by HearsayGroupWithoutMaster.
       - alert: HearsayBrokerLost
-        expr: hearsay_lost_brokers > 0
+        expr: ((max by (job, broker, id) (hearsay_broker_problem{problem=~"lost|excluded"} and on (job, instance) hearsay_lost_brokers + hearsay_aside_brokers <= 5 unless on (job, instance) ALERTS{alertname="HearsayLinkCut"}) unless on (job, broker, id) hearsay_broker_problem{problem="masterless"}) or on (job) max by (job) (hearsay_lost_brokers + hearsay_aside_brokers - hearsay_masterless_groups unless on (job, instance) ALERTS{alertname="HearsayLinkCut"}) > 0) unless on (job) ALERTS{alertname="HearsayMassEviction"}
         for: 2m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $value }} brokers left {{ $labels.instance }} without a goodbye and are not back"
+          summary: "{{ if $labels.broker }}{{ $labels.broker }}:{{ $labels.id }}{{ else }}{{ $value }} broker(s){{ end }} disappeared without unregistering"
           description: >-
-            They crashed, or the network to them is cut. hearsay status names those that no node hears. One that is to stay away
-            is forgotten after an hour; stopped by SIGTERM it would have said goodbye.
+            The broker crashed or cannot be reached. Check its process, its log and the network. If it was removed on purpose,
+            the alert ends after one hour; stop brokers with SIGTERM, so that they unregister.
       - alert: HearsayBrokersProtected
-        expr: hearsay_protected_brokers > 0
+        expr: hearsay_protected_brokers > 0 unless on (job, instance) ALERTS{alertname="HearsayLinkCut"}
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} keeps {{ $value }} brokers that it does not hear"
-          description: "Other nodes hear them. Repair the network between them and this node."
+          summary: "{{ $labels.instance }} keeps {{ $value }} broker(s) in its routes without first-hand heartbeats"
+          description: "Only other nodes receive their heartbeats. Fix the network from these brokers to this node."
+      # Clients already avoid these brokers. If one stays away, HearsayGroupWithoutMaster or HearsayBrokerLost follows.
       - alert: HearsayBrokersAside
-        expr: hearsay_aside_brokers > 0
+        expr: (max by (job, broker, id) (hearsay_broker_problem{problem="excluded"} and on (job, instance) hearsay_aside_brokers <= 5)) or on (job) max by (job) (hearsay_aside_brokers) > 0
         labels:
-          severity: critical
+          severity: warning
         annotations:
-          summary: "No node gets an answer from {{ $value }} brokers"
+          summary: "No node gets an answer from {{ if $labels.broker }}{{ $labels.broker }}:{{ $labels.id }}{{ else }}{{ $value }} broker(s){{ end }}"
           description: >-
-            Their machines are silent or their processes hang, and clients are not sent to them any more. hearsay explain says
-            which node noticed what; they are back as soon as they answer.
+            The broker is excluded from routes until it answers again. Check whether its host is down or its process hangs.
+            hearsay explain BROKER shows what each node observed.
       - alert: HearsayMassSilence
-        expr: hearsay_spared_brokers > 0
+        expr: max by (job) (hearsay_spared_brokers) > 0
         labels:
           severity: critical
         annotations:
-          summary: "{{ $value }} brokers fell silent together"
+          summary: "{{ $value }} brokers stopped answering at the same time"
           description: >-
-            So many at once are rather cut off than dead: they stay in the routes until their own timeouts. Check the network
-            between the name servers and the brokers first.
-      - alert: HearsayMassEviction
-        expr: sum by (job, instance) (increase(hearsay_evictions_total{cause=~"expired|connectionClosed"}[5m])) > 5
-        labels:
-          severity: critical
-        annotations:
-          summary: "{{ $labels.instance }} dropped {{ $value | humanize }} brokers within 5 minutes"
-          description: "Either many brokers died, or this node is cut off from them: compare with the other nodes."
+            A network failure is more likely than so many crashes, so the brokers stay in the routes until their timeout. Check
+            the network between the nodes and the brokers first.
       - alert: HearsayBrokersContested
-        expr: hearsay_contested_brokers > 0
+        expr: (max by (job, broker, id) (hearsay_broker_problem{problem="contested"} and on (job, instance) hearsay_contested_brokers <= 5)) or on (job) max by (job) (hearsay_contested_brokers) > 0
         labels:
           severity: critical
         annotations:
-          summary: "{{ $value }} broker names and ids at {{ $labels.instance }} are claimed by several brokers"
+          summary: "Several brokers register as {{ if $labels.broker }}{{ $labels.broker }}:{{ $labels.id }}{{ else }}the same broker, in {{ $value }} case(s){{ end }}"
           description: >-
-            Clients are sent to one and to the other in turns. hearsay diff names their addresses: give each broker a
-            brokerName or brokerId of its own.
+            The routes alternate between them. Give each broker its own brokerName or brokerId. hearsay diff shows their
+            addresses.
       - alert: HearsayRegistrationsRefused
-        expr: sum by (job, instance, kind) (increase(hearsay_table_events_total{kind=~"refused|conflict"}[10m])) > 0
+        expr: sum by (job, kind) (increase(hearsay_table_events_total{kind=~"refused|conflict"}[10m])) > 0
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} turns registrations down ({{ $labels.kind }})"
-          description: "/api/events and the log say which broker and why: a limit, or two brokers that claim one id."
+          summary: "The nodes refuse broker registrations ({{ $labels.kind }})"
+          description: >-
+            A limit is exceeded, or two brokers use the same id. Run hearsay events to see the broker and the reason.
       - alert: HearsayBrokerCountsDiffer
-        expr: max by (job) (rocketmq_namesrv_active_brokers) - min by (job) (rocketmq_namesrv_active_brokers) > 0
+        expr: max by (job) (rocketmq_namesrv_active_brokers) - min by (job) (rocketmq_namesrv_active_brokers) > 0 unless on (job) ALERTS{alertname=~"HearsayLinkCut|HearsayDivergence"}
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "The NameServers of {{ $labels.job }} hear different numbers of brokers"
-          description: "Also seen without gossip: some broker does not register with every node. Compare /api/brokers."
+          summary: "The nodes of {{ $labels.job }} have different numbers of brokers"
+          description: >-
+            A broker does not register with every node. This alert also works without gossip. Run hearsay diff to find the
+            broker, then check its namesrvAddr and the network.
   - name: hearsay-gossip
     rules:
+      # While a node is down, HearsayNodeDown reports it.
       - alert: HearsayPeerUnreachable
-        expr: hearsay_gossip_peer_connected == 0
+        expr: hearsay_gossip_peer_connected == 0 unless on (job) up == 0
         for: 2m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} does not reach {{ $labels.peer }}"
-          description: "Nothing is compared or protected between the two. /api/gossip says what is wrong."
+          summary: "{{ $labels.instance }} has no gossip connection to {{ $labels.peer }}"
+          description: >-
+            The two nodes neither compare their tables nor protect each other's brokers. Run hearsay status to see the reason,
+            and check the network between their gossip ports.
       - alert: HearsayIsolated
         expr: hearsay_gossip_state{state="isolated"} == 1
         for: 30s
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} is cut off"
-          description: "No peer answers and most brokers are silent. Its routes are old; clients should not ask it."
+          summary: "NameServer {{ $labels.instance }} is isolated"
+          description: >-
+            The node reaches no peer and receives no heartbeats from most brokers, so its routes are out of date. Check its
+            network, and keep clients away from it.
       - alert: HearsayDuplicateNode
-        expr: hearsay_divergences{kind="duplicateID"} > 0
+        expr: max by (job, kind, peer) (hearsay_divergences{kind="duplicateID"}) > 0
         labels:
           severity: critical
         annotations:
-          summary: "Two nodes call themselves {{ $labels.peer }}"
-          description: "Neither counts as a witness. Give each node its own --node."
+          summary: "Two nodes use the name {{ $labels.peer }}"
+          description: "The other nodes ignore the reports of both. Start each node with its own --node."
       - alert: HearsayGossipMisfit
         expr: hearsay_divergences{kind=~"configuration|clock"} > 0
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} and {{ $labels.peer }} do not fit together ({{ $labels.kind }})"
-          description: "Label, key, timings or clocks differ. /api/gossip says what to do."
+          summary: "{{ $labels.instance }} and {{ $labels.peer }} have a {{ $labels.kind }} mismatch"
+          description: >-
+            Their gossip label, key, timings or clocks differ. Run hearsay status to see the difference and how to fix it.

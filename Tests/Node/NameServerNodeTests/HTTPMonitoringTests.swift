@@ -57,6 +57,36 @@ import Testing
         #expect(rules.count >= 15 && alarmed.isSubset(of: metrics), "\(alarmed.subtracting(metrics))")
     }
 
+    @Test func theMemoryAlertFiresBelowTheLimitOfTheManifests() throws {
+        let rule = try #require(try file("hearsay.rules.yml").firstMatch(of: /resident_memory_bytes\S* > (\d+)/))
+        let threshold = try #require(Int(rule.1))
+        for path in ["hearsay.yaml", "chart/values.yaml"] {
+            let manifest = try String(contentsOfFile: Repository.path("deploy/kubernetes/\(path)"), encoding: .utf8)
+            let limit = try #require(manifest.firstMatch(of: /limits: \{memory: (\d+)Gi\}/).flatMap { Int($0.1) }) << 30
+            #expect(limit / 4 * 3 < threshold && threshold < limit / 10 * 9, "\(path)")
+        }
+    }
+
+    /// The alerts take the names of brokers from this metric.
+    @Test func brokersWithProblemsAreNamedUpToALimit() throws {
+        let node = try NodeUnderTest()
+        let connection = try RawConnection(port: node.port)
+        for number in 10..<40 {
+            let master = Registration.replica(0, "127.0.0.2:\(number)") { $0.broker = "b-\(number)" }
+            #expect(try connection.register(master).code == 0)
+            #expect(try connection.register(.replica(1, "127.0.0.1:\(number)") { $0.broker = "b-\(number)" }).code == 0)
+            let fields: KeyValuePairs<String, String?> = [
+                "clusterName": "C", "brokerName": "b-\(number)", "brokerId": "0", "brokerAddr": "127.0.0.2:\(number)",
+            ]
+            #expect(try connection.call(104, fields).code == 0)
+        }
+        let lines = try node.get("/metrics").text.split(separator: "\n").map(String.init)
+        #expect(lines.contains("hearsay_masterless_groups 30"))
+        #expect(
+            lines.filter { $0.hasPrefix("hearsay_broker_problem") }
+                == (10..<20).map { #"hearsay_broker_problem{problem="masterless",broker="b-\#($0)",id="0"} 1"# })
+    }
+
     /// Panels are distinct and none lies on another.
     @Test func laysOutPanels() throws {
         let panels = try JSONMeaning(file("hearsay.dashboard.json"))["panels"]?.elements ?? []
