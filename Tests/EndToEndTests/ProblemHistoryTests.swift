@@ -248,6 +248,15 @@ private final class Stage {
         #expect(try stage.times(of: "problemBegan drained").count == 1)
     }
 
+    @Test func aPeerThatWasNeverConnectedIsRecorded() throws {
+        let stage = try Stage(nodes: 2)
+        for node in stage.nodes { try node.terminate() }
+        try stage.nodes[0].start()
+        try wait("the first event") { try !stage.times(of: "problemBegan nodeMisfit").isEmpty }
+        try stage.nodes[1].start()
+        try wait("the second event") { try !stage.times(of: "problemEnded nodeMisfit").isEmpty }
+    }
+
     @Test func diffNamesAKeyInAnyNamespace() throws {
         let stage = try Stage(nodes: 2)
         try stage.nodes[0].connect().call(100, ["namespace": "MYNS", "key": "mykey", "value": "v"]).expectOK()

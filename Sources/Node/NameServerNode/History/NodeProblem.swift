@@ -1,4 +1,5 @@
 import Basics
+import GossipCore
 import NameServerCore
 import Platform
 
@@ -29,6 +30,13 @@ enum NodeProblem: String {
     static func ofNode(_ node: NameServerNode) -> [HistoryEntry] {
         let kinds: [String: NodeProblem] = ["storage": .storage, "noBrokers": .noBrokers, "shutOut": .nodeMisfit]
         return ReadinessReport(node).problems.compactMap { kinds[$0.word]?.entry($0.text) }
+    }
+
+    /// The peers that this node has never exchanged with, for no known reason. `peerDown` covers only those that were connected.
+    static func ofPeers(_ peers: [GossipFigures.Peer]) -> [HistoryEntry] {
+        peers.filter { !$0.isConnected && $0.exchanges == 0 && $0.divergences.isEmpty }.map {
+            nodeMisfit.entry("this node cannot open a gossip connection to \($0.name)", subject: $0.name)
+        }
     }
 
     /// The current problems of brokers, and the missing topics.
@@ -79,12 +87,18 @@ enum NodeProblem: String {
     }
 
     /// The event for a problem that is no longer found.
-    func end(of topic: HistoryEntry.Topic, _ tables: borrowing NameServer) -> HistoryEntry {
+    func end(of topic: HistoryEntry.Topic, _ tables: borrowing NameServer, peers: [GossipFigures.Peer]) -> HistoryEntry
+    {
         let (name, id, subject) = (topic.broker, topic.id ?? 0, topic.subject)
         func ended(_ text: String) -> HistoryEntry { HistoryEntry(kind: Self.ended, topic: topic, text: text) }
         func closed(_ text: String) -> HistoryEntry { HistoryEntry(kind: Self.closed, topic: topic, text: text) }
         switch self {
         case .nodeHung: return ended("this node runs again")
+        case .nodeMisfit where !subject.isEmpty:
+            if peers.contains(where: { $0.name == subject && $0.isConnected }) {
+                return ended("this node has a gossip connection to \(subject) now")
+            }
+            return closed("\(subject) is no longer reported as never connected")
         case .nodeMisfit: return ended("this node is no longer rejected by all its peers")
         case .storage: return ended("this node can write to its disk again")
         case .noBrokers: return ended("this node is no longer the only one without brokers")

@@ -1,4 +1,5 @@
 import Basics
+import GossipCore
 import NameServerCore
 import Platform
 
@@ -10,6 +11,8 @@ struct ProblemWatch {
     /// Brokers have registered so long after a start: one and a half of RocketMQ's registration periods. `hearsay status` waits
     /// as long before it reports a group whose master has not registered yet.
     private static let settling = Duration.seconds(45)
+    /// `hearsay status` gives two nodes as long to connect.
+    private static let connecting = Duration.seconds(15)
     /// The problems of routes are searched at most so often while the tables keep changing.
     private static let routeInterval = Duration.seconds(2)
 
@@ -20,8 +23,8 @@ struct ProblemWatch {
     private var inherited: Set<HistoryEntry.Topic> = []
     /// The text of the last `configured` event, by setting.
     private var settings: [String: String] = [:]
-    /// Since when each group has been without a master, until that is recorded.
-    private var awaitingMaster: [String: Instant] = [:]
+    /// When each problem was first found that has not lasted long enough to be recorded.
+    private var young: [HistoryEntry.Topic: Instant] = [:]
     /// The groups whose master was removed or excluded since the last check.
     private var leftByMaster: Set<String> = []
     private var routes: (entries: [HistoryEntry], event: UInt64, views: [AddressView], at: Instant)?
@@ -51,7 +54,8 @@ struct ProblemWatch {
     /// The events for what has changed since the last call.
     mutating func changes(at node: NameServerNode) -> [HistoryEntry] {
         let now = node.platform.now
-        let current = problems(at: node)
+        let peers = node.inspectGossip { $0.figures(now: now).peers } ?? []
+        let current = NodeProblem.ofPeers(peers) + problems(at: node)
         var changes = settingChanges(at: node)
         let found = Set(current.map(\.topic))
         inherited.subtract(found)
@@ -62,22 +66,29 @@ struct ProblemWatch {
             open.remove(topic)
             inherited.remove(topic)
             guard let problem = NodeProblem(rawValue: topic.cause) else { continue }
-            changes.append(node.inspectTables { problem.end(of: topic, $0) })
+            changes.append(node.inspectTables { problem.end(of: topic, $0, peers: peers) })
         }
-        let masterless = current.filter { $0.topic.cause == NodeProblem.masterless.rawValue }.map(\.topic.broker)
-        awaitingMaster = Dictionary(masterless.map { ($0, awaitingMaster[$0] ?? now) }) { first, _ in first }
-        for entry in current where !open.contains(entry.topic) && !mayBeStarting(entry.topic, now: now) {
-            open.insert(entry.topic)
-            changes.append(entry)
+        young = young.filter { found.contains($0.key) }
+        for entry in current where !open.contains(entry.topic) {
+            let since = young.removeValue(forKey: entry.topic) ?? now
+            if now - since < delay(of: entry.topic) {
+                young[entry.topic] = since
+            } else {
+                open.insert(entry.topic)
+                changes.append(entry)
+            }
         }
         leftByMaster = []
         return changes
     }
 
-    /// Whether the problem is a group whose slave has merely registered before its master.
-    private func mayBeStarting(_ topic: HistoryEntry.Topic, now: Instant) -> Bool {
-        guard topic.cause == NodeProblem.masterless.rawValue, !leftByMaster.contains(topic.broker) else { return false }
-        return now - awaitingMaster[topic.broker, default: now] < Self.settling
+    /// How long a problem must last to be one. A slave may register before its master, and peers need time to connect.
+    private func delay(of topic: HistoryEntry.Topic) -> Duration {
+        switch NodeProblem(rawValue: topic.cause) {
+        case .masterless where !leftByMaster.contains(topic.broker): Self.settling
+        case .nodeMisfit where !topic.subject.isEmpty: Self.connecting
+        default: .zero
+        }
     }
 
     private mutating func problems(at node: NameServerNode) -> [HistoryEntry] {
