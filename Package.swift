@@ -137,7 +137,10 @@ let package = Package(
             "Tools/ClusterPage",
             ["Basics", "Platform", "Remoting", "RemotingTransport", "HTTPServer", "NameServerNode", "ClusterView"],
             resources: [
-                "page.html", "page.css", "page.js", "words.js", "matrix.js", "charts.js", "details.js", "switches.js",
+                "page.html", "page.css", "en.json", "zh-CN.json", "kinds.zh-CN.json", "charts.js", "clients.js",
+                "details.js", "events.js", "keyvalues.js", "kinds.js", "language.js", "matrix.js", "members.js",
+                "nodes.js", "page.js", "problems.js", "requests.js", "stream.js", "switches.js", "topics.js",
+                "traffic.js", "verdict.js", "views.js", "words.js",
             ].map { .embedInCode("Assets/\($0)") }),
         module(
             "Tools/Migration", ["Basics", "Platform", "Remoting", "RemotingTransport", "TerminalText", "ClusterView"]),

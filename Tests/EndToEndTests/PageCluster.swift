@@ -104,7 +104,9 @@ extension BrowserPage {
         var sights: [String: String] = [:]
         for label in labels.compactMap(\.text) {
             guard let colon = label.range(of: ": ") else { continue }
-            sights[String(label[..<colon.lowerBound])] = String(label[colon.upperBound...].prefix { $0 != "," })
+            let state = String(label[colon.upperBound...].prefix { $0 != "," })
+            // The page words two states differently from the JSON of `hearsay status`.
+            sights[String(label[..<colon.lowerBound])] = ["on time": "heard", "excluded": "aside"][state] ?? state
         }
         return sights
     }
@@ -128,6 +130,31 @@ extension BrowserPage {
         ).elements.compactMap { $0.text.flatMap { Double($0) } }
         guard place.count == 2 else { throw TestSupportError("nothing to click at \(selector)") }
         try click(x: place[0], y: place[1])
+    }
+
+    /// Opens a view through its link in the navigation.
+    func go(to view: String) throws {
+        try click(on: "nav a[href='#\(view)']")
+        try wait(until: "document.querySelector('nav [aria-current]').hash === '#\(view)'")
+    }
+
+    /// Waits until a selector finds exactly so many elements.
+    func wait(for count: Int, _ selector: String) throws {
+        try wait(until: "document.querySelectorAll(`\(selector)`).length === \(count)")
+    }
+
+    /// Waits until an element that a selector finds contains a text.
+    func wait(for text: String, in selector: String) throws {
+        try wait(
+            until:
+                "[...document.querySelectorAll(`\(selector)`)].some((one) => one.textContent.includes(\(quoted(text))))"
+        )
+    }
+
+    /// Replaces the text of a search field by typing.
+    func search(_ text: String, in field: String) throws {
+        try evaluate("document.getElementById('\(field)').focus(); document.getElementById('\(field)').select()")
+        try type(text)
     }
 
     /// The texts of all elements that a selector finds.

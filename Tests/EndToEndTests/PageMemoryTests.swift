@@ -42,15 +42,19 @@ struct PageMemoryTests {
         let page = try BrowserPage(in: browser, width: 1400, isDark: false)
         try page.open(url: cluster.url(of: "ns-1"))
         try page.wait(
-            until: "document.querySelector('#findings .critical .what')?.textContent.includes('broker-a for ')")
+            until: "document.querySelector('#findings .critical .what')?.textContent.includes('broker-a has no master')"
+        )
         try page.wait(until: "document.getElementById('verdict').classList.contains('bad')")
         // What is broken comes first, wherever its name stands.
         try page.wait(until: "document.querySelector('#rows .name')?.textContent === 'broker-a'")
-        try page.wait(until: "document.getElementById('events').textContent.includes('ns-2 this node has stopped')")
-        #expect(try page.texts("#events time").allSatisfy { $0.contains(":") })
+        #expect(try page.texts("#findings .critical .since").first?.hasPrefix("for ") == true)
+        try page.go(to: "events")
+        try page.wait(until: "/ns-2: [a-z ]*stopped/.test(document.getElementById('event-list').textContent)")
+        #expect(try page.texts("#event-list time").allSatisfy { $0.contains(":") })
         #expect(try page.text("document.getElementById('zone').textContent")?.contains("GMT") == true)
 
         // One cluster only.
+        try page.go(to: "brokers")
         try page.evaluate(
             "(() => { const one = document.getElementById('cluster-choice'); one.value = 'D'; one.dispatchEvent(new Event('change')); })()"
         )
@@ -58,12 +62,13 @@ struct PageMemoryTests {
         #expect(try page.texts("#rows .name") == ["other"])
 
         // RocketMQ's own topics are in the way, mostly.
-        try page.wait(until: "document.querySelectorAll('#topic-list button').length === 1")
+        try page.go(to: "topics")
+        try page.wait(until: "document.querySelectorAll('#topic-list a').length === 1")
         try page.click(on: "#system")
-        try page.wait(until: "document.querySelectorAll('#topic-list button').length === 2")
+        try page.wait(until: "document.querySelectorAll('#topic-list a').length === 2")
 
         // A link to what somebody else should see.
-        try page.click(on: "#topic-list button")
+        try page.click(on: "#topic-list a")
         try page.wait(until: "document.querySelector('#route h3') !== null")
         let link = try page.text("location.href") ?? ""
         #expect(link.contains("#topic="))
@@ -90,7 +95,7 @@ struct PageMemoryTests {
         }
         func expectOneStream() throws {
             for page in pages {
-                try page.wait(until: "document.getElementById('link').textContent.startsWith('live')")
+                try page.wait(until: "document.getElementById('link').textContent.startsWith('Live')")
                 #expect(try page.texts("#rows .name") == ["broker-a"])
             }
             let isOne = try poll(within: .seconds(30)) {

@@ -4,10 +4,12 @@ import TestSupport
 import Testing
 
 @Suite(.ownThread) struct PageStreamTests {
-    private func serve(_ arguments: [String], in directory: TemporaryDirectory) throws -> (NodeProcess, UInt16) {
+    private func serve(_ arguments: [String], listen: String = "127.0.0.1:0", in directory: TemporaryDirectory) throws
+        -> (NodeProcess, UInt16)
+    {
         let node = try NodeProcess(
             ProductsDirectory.executable("hearsay"),
-            arguments: ["serve", "--listen", "127.0.0.1:0", "--http", "127.0.0.1:0"] + arguments, directory: directory)
+            arguments: ["serve", "--listen", listen, "--http", "127.0.0.1:0"] + arguments, directory: directory)
         let port = try node.line { line -> UInt16? in
             guard line.hasPrefix("http://127.0.0.1:") else { return nil }
             return UInt16(line.dropFirst("http://127.0.0.1:".count).prefix { $0.isNumber })
@@ -84,12 +86,69 @@ import Testing
         #expect(try node.terminate() == .exit(0))
     }
 
+    /// The page signs its other requests. If it signed this one, everybody who reaches the HTTP port could read key-values.
+    @Test func keyValuesAreReadWithoutThePagesCredentials() throws {
+        let (directory, listen) = (TemporaryDirectory(), try PortReservation())
+        try directory.write(
+            "accounts: [{accessKey: page, secretKey: 12345678, classes: [lookup]}]\n", to: "accounts.yaml")
+        try directory.write("12345678", to: "page.secret")
+        try directory.write(
+            """
+            nodes: [{name: ns-1, listen: '\(listen.address)', dataDirectory: data}]
+            access: {accountsFile: accounts.yaml, lookup: {accounts: true}}
+
+            """, to: "cluster.yaml")
+        let (node, port) = try serve(
+            ["--config", "cluster.yaml", "--node", "ns-1", "--access-key", "page", "--secret-key-file", "page.secret"],
+            listen: listen.address, in: directory)
+        try RawConnection(port: node.listenPort).call(100, ["namespace": "N", "key": "k", "value": "hidden"]).expectOK()
+        #expect(try RawConnection.get("/page/topics", port: port).status == 200)
+        let answer = try RawConnection.get("/page/key-values", port: port).text
+        #expect(!answer.contains("hidden") && answer.contains("ns-1 refused to list its key-values"), "\(answer)")
+        #expect(try node.terminate() == .exit(0))
+    }
+
+    @Test func keyValuesAreNotSentThroughAProxy() throws {
+        let (node, port) = try serve([], in: TemporaryDirectory())
+        try RawConnection(port: node.listenPort).call(100, ["namespace": "N", "key": "k", "value": "hidden"]).expectOK()
+        #expect(try RawConnection.get("/page/key-values", port: port).text.contains("hidden"))
+        let connection = try RawConnection(port: port)
+        try connection.send("GET /page/key-values HTTP/1.1\r\nHost: 127.0.0.1\r\nX-Forwarded-For: 10.0.0.1\r\n\r\n")
+        let answer = try connection.receiveHTTP()
+        #expect(answer.status == 403 && !answer.text.contains("hidden"))
+        #expect(try node.terminate() == .exit(0))
+    }
+
+    /// A broker's topics are found among those of its cluster, and a cut list says how many topics were not checked.
+    @Test func aBrokersTopicsAreBounded() throws {
+        let (node, port) = try serve([], in: TemporaryDirectory())
+        let held = try RawConnection(port: node.listenPort)
+        try held.register(Registration { $0.topics = (100..<350).map { RegisteredTopic("a\($0)") } }).expectOK()
+        let other = Registration { ($0.broker, $0.address, $0.topics) = ("broker-b", "10.0.0.2:10911", [.a, .b]) }
+        try held.register(other).expectOK()
+        func scan(_ query: String) throws -> (names: [String], unchecked: Int64?) {
+            let path = "/page/broker-topics?cluster=C&node=namesrv&\(query)"
+            let answer = try JSONMeaning(RawConnection.get(path, port: port).text)
+            return (answer["topics"]?.elements.compactMap { $0["name"]?.text } ?? [], answer["unchecked"]?.integer)
+        }
+        #expect(try scan("broker=broker-a") == ((100..<300).map { "a\($0)" }, 50))
+        #expect(try scan("broker=broker-a&search=A349") == (["a349"], 0))
+        #expect(try scan("broker=broker-b") == (["A", "B"], 0))
+        // The page's own lookups do not make it a client.
+        #expect(try JSONMeaning(RawConnection.get("/page/client-list", port: port).text)["count"]?.integer == 0)
+        #expect(try node.terminate() == .exit(0))
+    }
+
     /// What is asked for is answered or refused, whatever it is.
     @Test(arguments: [
         ("/page/topics?search=A", 200), ("/page/topics", 200), ("/page/route?topic=none", 200), ("/page/route", 400),
         ("/page/route?topic=", 400), ("/page/route?topic=\(String(repeating: "t", count: 1_025))", 400),
         ("/page/explain", 400), ("/page/explain?broker=a", 409), ("/page/nothing", 404), ("/page", 404),
         ("/page/page.js", 200), ("/page/words.js/x", 404), ("/page/page.css", 200),
+        ("/page/en.js", 200), ("/page/client-list", 200), ("/page/key-values", 200), ("/page/events", 400),
+        ("/page/events?seconds=59", 400), ("/page/events?seconds=60", 200), ("/page/broker-topics?broker=a", 400),
+        ("/page/broker-topics?broker=a&cluster=C&node=other", 400),
+        ("/page/broker-topics?broker=a&cluster=none&node=namesrv", 200),
     ])
     func questionsAreAnswered(path: String, status: Int) throws {
         let (node, port) = try serve([], in: TemporaryDirectory())

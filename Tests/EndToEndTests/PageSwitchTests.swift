@@ -47,7 +47,7 @@ struct PageSwitchTests {
         try page.wait(until: "document.getElementById('verdict').classList.contains('good')")
         #expect(
             try page.text("document.getElementById('verdict-text').textContent") == "All 3 nodes agree on 4 brokers")
-        #expect(try page.texts("#differences li .what") == ["✓ None: all nodes that answer list the same."])
+        #expect(try page.texts("#differences .open, #findings li") == [])
 
         // The link from a broker to a node.
         let cell = "#rows button[aria-label^='broker-a:0 at ns-1:']"
@@ -56,7 +56,7 @@ struct PageSwitchTests {
         try page.wait(until: "document.querySelector(\"\(cell)\").classList.contains('cut')")
         let cutShown = ContinuousClock.now - begun
         try page.wait(
-            until: "!['heard'].includes(document.querySelector(\"\(cell)\").ariaLabel.split(': ')[1].split(',')[0])")
+            until: "!['on time'].includes(document.querySelector(\"\(cell)\").ariaLabel.split(': ')[1].split(',')[0])")
         let lateShown = ContinuousClock.now - begun
         try page.wait(until: "document.querySelector('#differences .open .what')?.textContent.includes('broker-a:0')")
         let differenceShown = ContinuousClock.now - begun
@@ -64,17 +64,20 @@ struct PageSwitchTests {
             "page: a cut link is marked after \(cutShown.text), the silence after \(lateShown.text), the difference with advice "
                 + "after \(differenceShown.text) (heartbeat 0.5 s, late after 1.25 s)")
         // Whoever looks at the events later sees that it was no accident, here and on the terminal.
-        #expect(try page.texts("#events li").contains { $0.hasSuffix(" by hand: the link broker-a:0 → ns-1 is cut") })
-        try run.line { $0.hasSuffix(" by hand: the link broker-a:0 → ns-1 is cut") ? () : nil }
+        let note = "fault injection: cut the link broker-a:0 → ns-1"
+        try page.go(to: "events")
+        try page.wait(for: note, in: "#event-list .what")
+        try page.go(to: "overview")
+        try run.line { $0.hasSuffix(note) ? () : nil }
         // The nodes keep it, since two peers hear it; and hearsay diff says the same as the page.
         try expectAgreement(page, cluster) {
             $0["broker-a:0 at ns-1"] == "protected" && $0.values.count { $0 == "heard" } == Self.allCells - 1
         }
         let difference = try cluster.ask("diff", "--topics", "none", "--settle", "50ms")["differences"]?.elements.first
         #expect(difference?["subject"]?.text == "broker-a:0" && difference?["kind"]?.text == "late")
-        #expect(try page.texts("#differences .open .what").first?.hasPrefix("▲ late broker-a:0 for ") == true)
-        #expect(
-            try page.text("document.getElementById('verdict-text').textContent") == "1 difference between the nodes")
+        let headline = "ns-1 receives no heartbeats from broker-a:0"
+        #expect(try page.texts("#differences .open .what span:first-child") == ["▲ \(headline)"])
+        #expect(try page.texts("#verdict-text") == [headline])
         #expect(try page.texts(".card.differs .name").sorted() == PageCluster.nodeNames)
 
         // And why, by the keyboard.
@@ -82,8 +85,7 @@ struct PageSwitchTests {
         try page.press("Enter")
         try page.wait(until: "document.querySelectorAll('#why-body tbody tr').length === 3")
         let why = try page.texts("#why-body tbody tr")
-        #expect(
-            why[0].hasPrefix("ns-1yesprotected: not heard here for ") && why[1].hasPrefix("ns-2yesheard by itself "))
+        #expect(why[0].hasPrefix("ns-1yesprotected: ") && why[1].hasPrefix("ns-2yes") && !why[1].contains("protected"))
         try page.press("Escape")
         try page.wait(until: "!document.getElementById('why').open")
         #expect(try page.text("document.activeElement.ariaLabel")?.hasPrefix("broker-a:0 at ns-1:") == true)
@@ -111,7 +113,7 @@ struct PageSwitchTests {
         print(
             "page: a cut link between nodes is shown by both after \((ContinuousClock.now - begun).text) (period 0.25 s)"
         )
-        #expect(try page.texts(".peers .down").sorted() == ["✂✕ ns-2: no session", "✂✕ ns-3: no session"])
+        #expect(try page.texts(".peers .down").sorted() == ["✂✕ ns-2: not connected", "✂✕ ns-3: not connected"])
         let peers = try cluster.ask("status")["nodes"]?.elements.flatMap { $0["peers"]?.elements ?? [] } ?? []
         #expect(peers.count { $0["isConnected"] == .boolean(false) } == 2)
         // No broker suffers.
@@ -131,7 +133,7 @@ struct PageSwitchTests {
         }
 
         let begun = ContinuousClock.now
-        try act("kill", "ns-3")
+        try act("Kill", "ns-3")
         try page.wait(until: "document.querySelector('.card.down .name')?.textContent === 'ns-3'")
         print("page: a killed node is shown after \((ContinuousClock.now - begun).text)")
         try expectAgreement(page, cluster) {
@@ -139,23 +141,23 @@ struct PageSwitchTests {
         }
         #expect(
             try page.text("document.getElementById('verdict-text').textContent")?
-                .hasPrefix("1 of 3 nodes does not answer: ns-3") == true)
-        try act("restart", "ns-3")
+                .hasPrefix("1 of 3 nodes does not respond: ns-3") == true)
+        try act("Start", "ns-3")
         try page.waitUntilAll(Self.allCells, are: "heard")
         try expectAgreement(page, cluster) { Set($0.values) == ["heard"] }
 
-        try act("pause", "broker-b:0")
+        try act("Pause", "broker-b:0")
         try page.wait(until: "document.querySelector('#board-rows .state.paused') !== null")
         try page.wait(
-            until: "document.querySelector(\"#rows button[aria-label^='broker-b:0 at ns-2: heard']\") === null")
-        try act("resume", "broker-b:0")
+            until: "document.querySelector(\"#rows button[aria-label^='broker-b:0 at ns-2: on time']\") === null")
+        try act("Resume", "broker-b:0")
         try page.waitUntilAll(Self.allCells, are: "heard")
 
         // A dead broker leaves every table, and is shown as having left.
-        try act("kill", "broker-b:1")
+        try act("Kill", "broker-b:1")
         try page.wait(until: "document.querySelectorAll('#rows tr.ghost').length === 1")
         #expect(try cluster.sights().keys.contains { $0.hasPrefix("broker-b:1") } == false)
-        try act("restart", "broker-b:1")
+        try act("Start", "broker-b:1")
         try page.waitUntilAll(Self.allCells, are: "heard")
         #expect(browser.complaints == [])
         // Whoever kills on purpose has not failed.

@@ -65,22 +65,28 @@ struct PageTests {
         }
         #expect(shown == Set(expected))
         // The third node lacks them all: differences, events and explanations show the names as well.
-        try page.wait(until: "document.querySelectorAll('#differences .open').length === \(names.count)")
+        try page.wait(for: names.count, "#differences .open details li")
+        #expect(Set(try page.texts("#differences .open details li")) == Set(expected.map { "\($0):0" }))
         for index in names.indices {
             try page.evaluate(
                 "document.querySelectorAll('#rows tr:not(.space)')[\(index)].querySelector('button').click()")
             try page.wait(until: "document.querySelector('#why-body table, #why-body .bad') !== null")
             #expect(try page.texts("#why-body .bad") == [], "\(names[index])")
             #expect(try page.texts("#why-body tbody tr").count == 3, "\(names[index])")
+            try page.wait(for: 2, "#broker-topics:not([hidden]) tbody a")
+            #expect(try page.texts("#broker-topics tbody a") == topics.map(\.name), "\(names[index])")
             try page.evaluate("document.getElementById('why').close()")
         }
+        try page.go(to: "events")
+        try page.wait(for: names[0], in: "#event-list li")
+        try page.go(to: "topics")
         try page.evaluate("document.getElementById('topic').focus()")
         try page.type("svg")
-        try page.wait(until: "document.querySelectorAll('#topic-list button').length === 1")
-        try page.evaluate("document.querySelector('#topic-list button').click()")
+        try page.wait(until: "document.querySelectorAll('#topic-list a').length === 1")
+        try page.evaluate("document.querySelector('#topic-list a').click()")
         try page.wait(until: "document.querySelectorAll('#route tbody tr').length >= \(names.count)")
         #expect(try page.texts("#route h3") == ["<svg onload=document.title='owned'>"])
-        #expect(try page.evaluate("document.querySelectorAll('img, svg:not(.chart), main script').length").integer == 0)
+        #expect(try page.evaluate("document.querySelectorAll('img, svg:not(.chart), body script').length").integer == 0)
         #expect(try page.text("document.title")?.contains("owned") == false)
         #expect(browser.complaints == [])
         withExtendedLifetime((nodes, held)) {}
@@ -92,9 +98,11 @@ struct PageTests {
         let held = try PageCluster.nodeNames.map { try register((0..<60).map { "broker-\($0 + 100)" }, at: $0) }
         let page = try open()
         try page.wait(until: "document.querySelectorAll('#rows tr:not(.space)').length > 10")
+        try page.evaluate("location.hash = '#brokers'")
+        try page.wait(for: 1, "#matrix.full")
         // Every stop has a name, and an outline.
         var stops: [String] = []
-        for _ in 0..<12 {
+        for _ in 0..<20 {
             try page.press("Tab")
             let stop =
                 try page.text(
@@ -106,8 +114,9 @@ struct PageTests {
             if stop == "end" { break }
             stops.append(stop)
         }
-        #expect(stops.first == "Skip to the brokers")
-        #expect(stops.contains { $0.hasPrefix("Find") } && stops.contains("only what needs attention"))
+        #expect(stops.first == "Skip to the content")
+        #expect(stops.dropFirst().prefix(6) == ["Overview", "Brokers", "Topics", "Clients", "Key-values", "Events"])
+        #expect(stops.contains("Search") && stops.contains("Only brokers with problems"))
         // The whole table is one stop.
         #expect(
             stops.count { $0.hasPrefix("broker-") } == 1 && !stops.contains { $0.hasPrefix("no outline") || $0.isEmpty }
@@ -117,7 +126,7 @@ struct PageTests {
         func place() throws -> String {
             try page.text("document.activeElement.ariaLabel")?.prefix { $0 != "," }.description ?? ""
         }
-        #expect(try place() == "broker-100:0 at ns-1: heard")
+        #expect(try place() == "broker-100:0 at ns-1: on time")
         for (key, label) in [
             ("ArrowRight", "broker-100:0 at ns-2"), ("ArrowDown", "broker-101:0 at ns-2"),
             ("End", "broker-101:0 at ns-3"),
@@ -126,22 +135,22 @@ struct PageTests {
             ("ArrowUp", "broker-100:0 at ns-1"),
         ] {
             try page.press(key)
-            #expect(try place() == "\(label): heard", "\(key)")
+            #expect(try place() == "\(label): on time", "\(key)")
         }
         // Down to the last row, which had no element before.
         for _ in 0..<70 { try page.press("ArrowDown") }
-        #expect(try place() == "broker-159:0 at ns-1: heard")
+        #expect(try place() == "broker-159:0 at ns-1: on time")
         // The focus stays there while rounds come.
         let age = try page.text("document.activeElement.ariaLabel")
         try page.wait(until: "document.activeElement.ariaLabel !== `\(age ?? "")`")
-        #expect(try place() == "broker-159:0 at ns-1: heard")
+        #expect(try place() == "broker-159:0 at ns-1: on time")
         try page.press("Enter")
         try page.wait(
             until: "document.getElementById('why').open && document.querySelectorAll('#why-body tbody tr').length === 3"
         )
         #expect(try page.text("document.getElementById('why-title').textContent") == "broker-159:0")
         try page.press("Escape")
-        #expect(try place() == "broker-159:0 at ns-1: heard")
+        #expect(try place() == "broker-159:0 at ns-1: on time")
         #expect(browser.complaints == [])
         withExtendedLifetime((nodes, held)) {}
     }
@@ -151,7 +160,7 @@ struct PageTests {
         let nodes = try serveAll()
         let held = try register(["broker-a", "broker-b"], at: "ns-1")
         let page = try open(isDark: isDark)
-        try page.wait(until: "document.querySelectorAll('#differences .open').length === 2")
+        try page.wait(until: "document.querySelectorAll('#differences .open details li').length === 2")
         let contrasts = try page.evaluate(
             """
             (() => {
@@ -197,8 +206,8 @@ struct PageTests {
         try page.wait(until: "document.body.classList.contains('lost')")
         #expect(
             try page.text("document.getElementById('verdict-text').textContent")
-                == "Connection lost: nothing below is current")
-        try page.wait(until: "document.getElementById('link').textContent.startsWith('last heard ')")
+                == "Connection lost. The data below is out of date.")
+        try page.wait(until: "document.getElementById('link').textContent.startsWith('No data for ')")
         // What nobody knows does not grow.
         let text = "[...document.querySelectorAll('#rows .text')].map((one) => one.textContent).join()"
         let frozen = try page.text(text)
@@ -213,11 +222,11 @@ struct PageTests {
         }
         try page.wait(
             until:
-                "!document.body.classList.contains('lost') && document.getElementById('link').textContent.startsWith('live')"
+                "!document.body.classList.contains('lost') && document.getElementById('link').textContent.startsWith('Live')"
         )
         #expect(
             try page.text("document.getElementById('verdict-text').textContent")
-                != "Connection lost: nothing below is current")
+                != "Connection lost. The data below is out of date.")
         withExtendedLifetime((nodes, held)) {}
     }
 
@@ -228,8 +237,11 @@ struct PageTests {
         let held = try PageCluster.nodeNames.map { try register(names, at: $0) }
         let begun = ContinuousClock.now
         let page = try open()
-        try page.wait(until: "document.querySelector('#counts').textContent === '1,000 brokers × 3 nodes: all heard'")
+        try page.wait(
+            until:
+                "document.querySelector('#counts').textContent === '1,000 brokers × 3 nodes · all heartbeats on time'")
         let shown = ContinuousClock.now - begun
+        try page.go(to: "brokers")
         let elements = try page.evaluate("document.querySelectorAll('#rows *').length").integer ?? 0
         #expect(elements < 1_500, "\(elements) elements")
         // What a round, and drawing, costs the browser: the longest task of some seconds in which rounds come.

@@ -2,7 +2,8 @@
 //
 //     browser ◀── HTML, CSS, JS ── PageAssets
 //             ◀── events ───────── PageWatch ◀── ClusterPoller (only while somebody watches)
-//             ◀── why, topics, routes, the past ── PageQuestions
+//             ◀── topics, routes, clients, history ── PageQuestions
+//             ◀── key-values ───── KeyValueListing (readers on this host only)
 //             ── switches ───────▶ PageSwitches (`hearsay run` only)
 //
 // It is whole in itself: no other server is asked for anything, and it works through this one port.
@@ -38,14 +39,15 @@ public final class ClusterPage {
     public func respond(to request: HTTPRequest, _ reply: HTTPReply) {
         if request.isPost {
             guard let control, request.path == ["page", "switch"] else {
-                return reply.send(.failure(.methodNotAllowed, "nothing can be switched here"))
+                return reply.send(
+                    .failure(.methodNotAllowed, "this page is read-only; only hearsay run injects faults"))
             }
             return reply.send(control.answer(request, from: reply.remoteAddress))
         }
         switch request.path.count {
         case 0: reply.send(PageAssets.page)
         case 2: respond(to: request.path[1], request, reply)
-        default: reply.send(.failure(.notFound, "there is no such part of the page"))
+        default: reply.send(.failure(.notFound, "the page has no such path"))
         }
     }
 
@@ -55,7 +57,7 @@ public final class ClusterPage {
         case "explain":
             guard let broker = named("broker", request, reply) else { return }
             guard let model = watch.model else {
-                return reply.send(.failure(.conflict, "nobody watches: open /page/stream first"))
+                return reply.send(.failure(.conflict, "the nodes are not being polled; open /page/stream first"))
             }
             questions.explain(broker, model, reply)
         case "topics":
@@ -67,12 +69,42 @@ public final class ClusterPage {
         case "clients":
             guard let topic = named("topic", request, reply) else { return }
             questions.clients(of: topic, reply)
+        case "broker-topics":
+            guard let broker = named("broker", request, reply), let cluster = named("cluster", request, reply),
+                let node = named("node", request, reply)
+            else { return }
+            let query = BrokerTopicScan.Query(
+                broker: broker, cluster: cluster, node: node, search: request.parameter("search") ?? "",
+                system: SystemTopics(of: watch.model))
+            questions.brokerTopics(query, reply)
+        case "client-list":
+            questions.clientList(matching: request.parameter("search") ?? "", SystemTopics(of: watch.model), reply)
+        case "key-values": keyValues(request, reply)
         case "history":
-            guard let seconds = Int64(request.parameter("seconds") ?? ""), 60...(30 * 86_400) ~= seconds else {
-                return reply.send(.failure(.badRequest, "seconds must be 60 to 2592000"))
+            guard let span = span(request, reply) else { return }
+            questions.history(of: span, reply)
+        case "events":
+            guard let span = span(request, reply) else { return }
+            questions.events(of: span, watch.model, reply)
+        default: reply.send(PageAssets.parts[part] ?? .failure(.notFound, "the page has no such path"))
+        }
+    }
+
+    private func keyValues(_ request: HTTPRequest, _ reply: HTTPReply) {
+        guard KeyValueListing.admits(request, from: reply.remoteAddress) else {
+            return reply.send(
+                .failure(.forbidden, "key-values are shown only on this host; run hearsay admin kv export instead"))
+        }
+        // Neither the signature nor the TLS certificate of the page is used: the reader could send the same request.
+        let nodes = NodeConnections(platform: platform, nodes: site.nodes(), sign: nil)
+        let search = request.parameter("search") ?? ""
+        nodes.askAll(RemotingCommand(request: RequestCode.getAllKVConfig)) { [platform] answers in
+            nodes.close()
+            platform.offload {
+                KeyValueListing(answers).json(matching: search)
+            } completion: {
+                reply.send(.json($0))
             }
-            questions.history(of: .seconds(seconds), reply)
-        default: reply.send(PageAssets.parts[part] ?? .failure(.notFound, "there is no such part of the page"))
         }
     }
 
@@ -87,7 +119,16 @@ public final class ClusterPage {
         if let name = request.parameter("\(parameter)"), !name.isEmpty, name.utf8.count <= PageQuestions.nameBytes {
             return name
         }
-        reply.send(.failure(.badRequest, "\(parameter) must have 1 to \(PageQuestions.nameBytes) bytes"))
+        reply.send(.failure(.badRequest, "\(parameter) must be 1 to \(PageQuestions.nameBytes) bytes long"))
+        return nil
+    }
+
+    /// The time range in the parameter `seconds`; replies with an error if it is invalid.
+    private func span(_ request: HTTPRequest, _ reply: HTTPReply) -> Duration? {
+        if let seconds = Int64(request.parameter("seconds") ?? ""), 60...(30 * 86_400) ~= seconds {
+            return .seconds(seconds)
+        }
+        reply.send(.failure(.badRequest, "seconds must be between 60 and 2592000"))
         return nil
     }
 
@@ -115,6 +156,8 @@ public final class ClusterPage {
 }
 
 extension HTTPResponse {
+    static func json(_ body: [UInt8]) -> HTTPResponse { HTTPResponse(contentType: "application/json", body: body) }
+
     static func failure(_ status: HTTPStatus, _ text: String) -> HTTPResponse {
         HTTPResponse(status, contentType: "application/json", body: JSONWriter.object { $0.member("error", text) })
     }

@@ -4,13 +4,36 @@ import HTTPServer
 enum PageAssets {
     static let page = asset(PackageResources.page_html, "text/html; charset=utf-8")
 
+    /// The texts of each language, as JSON. They are served as JavaScript modules, so that they load with the scripts.
+    static let texts = [
+        "en": PackageResources.en_json, "zh-CN": PackageResources.zh_CN_json,
+        "kinds.zh-CN": PackageResources.kinds_zh_CN_json,
+    ]
+
     /// Style and scripts by their names below `/page`.
     static let parts: [String: HTTPResponse] = {
         let scripts = [
-            "page": PackageResources.page_js, "words": PackageResources.words_js, "matrix": PackageResources.matrix_js,
-            "charts": PackageResources.charts_js, "details": PackageResources.details_js,
+            "charts": PackageResources.charts_js,
+            "clients": PackageResources.clients_js,
+            "details": PackageResources.details_js,
+            "events": PackageResources.events_js,
+            "keyvalues": PackageResources.keyvalues_js,
+            "kinds": PackageResources.kinds_js,
+            "language": PackageResources.language_js,
+            "matrix": PackageResources.matrix_js,
+            "members": PackageResources.members_js,
+            "nodes": PackageResources.nodes_js,
+            "page": PackageResources.page_js,
+            "problems": PackageResources.problems_js,
+            "requests": PackageResources.requests_js,
+            "stream": PackageResources.stream_js,
             "switches": PackageResources.switches_js,
-        ]
+            "topics": PackageResources.topics_js,
+            "traffic": PackageResources.traffic_js,
+            "verdict": PackageResources.verdict_js,
+            "views": PackageResources.views_js,
+            "words": PackageResources.words_js,
+        ].merging(texts.mapValues { Array("export default ".utf8) + $0 }) { script, _ in script }
         var parts = ["page.css": asset(PackageResources.page_css, "text/css; charset=utf-8")]
         for (name, bytes) in scripts { parts["\(name).js"] = asset(bytes, "text/javascript; charset=utf-8") }
         return parts

@@ -46,16 +46,16 @@ struct PageControl {
     /// Switches what `POST /page/switch?do=cut&from=broker-a:0&to=ns-1` asks for.
     func answer(_ request: HTTPRequest, from remote: Address?) -> HTTPResponse {
         guard let remote, remote.isLoopback else {
-            return .failure(.forbidden, "only this machine may switch")
+            return .failure(.forbidden, "faults can be injected only from the host of hearsay run")
         }
         if let origin = request.field("origin"), origin != "http://\(request.field("host") ?? "")" {
-            return .failure(.forbidden, "another site may not switch")
+            return .failure(.forbidden, "requests from other sites cannot inject faults")
         }
         if let site = request.field("sec-fetch-site"), site != "same-origin" {
-            return .failure(.forbidden, "another site may not switch")
+            return .failure(.forbidden, "requests from other sites cannot inject faults")
         }
         guard request.field("x-hearsay-token") == token else {
-            return .failure(.forbidden, "the page is of an earlier run: load it again")
+            return .failure(.forbidden, "the token is missing or from an earlier run; reload the page")
         }
         switch change(request) {
         case .failure(let fault): return .failure(.badRequest, fault.text)
@@ -75,14 +75,14 @@ struct PageControl {
         func link(_ make: (String, String) -> PageSwitch) -> Result<PageSwitch, Fault> {
             let (from, to) = (request.parameter("from") ?? "", request.parameter("to") ?? "")
             guard positions.links.contains(SwitchPositions.Link(from: from, to: to)) else {
-                return .failure(Fault(text: "there is no such link"))
+                return .failure(Fault(text: "from and to do not name a link of this cluster"))
             }
             return .success(make(from, to))
         }
         func process(_ make: (String) -> PageSwitch) -> Result<PageSwitch, Fault> {
             let name = request.parameter("process") ?? ""
             guard positions.parties.contains(where: { $0.name == name }) else {
-                return .failure(Fault(text: "there is no such process"))
+                return .failure(Fault(text: "process does not name a node or broker of this cluster"))
             }
             return .success(make(name))
         }
@@ -94,7 +94,7 @@ struct PageControl {
         case "resume": process(PageSwitch.resume)
         case "kill": process(PageSwitch.kill)
         case "restart": process(PageSwitch.restart)
-        default: .failure(Fault(text: "do must be cut, heal, healAll, pause, resume, kill or restart"))
+        default: .failure(Fault(text: "the parameter do must be cut, heal, healAll, pause, resume, kill or restart"))
         }
     }
 }

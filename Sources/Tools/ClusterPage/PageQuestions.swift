@@ -13,8 +13,8 @@ final class PageQuestions {
     private static let topicLimit = 200
     /// How long a node's list of topics is used: it may have megabytes, and is asked for while somebody types.
     private static let listLife = Duration.seconds(5)
-    /// As RocketMQ's clients.
-    private static let timeout = Duration.seconds(3)
+    /// Scans of a broker's topics that may run at once. Each one sends route lookups to a node.
+    private static let scanLimit = 4
 
     /// What somebody looks for among the topics.
     struct Search: Sendable {
@@ -31,7 +31,8 @@ final class PageQuestions {
 
     private let platform: any Platform
     private let site: PageSite
-    private var connections: [(name: String, connection: RemotingConnection)] = []
+    private var opened: NodeConnections?
+    private var runningScans = 0
     private var list: (at: Instant, topics: TopicNames)?
     /// Searches that wait for the list.
     private var waiting: [(search: Search, reply: HTTPReply)] = []
@@ -40,20 +41,16 @@ final class PageQuestions {
 
     /// Hangs up; what is under way is answered with errors.
     func close() {
-        for (_, connection) in connections { connection.close() }
-        connections = []
-        list = nil
+        let closing = opened
+        (opened, list) = (nil, nil)
+        closing?.close()
     }
 
-    private func dial() {
-        guard connections.isEmpty else { return }
-        var options = RemotingConnectionOptions()
-        options.connectTimeout = Self.timeout
-        options.sign = site.sign
-        let platform = site.dialling ?? platform
-        connections = site.nodes().map { node in
-            (node.name, RemotingConnection(platform: platform, address: node.address, options: options))
-        }
+    /// The connections to the nodes, which are opened on first use.
+    private var nodes: NodeConnections {
+        let nodes = opened ?? NodeConnections(platform: site.dialling ?? platform, nodes: site.nodes(), sign: site.sign)
+        opened = nodes
+        return nodes
     }
 
     // MARK: Brokers
@@ -89,6 +86,22 @@ final class PageQuestions {
         }
     }
 
+    /// The topics of a broker, as one node routes them.
+    func brokerTopics(_ query: BrokerTopicScan.Query, _ reply: HTTPReply) {
+        let named = site.nodes().filter { $0.name == query.node }
+        let own = NodeConnections(platform: site.dialling ?? platform, nodes: named, sign: site.sign)
+        guard let node = own.all.first else {
+            return reply.send(.failure(.badRequest, "node does not name a node of this cluster"))
+        }
+        guard runningScans < Self.scanLimit else {
+            return reply.send(.failure(.serviceUnavailable, "too many topic lists are being read; try again"))
+        }
+        runningScans += 1
+        BrokerTopicScan(query, platform: platform, connection: node.connection, reply: reply) { [weak self] in
+            self?.runningScans -= 1
+        }.start()
+    }
+
     // MARK: Topics
 
     /// The topics that are looked for, as the first node lists them that does.
@@ -96,27 +109,25 @@ final class PageQuestions {
         if let list, platform.now - list.at < Self.listLife { return find(search, in: list.topics, reply) }
         waiting.append((search, reply))
         guard waiting.count == 1 else { return }
-        dial()
-        askForTopics(at: 0, "no node answers")
+        askForTopics(nodes.all[...], "no node is configured")
     }
 
-    private func askForTopics(at index: Int, _ reason: String) {
-        guard index < connections.count else {
+    private func askForTopics(_ rest: ArraySlice<(name: String, connection: RemotingConnection)>, _ reason: String) {
+        guard opened != nil, let (name, connection) = rest.first else {
             let replies = waiting
             waiting = []
             for (_, reply) in replies { reply.send(.failure(.serviceUnavailable, reason)) }
             return
         }
-        let (name, connection) = connections[index]
         let request = RemotingCommand(request: RequestCode.getAllTopicListFromNameServer)
-        connection.call(request, timeout: Self.timeout) { [weak self] result in
+        connection.call(request, timeout: NodeConnections.timeout) { [weak self] result in
             guard let self else { return }
             switch result {
             case .success(let answer) where answer.code == ResponseCode.success: read(answer.body, of: name)
             case .success(let answer):
                 askForTopics(
-                    at: index + 1, "\(name) does not list its topics: \(answer.remark ?? "code \(answer.code)")")
-            case .failure(let error): askForTopics(at: index + 1, "\(name) does not answer: \(error)")
+                    rest.dropFirst(), "\(name) refused to list its topics: \(answer.remark ?? "code \(answer.code)")")
+            case .failure(let error): askForTopics(rest.dropFirst(), "\(name) does not respond: \(error)")
             }
         }
     }
@@ -131,7 +142,7 @@ final class PageQuestions {
             list = topics.map { (platform.now, $0) }
             for (search, reply) in searches {
                 guard let topics else {
-                    reply.send(.failure(.serviceUnavailable, "\(node)'s list of topics cannot be read"))
+                    reply.send(.failure(.serviceUnavailable, "\(node) returned an invalid topic list"))
                     continue
                 }
                 find(search, in: topics, reply)
@@ -160,68 +171,37 @@ final class PageQuestions {
     /// A topic's route as clients get it, from every node.
     func route(of topic: String, _ reply: HTTPReply) {
         // One of Hearsay's own requests first, so that the nodes do not count this page as a client.
-        askAll(RemotingCommand(request: RequestCode.explainTopic, fields: ["topic": topic])) { _ in }
-        askAll(RemotingCommand(request: RequestCode.getRouteInfoByTopic, fields: ["topic": topic])) { answers in
+        nodes.askAll(RemotingCommand(request: RequestCode.explainTopic, fields: ["topic": topic])) { _ in }
+        nodes.askAll(RemotingCommand(request: RequestCode.getRouteInfoByTopic, fields: ["topic": topic])) { answers in
             let body = JSONWriter.object { json in
                 json.member("topic", topic)
-                json.member("nodes", answers) { Self.add($1.node, $1.answer, to: &$0) }
+                json.member("nodes", answers) { Self.add($1.node, $1.result, to: &$0) }
             }
             reply.send(HTTPResponse(contentType: "application/json", body: body))
         }
     }
 
-    /// Who asks for a topic: what `hearsay clients --topic` says, up to `topicLimit` of them.
+    // MARK: Clients
+
+    /// The clients that look up a topic, as `hearsay clients --topic` lists them.
     func clients(of topic: String, _ reply: HTTPReply) {
-        askAll(RemotingCommand(request: RequestCode.getCallers, fields: ["topic": topic])) { [platform] answers in
-            let results = answers.compactMap { one in one.answer.map { (one.node, $0) } }
+        let request = RemotingCommand(request: RequestCode.getCallers, fields: ["topic": topic])
+        listClients(request, search: "", SystemTopics(of: nil), reply)
+    }
+
+    /// All clients that match `search`, as `hearsay clients` lists them.
+    func clientList(matching search: String, _ system: SystemTopics, _ reply: HTTPReply) {
+        listClients(RemotingCommand(request: RequestCode.getCallers), search: search, system, reply)
+    }
+
+    private func listClients(_ request: RemotingCommand, search: String, _ system: SystemTopics, _ reply: HTTPReply) {
+        nodes.askAll(request) { [platform] answers in
             platform.offload {
-                let report = CallerReport(results.map { NodeAnswer($0, $1) }, system: SystemTopics(of: nil))
-                return JSONWriter.object { json in
-                    json.member("count", report.clients.count)
-                    json.member("notes", report.notes)
-                    json.member("clients", report.clients.prefix(Self.topicLimit)) { Self.add($1, to: &$0) }
-                }
+                let report = CallerReport(answers.map { NodeAnswer($0.node, $0.result) }, system: system)
+                return ClientListing.json(report, matching: search)
             } completion: {
-                reply.send(HTTPResponse(contentType: "application/json", body: $0))
+                reply.send(.json($0))
             }
-        }
-    }
-
-    private static func add(_ client: CallerReport.Client, to json: inout JSONWriter) {
-        json.object { json in
-            json.member("address", client.address)
-            json.member("view", client.view)
-            json.member("language", client.language)
-            json.member("release", client.release ?? "version \(client.version)")
-            json.member("connections", client.connections)
-            json.member("groups", client.groups)
-            json.member("ageMillis", client.topics.first?.ageMillis ?? client.ageMillis)
-        }
-    }
-
-    private typealias Answer = (node: String, answer: Result<RemotingCommand, RemotingCallError>?)
-
-    /// Asks every node the same, and calls back once.
-    private func askAll(_ request: RemotingCommand, _ completion: @escaping ([Answer]) -> Void) {
-        dial()
-        let collected = Collected(connections.map(\.name))
-        if connections.isEmpty { return completion([]) }
-        for (index, (_, connection)) in connections.enumerated() {
-            connection.call(request, timeout: Self.timeout) { result in
-                collected.answers[index] = result
-                guard collected.answers.allSatisfy({ $0 != nil }) else { return }
-                completion(zip(collected.names, collected.answers).map { ($0, $1) })
-            }
-        }
-    }
-
-    private final class Collected {
-        let names: [String]
-        var answers: [Result<RemotingCommand, RemotingCallError>?]
-
-        init(_ names: [String]) {
-            self.names = names
-            answers = names.map { _ in nil }
         }
     }
 
@@ -241,11 +221,11 @@ final class PageQuestions {
                 "since": "\(platform.wallTime.milliseconds - millis)", "latest": "\(Self.eventLimit)",
                 "every": "\(millis / Self.sampleLimit)",
             ])
-        askAll(request) { [platform] answers in
+        nodes.askAll(request) { [platform] answers in
             let bodies = answers.map { answer in
                 (
                     answer.node,
-                    (try? answer.answer?.get()).flatMap { $0.code == ResponseCode.success ? $0.body : nil } ?? []
+                    (try? answer.result.get()).flatMap { $0.code == ResponseCode.success ? $0.body : nil } ?? []
                 )
             }
             platform.offload {
@@ -273,24 +253,42 @@ final class PageQuestions {
         }
     }
 
+    /// The events of the last `span`, one line for each cause.
+    ///
+    /// - Parameter model: what polling has seen; nil while no page is open.
+    func events(of span: Duration, _ model: ClusterModel?, _ reply: HTTPReply) {
+        let since = platform.wallTime.milliseconds - span.wholeMilliseconds
+        let request = RemotingCommand(
+            request: RequestCode.getHistory,
+            fields: [
+                "since": "\(since)", "latest": "\(EventListing.eventLimit)", "every": "\(span.wholeMilliseconds)",
+            ])
+        nodes.askAll(request) { [platform] answers in
+            platform.offload {
+                EventListing(answers, polled: model?.eventGroups ?? [], since: since).json
+            } completion: {
+                reply.send(.json($0))
+            }
+        }
+    }
+
     // MARK: Answers
 
     private static func add(
-        _ node: String, _ answer: Result<RemotingCommand, RemotingCallError>?, to json: inout JSONWriter
+        _ node: String, _ answer: Result<RemotingCommand, RemotingCallError>, to json: inout JSONWriter
     ) {
         json.object { json in
             json.member("node", node)
             switch answer {
             case .success(let answer) where answer.code == ResponseCode.success:
                 guard let route = try? TopicRouteData.decode(answer.body) else {
-                    return json.member("error", "its answer cannot be read")
+                    return json.member("error", "the response is not a valid route")
                 }
                 add(route, to: &json)
             case .success(let answer):
                 json.member("code", answer.code)
                 json.member("error", answer.remark ?? "code \(answer.code)")
-            case .failure(let error): json.member("error", "it does not answer: \(error)")
-            case nil: json.member("error", "it was not asked")
+            case .failure(let error): json.member("error", "no response: \(error)")
             }
         }
     }

@@ -23,7 +23,7 @@ public final class PageServer: HTTPHandler {
 
     /// Opens the port.
     public func start(at address: Address) throws(PlatformError) {
-        precondition(address.isLoopback, "switches at \(address), where others reach them")
+        precondition(address.isLoopback, "the fault switches must listen on loopback, not on \(address)")
         try server.start(at: address)
     }
 

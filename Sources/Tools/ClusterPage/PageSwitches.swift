@@ -20,13 +20,13 @@ extension PageSwitch: CustomStringConvertible {
     /// What was done, as an event.
     public var description: String {
         switch self {
-        case .cut(let from, let to): "by hand: the link \(from) → \(to) is cut"
-        case .heal(let from, let to): "by hand: the link \(from) → \(to) is healed"
-        case .healAll: "by hand: all links are healed"
-        case .pause(let name): "by hand: \(name) is paused"
-        case .resume(let name): "by hand: \(name) goes on"
-        case .kill(let name): "by hand: \(name) is killed"
-        case .restart(let name): "by hand: \(name) is started"
+        case .cut(let from, let to): "fault injection: cut the link \(from) → \(to)"
+        case .heal(let from, let to): "fault injection: restored the link \(from) → \(to)"
+        case .healAll: "fault injection: restored all links"
+        case .pause(let name): "fault injection: paused \(name)"
+        case .resume(let name): "fault injection: resumed \(name)"
+        case .kill(let name): "fault injection: killed \(name)"
+        case .restart(let name): "fault injection: started \(name)"
         }
     }
 }

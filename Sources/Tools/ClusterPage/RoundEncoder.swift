@@ -62,6 +62,9 @@ struct RoundEncoder: Sendable {
     private var nextNumber = 0
     private var differences: [ClusterDifference] = []
     private var findings: [ClusterFinding] = []
+    /// The groups of the last round, without their ages.
+    private var sentProblems: [ProblemGroup] = []
+    private var sentDifferences: [DifferenceGroup] = []
 
     /// - Parameter origin: time 0 of what is sent.
     init(origin: Instant) { self.origin = origin }
@@ -80,6 +83,8 @@ struct RoundEncoder: Sendable {
         let found = Self.worded(model.findings)
         let areFindingsNew = found != findings
         findings = found
+        let groups = (problems: model.problemGroups, differences: model.differenceGroups)
+        let areGroupsNew = take(groups.problems, groups.differences)
         let nodes = ClusterStatus.nodes(of: model)
         func event(isWhole: Bool) -> [UInt8] {
             JSONWriter.object { json in
@@ -91,6 +96,7 @@ struct RoundEncoder: Sendable {
                 encode(isWhole ? wholeChange : change, &json)
                 if isWhole || areDifferencesNew { encodeDifferences(model.differences, now, &json) }
                 if isWhole || areFindingsNew { encodeFindings(model.findings, now, &json) }
+                if isWhole || areGroupsNew { encodeGroups(groups.problems, groups.differences, now, &json) }
                 let lines = isWhole ? model.events : events
                 if !lines.isEmpty { json.member("events", lines, Self.add) }
             }
@@ -230,6 +236,27 @@ struct RoundEncoder: Sendable {
                 }
             }
         }
+    }
+
+    // MARK: Groups
+
+    /// Remembers the groups, and returns whether they have changed in more than their ages.
+    private mutating func take(_ problems: [ProblemGroup], _ differences: [DifferenceGroup]) -> Bool {
+        var (problems, differences) = (problems, differences)
+        for index in problems.indices { problems[index].sinceMillis = nil }
+        for index in differences.indices { differences[index].sinceMillis = nil }
+        defer { (sentProblems, sentDifferences) = (problems, differences) }
+        return problems != sentProblems || differences != sentDifferences
+    }
+
+    private func encodeGroups(
+        _ problems: [ProblemGroup], _ differences: [DifferenceGroup], _ now: Instant, _ json: inout JSONWriter
+    ) {
+        let (time, limit) = (milliseconds(now), Self.differenceLimit)
+        json.member("problemGroupCount", problems.count)
+        json.member("problemGroups", problems.prefix(limit)) { LineEncoder.add($1, now: time, to: &$0) }
+        json.member("differenceGroupCount", differences.count)
+        json.member("differenceGroups", differences.prefix(limit)) { LineEncoder.add($1, now: time, to: &$0) }
     }
 
     // MARK: Differences

@@ -114,6 +114,25 @@ import Testing
         #expect(told.whole?["brokers"]?.integer == 150)
     }
 
+    /// One cause is one line, with a bounded list behind it. The line is sent again only when it changes.
+    @Test func sendsOneLineForOneCause() throws {
+        var encoder = RoundEncoder(origin: Self.start)
+        var model = model([], at: Self.start)
+        model.differences = (0..<250).map {
+            ClusterDifference(
+                kind: .missing, subject: "b\($0):0", broker: "b\($0)", here: ["ns-1"], there: ["ns-2"], sinceMillis: 0,
+                text: "t", advice: "a", cause: .noHeartbeats)
+        }
+        let lines = try tell(&encoder, model, at: Self.start).change["differenceGroups"]?.elements ?? []
+        #expect(lines.map { $0["headline"]?.text } == ["ns-2 receives no heartbeats from 250 brokers"])
+        #expect(lines.first?["count"]?.integer == 250 && lines.first?["cause"]?.text == "noHeartbeats")
+        #expect(lines.first?["members"]?.elements.count == LineEncoder.memberLimit)
+        for index in model.differences.indices { model.differences[index].sinceMillis = 1_000 }
+        #expect(try tell(&encoder, model, at: Self.start + .seconds(1)).change["differenceGroups"] == nil)
+        model.differences = []
+        #expect(try tell(&encoder, model, at: Self.start + .seconds(2)).change["differenceGroupCount"]?.integer == 0)
+    }
+
     /// What a thousand brokers at two nodes cost a reader: the whole once, and little a second.
     @Test func isSmall() throws {
         var encoder = RoundEncoder(origin: Self.start)

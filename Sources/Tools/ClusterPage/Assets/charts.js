@@ -1,6 +1,7 @@
 // Two small line charts, one line a node: the last five minutes from what the page has heard, all before from what the nodes remember.
 
-import { make, mark, plain, rate, say, find } from "./words.js";
+import { number, rate, t } from "./language.js";
+import { find, mark, plain } from "./words.js";
 
 /// How long what the page has heard itself is kept.
 const memory = 300_000;
@@ -64,7 +65,7 @@ export class Chart {
   lines() {
     const last = this.samples.at(-1);
     if (last.names.length > lineLimit)
-      return [{ name: "all nodes", points: this.samples.map(({ time, values }) => [time, values.reduce((sum, value) => sum + (value ?? 0), 0)]) }];
+      return [{ name: t("traffic.all"), points: this.samples.map(({ time, values }) => [time, values.reduce((sum, value) => sum + (value ?? 0), 0)]) }];
     return last.names.map((name, index) => ({
       name, points: [...this.before(name), ...this.samples.map(({ time, values }) => [time, values[index]]).filter(([, value]) => value !== undefined)],
     }));
@@ -82,10 +83,10 @@ export class Chart {
     for (const value of [0, top / 2, top]) {
       parts.push(svg("line", { x1: left, x2: width - right, y1: y(value), y2: y(value), class: "grid" }));
       const label = svg("text", { x: left - 6, y: y(value) + 4, class: "axis end" });
-      label.textContent = value >= 10 || value === 0 ? Math.round(value).toLocaleString("en") : String(value);
+      label.textContent = value >= 10 || value === 0 ? number(Math.round(value)) : String(value);
       parts.push(label);
     }
-    for (const [time, text] of [[end - span, `${{ 300_000: "5 minutes", 3_600_000: "an hour", 86_400_000: "a day" }[span] ?? "a week"} ago`], [end, "now"]]) {
+    for (const [time, text] of [[end - span, t("time.ago", { time: t(`span.${span / 1000}`) })], [end, t("time.now")]]) {
       const label = svg("text", { x: x(time), y: height - 4, class: time === end ? "axis end" : "axis" });
       label.textContent = text;
       parts.push(label);
@@ -110,6 +111,6 @@ export class Chart {
     });
     this.picture.replaceChildren(...parts);
     mark(this.picture, "aria-label",
-      `${this.what} now: ${lines.map((line) => `${line.name} ${line.points.length ? rate(line.points.at(-1)[1]) : "unknown"}`).join(", ")}`);
+      `${this.what}: ${lines.map((line) => `${line.name} ${line.points.length ? rate(line.points.at(-1)[1]) : t("state.unknown")}`).join(", ")}`);
   }
 }

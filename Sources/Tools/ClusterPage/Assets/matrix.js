@@ -1,9 +1,12 @@
 // Brokers × nodes. Only the rows that can be seen have elements, so that ten thousand brokers cost what forty cost.
 
-import { clock, counted, find, keep, make, mark, plain, say, short } from "./words.js";
+import { number, short, t } from "./language.js";
+import { clock, find, keep, make, mark, say } from "./words.js";
 
 const rowHeight = 34;
 const spare = 6;
+/// The columns between the name and the nodes.
+const facts = ["cluster", "role", "address", "topics"];
 /// How long a broker that no node lists any more is still shown.
 const ghostLife = 60_000;
 
@@ -16,6 +19,10 @@ const below = make("tr", { "aria-hidden": "true", class: "space" }, make("td"));
 
 let nodes = [];
 let rows = new Map();
+/// The number of brokers in the cluster. The server sends rows for a limited number of them.
+let total = 0;
+/// Whether the table is in the view of brokers, where it is taller, has more columns and can be filtered.
+let isFull = false;
 let shown = [];
 let pool = [];
 let active = { row: 0, column: 0 };
@@ -37,10 +44,10 @@ export const reading = (cell, now) => {
     case "protected":
       return { look: "protected", sign: "◆", text: short(age), word: "protected", age, share: 1 };
     case "aside": return { look: "aside", sign: "⊘", text: short(age), word: "aside", age, share: 1 };
-    case "learned": return { look: "learned", sign: "◇", text: age === undefined ? "learned" : short(age), word: "learned", age };
-    case "missing": return { look: "missing", sign: "✕", text: "missing", word: "missing" };
-    case "gone": return { look: "gone", sign: "–", text: "left", word: "gone from every node" };
-    case "listed": return { look: "a1", sign: "", text: "listed", word: "listed" };
+    case "learned": return { look: "learned", sign: "◇", text: age === undefined ? t("cell.learned") : short(age), word: "learned", age };
+    case "missing": return { look: "missing", sign: "✕", text: t("cell.missing"), word: "missing" };
+    case "gone": return { look: "gone", sign: "–", text: t("cell.gone"), word: "gone" };
+    case "listed": return { look: "a1", sign: "", text: t("cell.listed"), word: "listed" };
     default: return { look: "unknown", sign: "?", text: "", word: "unknown" };
   }
 };
@@ -63,6 +70,7 @@ const inOrder = (one, other) =>
 export const take = (round, findings) => {
   troubled = new Set(findings.filter((one) => one.severity === "critical" && one.cluster !== undefined)
     .map((one) => JSON.stringify([one.cluster, one.subject.replace(/:\d+$/, "")])));
+  total = round.brokers;
   if (round.whole) rows = new Map();
   const names = round.nodes.map((node) => node.name);
   if (names.join("\n") !== nodes.map((node) => node.name).join("\n")) makeHeads(names);
@@ -76,7 +84,7 @@ export const take = (round, findings) => {
   }
   dropGhosts(round);
   nodes.forEach((node, index) => {
-    const head = heads.children[index + 3];
+    const head = heads.children[index + 1 + facts.length];
     mark(head, "class", node.up ? "node" : "node down");
   });
   arrange(Boolean(round.rows || round.gone || round.whole || hasFewer));
@@ -94,7 +102,7 @@ const dropGhosts = (round) => {
 };
 let hasFewer = false;
 
-export const tally = () => {
+const tally = () => {
   const now = clock.now();
   const counts = { heard: 0, late: 0, protected: 0, aside: 0, learned: 0, missing: 0, unknown: 0, listed: 0 };
   let brokers = 0, silent = 0;
@@ -105,6 +113,24 @@ export const tally = () => {
     if (row.cells.some(([kind]) => kind === "aside")) silent += 1;
   }
   return { brokers, silent, ...counts };
+};
+
+/// Updates the summary above the table, and returns the number of brokers and of cells in each state.
+export const summarize = () => {
+  const counts = tally();
+  const parts = [["late", "▲"], ["missing", "✕"], ["aside", "⊘"], ["protected", "◆"], ["learned", "◇"]]
+    .filter(([word]) => counts[word]).map(([word, sign]) => `${sign} ${number(counts[word])} ${t(`cell.${word}`)}`);
+  const size = `${t("count.brokers", { count: total })} × ${t("count.nodes", { count: nodes.length })}`;
+  const state = parts.join(", ") || (counts.brokers && !counts.unknown ? t("brokers.allOnTime") : "");
+  say(find("counts"), [size, state, total > counts.brokers && t("list.cut", { shown: counts.brokers })].filter(Boolean).join(" · "));
+  return { ...counts, brokers: total };
+};
+
+/// Switches between the short table of the overview and the full one.
+export const show = (full) => {
+  isFull = full;
+  box.classList.toggle("full", full);
+  arrange();
 };
 
 let filter = "";
@@ -122,9 +148,10 @@ const arrange = (isOther = true) => {
   if (hasTurned) isSorted = [...rows.values()].sort(inOrder);
   if (isOther) offerClusters();
   const chosen = shown[active.row];
-  shown = isSorted.filter((row) =>
+  shown = !isFull ? isSorted : isSorted.filter((row) =>
     (!filter || `${row.name}:${row.id} ${row.cluster} ${row.address}`.toLowerCase().includes(filter))
     && (!cluster || row.cluster === cluster) && (!onlyAttention || row.isBroken));
+  find("no-match").hidden = shown.length > 0 || !isSorted.length;
   // Who had the focus keeps it, wherever its row has gone.
   const place = shown.indexOf(chosen);
   if (place >= 0) active.row = place;
@@ -137,7 +164,7 @@ const choice = find("cluster-choice");
 const offerClusters = () => {
   const names = [...new Set([...rows.values()].map((row) => row.cluster))].sort();
   find("cluster-field").hidden = names.length < 2 && !cluster;
-  keep(choice, ["", ...names], (name) => name, (name) => make("option", { value: name }, name || "all"));
+  keep(choice, ["", ...names], (name) => name, (name) => make("option", { value: name }, name || t("brokers.allClusters")));
   if (cluster && !names.includes(cluster)) cluster = "";
   choice.value = cluster;
 };
@@ -165,7 +192,7 @@ export const begin = (explain, cut) => [onExplain, isCut] = [explain, cut];
 
 const makeHeads = (names) => {
   heads.replaceChildren(
-    ...["Broker", "Role", "Address"].map((text) => make("th", { scope: "col" }, text)),
+    ...["broker", ...facts].map((name) => make("th", { scope: "col", class: name }, t(`column.${name}`))),
     ...names.map((name) => make("th", { scope: "col", class: "node" }, name)));
   pool = [];
   body.replaceChildren(above, below);
@@ -173,7 +200,7 @@ const makeHeads = (names) => {
 
 const makeRow = () => {
   const row = make("tr", {}, make("th", { scope: "row" }, make("span", { class: "name" }), make("span", { class: "id" })),
-    make("td", { class: "role" }), make("td", { class: "address" }));
+    ...facts.map((name) => make("td", { class: name })));
   nodes.forEach((_, column) => {
     const button = make("button", { type: "button", tabindex: "-1" },
       make("span", { class: "sign", "aria-hidden": "true" }), make("span", { class: "text" }), make("span", { class: "gauge", "aria-hidden": "true" }));
@@ -185,7 +212,9 @@ const makeRow = () => {
 
 /// Draws the rows that can be seen.
 export const draw = () => {
-  const height = Math.min(shown.length * rowHeight, Math.max(rowHeight * 6, innerHeight * 0.62)) + heads.offsetHeight;
+  if (!box.offsetParent) return;
+  const room = isFull ? Math.max(rowHeight * 6, innerHeight * 0.62) : rowHeight * 8.5;
+  const height = Math.min(shown.length * rowHeight, room) + heads.offsetHeight;
   box.style.height = `${Math.ceil(height) + 2}px`;
   const first = Math.max(0, Math.min(Math.floor(box.scrollTop / rowHeight) - spare, shown.length));
   const count = Math.min(shown.length - first, Math.ceil(height / rowHeight) + 2 * spare);
@@ -210,15 +239,17 @@ export const draw = () => {
 const drawRow = (element, index, now) => {
   const row = shown[index];
   mark(element, "aria-rowindex", index + 2);
-  const [head, role, address] = element.children;
+  const [head, clusterName, role, address, topics] = element.children;
   say(head.children[0], row.name);
   say(head.children[1], `:${row.id}`);
   mark(element, "class", row.goneAt !== undefined ? "ghost" : isTroubled(row) ? "troubled" : false);
-  mark(head, "title", `${row.name}:${row.id}, cluster ${row.cluster}${row.topics == null ? "" : `, ${counted(row.topics, "topic")}`}`);
-  say(role, row.id === 0 ? "master" : "slave");
+  mark(head, "title", `${row.name}:${row.id}`);
+  say(clusterName, row.cluster);
+  say(role, t(row.id === 0 ? "role.master" : "role.slave"));
+  say(topics, row.topics == null ? "" : number(row.topics));
   say(address, row.address);
   row.cells.forEach((cell, column) => {
-    const button = element.children[column + 3]?.firstElementChild;
+    const button = element.children[column + 1 + facts.length]?.firstElementChild;
     if (!button) return;
     const told = reading(cell, now);
     const cut = isCut(`${row.name}:${row.id}`, nodes[column].name);
@@ -226,8 +257,9 @@ const drawRow = (element, index, now) => {
     say(button.children[0], cut ? `✂${told.sign}` : told.sign);
     say(button.children[1], told.text);
     button.children[2].style.width = told.share === undefined ? "0" : `${Math.min(100, told.share * 100).toFixed(1)}%`;
-    mark(button, "aria-label",
-      `${row.name}:${row.id} at ${nodes[column].name}: ${told.word}${told.age === undefined ? "" : `, ${short(told.age)} ago`}${cut ? ", its link is cut" : ""}`);
+    const place = t("cell.label", { broker: `${row.name}:${row.id}`, node: nodes[column].name, state: t(`cell.${told.word}`) });
+    const age = told.age !== undefined && t("cell.age", { time: short(told.age) });
+    mark(button, "aria-label", [place, age, cut && t("legend.cut")].filter(Boolean).join(", "));
     const isActive = index === active.row && column === active.column;
     mark(button, "tabindex", isActive ? "0" : "-1");
     button.dataset.row = index;
@@ -276,7 +308,7 @@ const drawStrip = (now) => {
     });
     paint();
   }
-  mark(strip, "aria-label", `All ${shown.length} brokers by node; the table below has them in words`);
+  mark(strip, "aria-label", t("brokers.strip", { count: shown.length }));
 };
 
 strip.addEventListener("click", (event) => {
@@ -323,7 +355,8 @@ box.addEventListener("keydown", (event) => {
 });
 
 body.addEventListener("click", (event) => {
-  const button = event.target.closest("button");
+  // A click on a broker's name counts as one on its first cell.
+  const button = event.target.closest("button") ?? event.target.closest("th")?.parentElement.querySelector("button");
   if (!button) return;
   active = { row: Number(button.dataset.row), column: Number(button.dataset.column) };
   draw();

@@ -1,5 +1,6 @@
 // `hearsay run` only: links that can be cut, processes that can be paused, killed and started again.
 
+import { t } from "./language.js";
 import { find, keep, make, mark, say } from "./words.js";
 
 let token;
@@ -11,7 +12,6 @@ const key = (from, to) => JSON.stringify([from, to]);
 
 /// Whether one of a broker's and a node's links to each other is cut.
 export const isCut = (broker, node) => cuts.has(key(broker, node)) || cuts.has(key(node, broker));
-export const isAnyCut = () => cuts.size > 0;
 
 export const allow = (word) => {
   token = word;
@@ -21,9 +21,9 @@ export const allow = (word) => {
 const change = async (parameters) => {
   try {
     const answer = await fetch(`page/switch?${new URLSearchParams(parameters)}`, { method: "POST", headers: { "X-Hearsay-Token": token } });
-    say(find("switch-answer"), answer.ok ? "" : `Not done: ${(await answer.json()).error ?? answer.status}`);
+    say(find("switch-answer"), answer.ok ? "" : t("faults.failed", { reason: (await answer.json()).error ?? answer.status }));
   } catch (error) {
-    say(find("switch-answer"), `Not done: ${error.message}`);
+    say(find("switch-answer"), t("faults.failed", { reason: error.message }));
   }
 };
 
@@ -33,18 +33,18 @@ const toggle = (from, to, arrow) => {
   button.show = () => {
     const is = cuts.has(key(from, to));
     mark(button, "aria-pressed", String(is));
-    mark(button, "aria-label", `Link from ${from} to ${to}: ${is ? "cut; heal it" : "works; cut it"}`);
-    mark(button, "title", `${from} → ${to}: ${is ? "cut" : "works"}`);
+    mark(button, "aria-label", t(is ? "faults.restoreLink" : "faults.cutLink", { from, to }));
+    mark(button, "title", `${from} → ${to}: ${t(is ? "faults.isCut" : "faults.isUp")}`);
     say(button, is ? "✂" : arrow);
   };
   return button;
 };
 
-const action = (label, name) => {
-  const button = make("button", { type: "button", class: "act" }, label);
-  button.show = (text, what, isOff) => {
-    say(button, text);
-    mark(button, "aria-label", `${what} ${name}`);
+const action = (name) => {
+  const button = make("button", { type: "button", class: "act" });
+  button.show = (what, isOff) => {
+    say(button, t(`action.${what}`));
+    mark(button, "aria-label", `${t(`action.${what}`)} ${name}`);
     button.deed = what;
     button.disabled = isOff;
   };
@@ -53,8 +53,8 @@ const action = (label, name) => {
 };
 
 const makeRow = (party, nodes) => {
-  const pause = action("", party.name);
-  const kill = action("", party.name);
+  const pause = action(party.name);
+  const kill = action(party.name);
   const state = make("span", { class: "state" });
   const row = make("tr", {}, make("th", { scope: "row" }, party.name), make("td", {}, state), make("td", {}, pause, kill));
   const toggles = [];
@@ -72,11 +72,10 @@ const makeRow = (party, nodes) => {
     row.append(cell);
   }
   row.show = (now) => {
-    const words = { up: "runs", paused: "paused", down: "down" };
-    say(state, words[now.state]);
+    say(state, t(`process.${now.state}`));
     mark(state, "class", `state ${now.state}`);
-    pause.show(now.state === "paused" ? "Resume" : "Pause", now.state === "paused" ? "resume" : "pause", now.state === "down");
-    kill.show(now.state === "down" ? "Start" : "Kill", now.state === "down" ? "restart" : "kill", false);
+    pause.show(now.state === "paused" ? "resume" : "pause", now.state === "down");
+    kill.show(now.state === "down" ? "restart" : "kill", false);
     for (const button of toggles) button.show();
   };
   return row;
@@ -88,7 +87,7 @@ export const take = (now) => {
   links = new Set(now.links.map(([from, to]) => key(from, to)));
   cuts = new Set(now.cuts.map(([from, to]) => key(from, to)));
   const nodes = now.parties.filter((party) => party.node);
-  keep(find("board-heads"), ["Process", "State", "", ...nodes.map((node) => node.name)].map((text, place) => ({ text, place })),
+  keep(find("board-heads"), [t("faults.process"), t("faults.state"), "", ...nodes.map((node) => node.name)].map((text, place) => ({ text, place })),
     ({ text, place }) => `${place} ${text}`, ({ text }) => make(text ? "th" : "td", text ? { scope: "col" } : {}, text));
   const parties = [...now.parties.filter((party) => !party.node), ...nodes];
   keep(find("board-rows"), parties, (party) => `${party.name} ${nodes.length}`, (party) => makeRow(party, nodes), (row, party) => row.show(party));

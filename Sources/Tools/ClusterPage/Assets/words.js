@@ -46,23 +46,19 @@ export const keep = (parent, items, keyOf, create, update) => {
   for (const child of old.values()) child.remove();
 };
 
-/// As `DurationText.short` says it.
-export const short = (milliseconds) => {
-  const tenths = Math.floor(Math.max(0, milliseconds) / 100);
-  const seconds = Math.floor(tenths / 10);
-  if (seconds < 10) return `${seconds}.${tenths % 10} s`;
-  if (seconds < 120) return `${seconds} s`;
-  if (seconds < 7200) return `${Math.floor(seconds / 60)} m ${seconds % 60} s`;
-  if (seconds < 172800) return `${Math.floor(seconds / 3600)} h ${Math.floor(seconds / 60) % 60} m`;
-  return `${Math.floor(seconds / 86400)} d ${Math.floor(seconds / 3600) % 24} h`;
+/// A table with a header row. `columns` are titles, or `[title, class]`; a row is a list of cells, of which the first is its header.
+/// Each cell carries its column's title, which a narrow screen shows beside it.
+export const table = (columns, rows) => {
+  const heads = columns.map((column) => Array.isArray(column) ? column : [column]);
+  const cell = (content, index) => make(index ? "td" : "th",
+    { scope: index ? false : "row", class: heads[index][1], "data-title": heads[index][0] }, make("div", {}, ...[content].flat()));
+  return make("table", { class: "plain" },
+    make("thead", {}, make("tr", {}, ...heads.map(([title, look]) => make("th", { scope: "col", class: look }, title)))),
+    make("tbody", {}, ...rows.map((row) => make("tr", {}, ...row.map(cell)))));
 };
 
-export const counted = (count, noun) => `${count.toLocaleString("en")} ${noun}${count === 1 ? "" : "s"}`;
-
-export const listed = (words) =>
-  words.length < 2 ? words.join("") : `${words.slice(0, -1).join(", ")} and ${words.at(-1)}`;
-
-export const rate = (value) => value >= 100 ? Math.round(value).toLocaleString("en") : (Math.round(value * 10) / 10).toFixed(1);
+/// A link to the broker or topic with this name.
+export const linkTo = (kind, name) => make("a", { href: `#${kind}=${encodeURIComponent(name)}` }, name);
 
 /// The watch's own time in milliseconds. It stands while the watch is lost: then nobody knows.
 export const clock = {

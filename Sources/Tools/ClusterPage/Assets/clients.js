@@ -1,0 +1,35 @@
+// The view of clients: the producers and consumers that have looked up a route within the last hour.
+
+import { short, t, timeOfDay } from "./language.js";
+import { ask, cut, searchable, summary, warnings } from "./requests.js";
+import { find, linkTo, make, table } from "./words.js";
+
+/// Consumer groups shown for one client.
+const groupLimit = 20;
+
+const list = find("client-list");
+
+/// Names in one cell, and how many of `count` are left out.
+const names = (shown, count) => make("ul", { class: "inline" }, ...shown.map((name) => make("li", {}, name)),
+  ...count > shown.length ? [make("li", { class: "hint" }, t("list.more", { count: count - shown.length }))] : []);
+
+export const clientTable = (clients, hasTopics) => table(
+  [[t("column.client"), "whole"], [t("column.version"), "whole"], [t("column.connections"), "number"], t("column.groups"),
+    ...hasTopics ? [t("column.topics")] : [], [t("column.lastLookup"), "number"]],
+  clients.map((client) => [
+    client.view ? t("clients.inView", { address: client.address, view: client.view }) : client.address,
+    `${client.language} ${client.release}`, client.connections, names(client.groups.slice(0, groupLimit), client.groups.length),
+    ...hasTopics ? [names(client.topics.map((name) => linkTo("topic", name)), client.topicCount)] : [],
+    t("time.ago", { time: short(client.ageMillis) }),
+  ]));
+
+export const load = searchable({
+  field: find("client"),
+  status: find("client-count"),
+  load: (search, signal) => ask("client-list", { search }, signal),
+  show: ({ clients, count, notes }) => {
+    list.replaceChildren(...warnings(notes), ...count ? [clientTable(clients, true)] : []);
+    return summary(t("count.clients", { count }), cut(clients.length, count), t("list.updated", { time: timeOfDay(new Date()) }));
+  },
+  clear: () => { list.replaceChildren(); },
+});

@@ -1,0 +1,73 @@
+// The cards of the overview: one for each cause of a problem or of a difference between nodes.
+
+import * as kinds from "./kinds.js";
+import { short, t } from "./language.js";
+import { makeMembers, showMembers } from "./members.js";
+import { clock, find, keep, make, mark, say } from "./words.js";
+
+/// How long a resolved difference is still shown, in milliseconds, and how many of them.
+const resolvedLife = 60_000;
+const resolvedLimit = 5;
+
+const signs = { critical: "✕", notice: "●", open: "▲", healed: "✓" };
+
+/// What the server sent last. It repeats a list only when the list has changed.
+const state = { findings: [], problemGroups: [], problemGroupCount: 0, differenceGroups: [], differenceGroupCount: 0 };
+let resolved = [];
+
+const makeCard = () => make("li", {},
+  make("p", { class: "what" }, make("span"), make("span", { class: "since" })), make("p", { class: "advice" }),
+  make("p", { class: "hint", lang: "en" }), makeMembers());
+
+const showCard = (element, card) => {
+  const [title, advice, detail, members] = element.children;
+  mark(element, "class", card.look);
+  say(title.firstChild, card.look ? `${signs[card.look]} ${card.headline}` : card.headline);
+  say(title.lastChild, card.time ?? "");
+  say(advice, card.advice ? `→ ${card.advice}` : "");
+  say(detail, card.detail ?? "");
+  showMembers(members, card);
+};
+
+const duration = (line) => line.since === undefined ? undefined : t("time.for", { time: short(clock.now() - line.since) });
+
+const showCards = (id, cards, hidden, key) => {
+  // A card keeps its element, and so its open list, while its members change.
+  const seen = new Map();
+  const keyOf = (card) => {
+    const cause = JSON.stringify([card.look, card.cause ?? card.kind, card.there]);
+    seen.set(cause, (seen.get(cause) ?? 0) + 1);
+    return `${cause} ${seen.get(cause)}`;
+  };
+  keep(find(id), hidden > 0 ? [...cards, { headline: t(key, { count: hidden }) }] : cards, keyOf, makeCard, showCard);
+};
+
+/// The differences in `before` that have ended well. One also ends when its node stops responding or its broker fails.
+const findResolved = (before, round) => {
+  if (state.differenceGroupCount > state.differenceGroups.length) return [];
+  const group = (name) => name.replace(/:\d+$/, "");
+  const troubled = new Set([...state.problemGroups, ...state.differenceGroups].flatMap((line) => line.members.map(group)));
+  const isUp = (name) => round.nodes.some((node) => node.name === name && node.up);
+  return before.filter((line) => line.there.every(isUp) && !line.members.some((name) => troubled.has(group(name))))
+    .map((line) => ({ ...line, at: round.t }));
+};
+
+const resolvedCard = (line) => ({
+  ...line, look: "healed", headline: t("problems.resolved", { problem: kinds.difference(line).headline }), advice: undefined,
+  time: t("time.ago", { time: short(clock.now() - line.at) }),
+});
+
+/// Shows a round's cards. Returns the single `findings`, and the cards of current `problems` and `differences`.
+export const take = (round) => {
+  const before = state.differenceGroups;
+  for (const name of Object.keys(state)) state[name] = round[name] ?? state[name];
+  // A full state can come from a restarted server, which has another clock.
+  resolved = round.whole ? [] : [...round.differenceGroups ? findResolved(before, round) : [], ...resolved]
+    .filter((line) => round.t - line.at < resolvedLife).slice(0, resolvedLimit);
+  const problems = state.problemGroups.map((line) => ({ ...line, ...kinds.problem(line), look: line.severity, time: duration(line) }));
+  const differences = state.differenceGroups.map((line) => ({ ...line, ...kinds.difference(line), look: "open", time: duration(line) }));
+  showCards("findings", problems, state.problemGroupCount - problems.length, "problems.moreFindings");
+  showCards("differences", [...differences, ...resolved.map(resolvedCard)], state.differenceGroupCount - differences.length, "problems.moreDifferences");
+  find("problems").hidden = !(problems.length + differences.length + resolved.length);
+  return { findings: state.findings, problems, differences };
+};

@@ -1,0 +1,146 @@
+import Basics
+import ClusterView
+import HTTPServer
+import Platform
+import Remoting
+import RemotingTransport
+
+/// Finds the topics of one broker for `/page/broker-topics`.
+///
+/// No request lists them. The scan lists the topics of the broker's cluster and looks up their routes, one batch at a time.
+final class BrokerTopicScan {
+    /// Topics in one response.
+    static let topicLimit = 200
+    /// Routes that one scan looks up at most, to bound the load on the node.
+    static let lookupLimit = 5_000
+    /// Lookups in flight. A route over 1,000 brokers has about 200 kB, so a batch stays within a few megabytes.
+    private static let batchSize = 25
+
+    /// What the reader asks for.
+    struct Query: Sendable {
+        var broker: String
+        var cluster: String
+        /// The node whose routes are read.
+        var node: String
+        /// Only topics whose names contain this text, in any case.
+        var search: String
+        /// These topics are checked last, so that a limit cuts them off first.
+        var system: SystemTopics
+    }
+
+    private struct Topic: Sendable {
+        var name: String
+        var queues: QueueData
+    }
+
+    private let query: Query
+    private let platform: any Platform
+    private let connection: RemotingConnection
+    private let reply: HTTPReply
+    private let onEnd: () -> Void
+    private var candidates: [String] = []
+    private var checked = 0
+    private var found: [Topic] = []
+
+    /// - Parameters:
+    ///   - connection: to `query.node`. The scan closes it.
+    ///   - onEnd: called once, when the scan has replied or the reader has left.
+    init(
+        _ query: Query, platform: any Platform, connection: RemotingConnection, reply: HTTPReply,
+        onEnd: @escaping () -> Void
+    ) {
+        self.query = query
+        self.platform = platform
+        self.connection = connection
+        self.reply = reply
+        self.onEnd = onEnd
+    }
+
+    /// Starts the scan, which keeps itself alive until it ends.
+    func start() {
+        // After one of Hearsay's own requests, the node does not list this connection as a client.
+        let own = RemotingCommand(request: RequestCode.explainTopic, fields: ["topic": query.broker])
+        let list = RemotingCommand(request: RequestCode.getTopicsByCluster, fields: ["cluster": query.cluster])
+        NodeConnections.call([(connection, own), (connection, list)]) { [self, query] results in
+            guard let body = bodies([results[1]])?.first else { return }
+            platform.offload {
+                Self.candidates(in: body, query)
+            } completion: { [self] names in
+                guard let names else { return fail("returned an invalid topic list") }
+                candidates = names
+                checkNextBatch()
+            }
+        }
+    }
+
+    private static func candidates(in body: [UInt8], _ query: Query) -> [String]? {
+        guard let list = try? TopicList.decode(body) else { return nil }
+        let wanted = query.search.lowercased()
+        let names = list.topicList.filter { wanted.isEmpty || $0.lowercased().contains(wanted) }.sorted()
+        return names.filter { !query.system.contains($0) } + names.filter(query.system.contains)
+    }
+
+    private func checkNextBatch() {
+        let size = min(Self.batchSize, Self.topicLimit - found.count, Self.lookupLimit - checked)
+        let names = Array(candidates.dropFirst(checked).prefix(size))
+        if names.isEmpty || reply.isVoid { return end(.json(result)) }
+        let calls = names.map {
+            (connection, RemotingCommand(request: RequestCode.getRouteInfoByTopic, fields: ["topic": $0]))
+        }
+        NodeConnections.call(calls) { [self, broker = query.broker] results in
+            guard let bodies = bodies(results) else { return }
+            platform.offload {
+                zip(names, bodies).compactMap { name, body in
+                    let queues = (try? TopicRouteData.decode(body))?.queueDatas.first { $0.brokerName == broker }
+                    return queues.map { Topic(name: name, queues: $0) }
+                }
+            } completion: { [self] (topics: [Topic]) in
+                checked += names.count
+                found += topics
+                checkNextBatch()
+            }
+        }
+    }
+
+    /// The bodies of the responses; empty for a topic without a route. Any other error ends the scan and returns nil.
+    private func bodies(_ results: [Result<RemotingCommand, RemotingCallError>]) -> [[UInt8]]? {
+        var bodies: [[UInt8]] = []
+        for result in results {
+            switch result {
+            case .success(let answer) where [ResponseCode.success, ResponseCode.topicNotExist].contains(answer.code):
+                bodies.append(answer.body)
+            case .success(let answer):
+                fail("refused the request: \(answer.remark ?? "code \(answer.code)")")
+                return nil
+            case .failure(let error):
+                fail("does not respond: \(error)")
+                return nil
+            }
+        }
+        return bodies
+    }
+
+    private var result: [UInt8] {
+        JSONWriter.object { json in
+            json.member("node", query.node)
+            json.member("unchecked", candidates.count - checked)
+            json.member("topics", found) { json, topic in
+                json.object { json in
+                    json.member("name", topic.name)
+                    json.member("system", query.system.contains(topic.name))
+                    json.member("read", topic.queues.readQueueNums)
+                    json.member("write", topic.queues.writeQueueNums)
+                    json.member("perm", topic.queues.perm)
+                }
+            }
+        }
+    }
+
+    private func fail(_ reason: String) { end(.failure(.serviceUnavailable, "\(query.node) \(reason)")) }
+
+    private func end(_ response: HTTPResponse) {
+        connection.close()
+        reply.send(response)
+        onEnd()
+    }
+}

@@ -1,0 +1,41 @@
+import Basics
+import ClusterView
+import Remoting
+
+/// Writes the list of clients for `/page/client-list` and `/page/clients`.
+enum ClientListing {
+    /// Clients in one response. Further ones are only counted.
+    static let clientLimit = 200
+    /// Topics listed for one client. A proxy or a dashboard looks up thousands.
+    static let topicLimit = 20
+
+    /// The clients whose address, language, release, view, consumer groups or topics contain `search`, in any case.
+    static func json(_ report: CallerReport, matching search: String) -> [UInt8] {
+        let wanted = search.lowercased()
+        let clients = report.clients.filter { client in
+            let texts =
+                [client.address, client.language, client.release ?? "", client.view ?? ""] + client.groups
+                + client.topics.map(\.name)
+            return wanted.isEmpty || texts.contains { $0.lowercased().contains(wanted) }
+        }
+        return JSONWriter.object { json in
+            json.member("count", clients.count)
+            json.member("notes", report.notes)
+            json.member("clients", clients.prefix(clientLimit)) { add($1, to: &$0) }
+        }
+    }
+
+    private static func add(_ client: CallerReport.Client, to json: inout JSONWriter) {
+        json.object { json in
+            json.member("address", client.address)
+            json.member("view", client.view)
+            json.member("language", client.language)
+            json.member("release", client.release ?? "version \(client.version)")
+            json.member("connections", client.connections)
+            json.member("groups", client.groups)
+            json.member("ageMillis", client.topics.map(\.ageMillis).min() ?? client.ageMillis)
+            json.member("topicCount", client.topics.count)
+            json.member("topics", client.topics.prefix(topicLimit).map(\.name))
+        }
+    }
+}

@@ -1,0 +1,50 @@
+import Basics
+import ClusterView
+import Remoting
+import RemotingTransport
+
+/// The lines of `/page/events`: the nodes' history, and what only the page's own polling has seen.
+struct EventListing {
+    /// Events requested from each node: the most that a node returns at once.
+    static let eventLimit = 1_000
+    /// Lines in one response, the latest ones.
+    static let lineLimit = 300
+    /// The polled lines that no node records. Polled differences are left out: their time is when the page first saw them.
+    private static let polledKinds = ["note", "nodeUp", "nodeDown"]
+
+    /// Oldest first.
+    private var lines: [EventGroup] = []
+    private var isCut = false
+    /// Why a node's history is missing, one sentence for each.
+    private var notes: [String] = []
+
+    /// - Parameters:
+    ///   - answers: the responses to GET_HISTORY.
+    ///   - polled: `ClusterModel.eventGroups`.
+    ///   - since: the start of the time range, in milliseconds since 1970.
+    init(_ answers: [NodeConnections.Answer], polled: [EventGroup], since: Int64) {
+        var histories: [(node: String, events: [NodeHistory.Event])] = []
+        var start = since
+        for answer in answers.map({ NodeAnswer<NodeHistory>($0.node, $0.result) }) {
+            if let problem = answer.problem { notes.append("\(answer.node): \(problem)") }
+            guard let events = answer.content?.events else { continue }
+            histories.append((answer.node, events))
+            // Before the first event of a truncated history, the lines would lack that node.
+            if events.count >= Self.eventLimit { (start, isCut) = (max(start, events[0].wallMillis), true) }
+        }
+        let recorded = ClusterHistory(histories).groups
+        let all = (recorded + polled.filter { Self.polledKinds.contains($0.kind) }).enumerated()
+            .sorted { ($0.element.wallMillis, $0.offset) < ($1.element.wallMillis, $1.offset) }
+            .map(\.element).filter { $0.lastWallMillis >= start }
+        isCut = isCut || all.count > Self.lineLimit
+        lines = all.suffix(Self.lineLimit)
+    }
+
+    var json: [UInt8] {
+        JSONWriter.object { json in
+            json.member("isCut", isCut)
+            json.member("notes", notes)
+            json.member("events", lines) { LineEncoder.add($1, to: &$0) }
+        }
+    }
+}

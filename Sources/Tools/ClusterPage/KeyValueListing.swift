@@ -1,0 +1,102 @@
+import Basics
+import HTTPServer
+import Remoting
+import RemotingTransport
+
+/// The key-values of all nodes side by side, for `/page/key-values`.
+struct KeyValueListing {
+    /// Keys in one response. Further ones are only counted.
+    static let keyLimit = 200
+    /// Bytes shown of one value. A value can be as large as a request.
+    static let valueBytes = 2_048
+    /// Header fields that show that a proxy on this host forwards the request of another host.
+    private static let proxyFields = [
+        "forwarded", "via", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip",
+    ]
+
+    private struct Key: Hashable {
+        var namespace: String
+        var name: String
+    }
+
+    private var tables: [(node: String, table: [String: [String: String]])] = []
+    /// Why a node is missing from `tables`, one sentence for each.
+    private var notes: [String] = []
+
+    /// Whether a reader may see key-values.
+    ///
+    /// The HTTP port has no access control, and values can be secrets. Only a reader on this host is known to reach the nodes
+    /// from the same address as the page does, so only then do the nodes' access rules apply to the reader.
+    static func admits(_ request: HTTPRequest, from remote: Address?) -> Bool {
+        let named = Address(request.field("host") ?? "", defaultPort: 80)
+        return remote?.isLoopback == true && named?.isLoopback == true
+            && proxyFields.allSatisfy { request.field($0) == nil }
+    }
+
+    /// Decodes the nodes' responses to GET_ALL_KV_CONFIG.
+    init(_ answers: [NodeConnections.Answer]) {
+        for answer in answers {
+            let node = answer.node
+            switch answer.result {
+            case .failure(let error): notes.append("\(node) does not respond: \(error)")
+            case .success(let response) where response.code != ResponseCode.success:
+                notes.append("\(node) refused to list its key-values: \(response.remark ?? "code \(response.code)")")
+            case .success(let response):
+                if let file = try? KVConfigFile(decoding: response.body) {
+                    tables.append((node, file.configTable))
+                } else {
+                    notes.append("\(node) returned an invalid list of key-values")
+                }
+            }
+        }
+    }
+
+    /// The keys whose `namespace/key` contains `search`, in any case. Keys on which the nodes differ come first.
+    func json(matching search: String) -> [UInt8] {
+        let wanted = search.lowercased()
+        var keys: Set<Key> = []
+        for (namespace, values) in tables.flatMap(\.table) {
+            for name in values.keys where wanted.isEmpty || "\(namespace)/\(name)".lowercased().contains(wanted) {
+                keys.insert(Key(namespace: namespace, name: name))
+            }
+        }
+        let rows = keys.map { (key: $0, values: values(of: $0)) }.sorted {
+            (-$0.values.count, $0.key.namespace, $0.key.name) < (-$1.values.count, $1.key.namespace, $1.key.name)
+        }
+        return JSONWriter.object { json in
+            json.member("nodes", tables.map(\.node))
+            json.member("notes", notes)
+            json.member("count", rows.count)
+            json.member("keys", rows.prefix(Self.keyLimit)) { json, row in
+                json.object { json in
+                    json.member("namespace", row.key.namespace)
+                    json.member("key", row.key.name)
+                    json.member("values", row.values) { Self.add($1.value, at: $1.nodes, to: &$0) }
+                }
+            }
+        }
+    }
+
+    /// The distinct values of a key, each with the nodes that have it. A nil value means that the key is not set.
+    private func values(of key: Key) -> [(value: String?, nodes: [String])] {
+        var values: [(value: String?, nodes: [String])] = []
+        for (node, table) in tables {
+            let value = table[key.namespace]?[key.name]
+            if let index = values.firstIndex(where: { $0.value == value }) {
+                values[index].nodes.append(node)
+            } else {
+                values.append((value, [node]))
+            }
+        }
+        return values
+    }
+
+    private static func add(_ value: String?, at nodes: [String], to json: inout JSONWriter) {
+        json.object { json in
+            json.member("nodes", nodes)
+            guard let value else { return }
+            json.member("value", String(decoding: value.utf8.prefix(valueBytes), as: UTF8.self))
+            if value.utf8.count > valueBytes { json.member("bytes", value.utf8.count) }
+        }
+    }
+}

@@ -1,0 +1,54 @@
+import Basics
+import ClusterView
+import Remoting
+
+/// Writes problems, differences and events that are grouped by cause. The page builds its Chinese texts from these fields.
+enum LineEncoder {
+    /// Members listed for one line. Further ones are only counted.
+    static let memberLimit = 200
+
+    /// - Parameter now: the current time on the stream's clock, in milliseconds.
+    static func add(_ line: ProblemGroup, now: Int64, to json: inout JSONWriter) {
+        json.object { json in
+            json.member("kind", line.kind.rawValue)
+            json.member("severity", line.severity.rawValue)
+            json.member("since", line.sinceMillis.map { now - $0 })
+            json.member("advice", line.advice)
+            add(line.headline, line.subject, line.members, to: &json)
+        }
+    }
+
+    /// - Parameter now: the current time on the stream's clock, in milliseconds.
+    static func add(_ line: DifferenceGroup, now: Int64, to json: inout JSONWriter) {
+        json.object { json in
+            json.member("kind", line.kind.rawValue)
+            json.member("cause", line.cause?.rawValue)
+            json.member("here", line.here)
+            json.member("there", line.there)
+            json.member("since", line.sinceMillis.map { now - $0 })
+            json.member("advice", line.advice)
+            add(line.headline, line.subject, line.members, to: &json)
+        }
+    }
+
+    static func add(_ line: EventGroup, to json: inout JSONWriter) {
+        // The headlines about heartbeats name their nodes already.
+        let needsNodes = !line.nodes.isEmpty && !line.kind.hasPrefix("heartbeats")
+        let headline = needsNodes ? "\(line.nodes.joined(separator: ", ")): \(line.headline)" : line.headline
+        json.object { json in
+            json.member("wallMillis", line.wallMillis)
+            json.member("kind", line.kind)
+            json.member("cause", line.cause)
+            json.member("phase", line.phase.rawValue)
+            json.member("nodes", line.nodes)
+            add(headline, line.subject, line.members, to: &json)
+        }
+    }
+
+    private static func add(_ headline: String, _ subject: String?, _ members: [String], to json: inout JSONWriter) {
+        json.member("headline", headline)
+        json.member("subject", subject)
+        json.member("count", members.count)
+        json.member("members", Array(members.prefix(memberLimit)))
+    }
+}

@@ -1,0 +1,64 @@
+import ClusterView
+import GossipCore
+import HTTPServer
+import NameServerCore
+import TestSupport
+import Testing
+
+@testable import ClusterPage
+
+/// The page's texts are complete in English and in Chinese.
+@Suite struct PageTextTests {
+    /// The kinds of events that no enum lists: see `EventGroup.kind`.
+    private static let otherEvents = [
+        "heartbeatsStopped", "heartbeatsResumed", "problemBegan", "problemEnded", "problemClosed", "started", "stopped",
+        "crashed", "configured", "nodeUp", "nodeDown", "note",
+    ]
+
+    private func texts(_ name: String) throws -> [String: String] {
+        try JSONMeaning(try #require(PageAssets.texts[name])).members.compactMapValues(\.text)
+    }
+
+    private func placeholders(_ text: String) -> Set<String> {
+        Set(text.matches(of: /\{(\w+)\}/).map { String($0.1) })
+    }
+
+    private func isChinese(_ text: String?) -> Bool {
+        text?.unicodeScalars.contains { (0x4E00...0x9FFF).contains($0.value) } == true
+    }
+
+    @Test func bothLanguagesHaveTheSameKeysAndPlaceholders() throws {
+        let (english, chinese) = (try texts("en"), try texts("zh-CN"))
+        #expect(Set(english.keys).symmetricDifference(chinese.keys) == [])
+        for (key, text) in english {
+            #expect(placeholders(text) == placeholders(chinese[key] ?? ""), "\(key)")
+        }
+        // RocketMQ's Chinese manual does not translate Broker, Master and Slave.
+        let untranslated = chinese.filter { !isChinese($0.value) }.keys.sorted()
+        #expect(untranslated == ["column.broker", "list.comma", "nav.brokers", "role.master", "role.slave"])
+    }
+
+    @Test func everyKeyThatThePageNamesExists() throws {
+        let sources = ([PageAssets.page] + PageAssets.parts.values).map { String(decoding: $0.body, as: UTF8.self) }
+        let named = sources.flatMap {
+            $0.matches(of: /(?:[^\w]t\(|data-(?:text|label|hint)=)"([^"]+)"/).map { String($0.1) }
+        }
+        #expect(named.contains("nav.overview") && named.contains("link.live"))
+        #expect(Set(named).subtracting(try texts("en").keys) == [])
+    }
+
+    @Test func everyKindHasAChineseText() throws {
+        let kinds = try texts("kinds.zh-CN")
+        let cards =
+            ClusterFinding.Kind.allCases.map { "problem.\($0.rawValue)" }
+            + ClusterDifference.Kind.allCases.map { "difference.\($0.rawValue)" }
+            + ClusterDifference.Cause.allCases.map { "cause.\($0.rawValue)" }
+        let events =
+            TableEvent.Kind.allCases.map(\.rawValue) + GossipEvent.Kind.allCases.map(\.rawValue) + Self.otherEvents
+        let keys = cards + cards.map { "\($0).advice" } + events.map { "event.\($0)" }
+        #expect(keys.filter { !isChinese(kinds[$0]) } == [])
+        #expect(Set(kinds.keys).subtracting(keys).filter { !$0.hasPrefix("members.") } == [])
+        let fields: Set = ["count", "subject", "nodes", "others", "brokers", "peer", "problem"]
+        #expect(kinds.filter { !placeholders($0.value).isSubset(of: fields) } == [:])
+    }
+}
