@@ -45,4 +45,4 @@ export const summary = (...parts) => parts.filter(Boolean).join(" · ");
 export const cut = (shown, count) => count > shown && t("list.cutSearch", { shown });
 
 /// The server's reasons why a list is incomplete.
-export const warnings = (notes) => notes.map((reason) => make("p", { class: "hint odd" }, t("list.incomplete", { reason })));
+export const warnings = (notes) => notes.map((reason) => make("p", { class: "hint odd warning" }, t("list.incomplete", { reason })));

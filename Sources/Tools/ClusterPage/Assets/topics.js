@@ -56,7 +56,7 @@ const routeParts = (answers) => {
   return [...groups.values()].sort((one, other) => other.nodes.length - one.nodes.length).flatMap(({ answer, nodes }) => [
     make("h4", { class: agree ? false : "odd" },
       agree && nodes.length > 1 ? t("route.all", { count: nodes.length }) : t("route.some", { nodes: listed(nodes) })),
-    answer.queues ? routeTable(answer.queues) : make("p", { class: "bad" }, t("route.none", { reason: answer.error })),
+    answer.queues ? routeTable(answer.queues) : make("p", { class: "bad" }, t(answer.code ? "route.none" : "list.failed", { reason: answer.error })),
     ...answer.order ? [make("p", { class: "hint" }, t("route.order", { order: answer.order }))] : [],
   ]);
 };
