@@ -85,7 +85,7 @@ struct PageSwitchTests {
         try page.press("Enter")
         try page.wait(until: "document.querySelectorAll('#why-body tbody tr').length === 3")
         let why = try page.texts("#why-body tbody tr")
-        #expect(why[0].hasPrefix("ns-1yesprotected: ") && why[1].hasPrefix("ns-2yes") && !why[1].contains("protected"))
+        #expect(why[0].hasPrefix("ns-1yesprotected: no heartbeat here for ") && why[1].hasPrefix("ns-2yesfirst-hand: "))
         try page.press("Escape")
         try page.wait(until: "!document.getElementById('why').open")
         #expect(try page.text("document.activeElement.ariaLabel")?.hasPrefix("broker-a:0 at ns-1:") == true)

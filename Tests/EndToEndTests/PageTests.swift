@@ -65,8 +65,8 @@ struct PageTests {
         }
         #expect(shown == Set(expected))
         // The third node lacks them all: differences, events and explanations show the names as well.
-        try page.wait(for: names.count, "#differences .open details li")
-        #expect(Set(try page.texts("#differences .open details li")) == Set(expected.map { "\($0):0" }))
+        try page.wait(for: names.count, "#problems details li")
+        #expect(Set(try page.texts("#problems details li")) == Set(expected.map { "\($0):0" }))
         for index in names.indices {
             try page.evaluate(
                 "document.querySelectorAll('#rows tr:not(.space)')[\(index)].querySelector('button').click()")
@@ -160,7 +160,7 @@ struct PageTests {
         let nodes = try serveAll()
         let held = try register(["broker-a", "broker-b"], at: "ns-1")
         let page = try open(isDark: isDark)
-        try page.wait(until: "document.querySelectorAll('#differences .open details li').length === 2")
+        try page.wait(until: "document.querySelectorAll('#problems details li').length === 2")
         let contrasts = try page.evaluate(
             """
             (() => {

@@ -157,7 +157,7 @@ struct PageViewTests {
 
     @Test func sixtyBrokersAreOneCardAndOneEvent() throws {
         let nodes = try serveAll()
-        let held = try register(60, at: ["ns-1", "ns-3"])
+        let held = try register(61, at: ["ns-1", "ns-3"]) + register(1, at: ["ns-2"])
         let page = try open()
         try page.wait(for: 60, "#differences .open details li")
         let cards = try page.texts("#differences .open .what")
@@ -207,7 +207,7 @@ struct PageViewTests {
 
     @Test func theLanguageFollowsTheBrowserUntilItIsSwitched() throws {
         let nodes = try serveAll()
-        let held = try register(2, at: ["ns-1", "ns-3"])
+        let held = try register(3, at: ["ns-1", "ns-3"]) + register(1, at: ["ns-2"])
         let page = try open("#events")
         // Loads the module again, as a browser with these preferences would.
         func chosen(for languages: [String]) throws -> String? {
