@@ -2,7 +2,7 @@
 # make build        build all programs into .build/release
 # make test         run all tests; ONLY=GossipCore selects a module or a filter, LIMIT=60 is the timeout per test in seconds
 # make check        run the linters and check imports
-# make bench        run the benchmarks (ARGS="--help")
+# make bench        measure how many brokers a node carries, then run the other benchmarks (ARGS="--help")
 # make experiments  run every shipped experiment in virtual time, and one on real processes; reports go to experiment-results/
 # make package      build a tarball, an .rpm and a Debian package into .build/package
 # make clean        remove all build output
@@ -49,6 +49,8 @@ check: lint
 bench: install
 	@scripts/quiet "building hearsay" $(RELEASE) --product hearsay
 	@scripts/quiet "building hearsay-bench" $(RELEASE) --product hearsay-bench
+# The other workloads run even if the host is too busy for a capacity.
+	-@$(if $(ARGS),,.build/release/hearsay-bench capacity)
 	@exec .build/release/hearsay-bench $(ARGS)
 
 # LIVE is run on real processes, too, in the two arms that differ most: a minute and a half. LIVE= leaves that out.

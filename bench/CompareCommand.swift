@@ -16,12 +16,12 @@ struct CompareCommand: ParsableCommand {
         try exiting {
             guard files.count == 2 else { throw LoadError(.usage, "expected two files, not \(files.count)") }
             let (first, second) = (try Report.read(files[0]), try Report.read(files[1]))
-            printLine("A: \(files[0]), \(first.summary)")
-            printLine("B: \(files[1]), \(second.summary)")
+            printText("A: \(files[0]), \(first.summary)")
+            printText("B: \(files[1]), \(second.summary)")
             if first.machine.processor != second.machine.processor || first.machine.cores != second.machine.cores {
-                printLine("measured on DIFFERENT machines")
+                printText("measured on DIFFERENT machines")
             }
-            for line in first.compared(with: second) { printLine(line) }
+            for line in first.compared(with: second) { printText(line) }
         }
     }
 }

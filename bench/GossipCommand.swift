@@ -84,24 +84,38 @@ struct GossipCommand: ParsableCommand {
 
     private func show(_ section: BenchSection) {
         if json { return printLine(String(decoding: section.json, as: UTF8.self)) }
-        printLine(section.title)
-        var table = TextTable(
-            section.columns.enumerated().map {
-                $0.offset == 0 ? .left($0.element.uppercased()) : .right($0.element.uppercased())
-            })
-        for row in section.rows { table.add(row.map(\.text)) }
-        for line in table.lines { printLine("  " + line) }
+        printText(section.title)
+        for line in section.tables(width: outputWidth - 2).joined() { printLine("  " + line) }
         for goal in section.goals {
             let value = BenchSection.Cell.number(goal.value, decimals: 2).text
             let limit = BenchSection.Cell.number(goal.limit, decimals: 2).text
-            printLine("  \(goal.isReached ? "reached" : "MISSED "): \(goal.text): \(value), at most \(limit)")
+            printText("  \(goal.isReached ? "reached" : "MISSED "): \(goal.text): \(value), at most \(limit)")
         }
-        for note in section.notes { printLine("  " + note) }
+        for note in section.notes { printText("  " + note) }
         printLine("")
     }
 }
 
 extension BenchSection {
+    /// The lines of the table. Columns that do not fit `width` continue in a further table, which repeats the first column.
+    fileprivate func tables(width: Int) -> [[String]] {
+        func lines(_ range: Range<Int>) -> [String] {
+            var table = TextTable([.left(columns[0].uppercased())] + columns[range].map { .right($0.uppercased()) })
+            for row in rows {
+                table.add((row.prefix(1) + row.prefix(range.upperBound).dropFirst(range.lowerBound)).map(\.text))
+            }
+            return table.lines
+        }
+        var tables: [[String]] = []
+        var first = 1
+        for column in columns.indices.dropFirst(2) where lines(first..<column + 1).contains(where: { $0.count > width })
+        {
+            tables.append(lines(first..<column))
+            first = column
+        }
+        return tables + [lines(first..<columns.count)]
+    }
+
     /// The section as one JSON object.
     fileprivate var json: [UInt8] {
         JSONWriter.object(.legacy) { json in

@@ -1,5 +1,6 @@
 import Arguments
 import Glibc
+import TerminalText
 
 /// `hearsay-bench`: figures of a NameServer that anyone can repeat.
 @main
@@ -9,9 +10,9 @@ struct HearsayBench: ParsableCommand {
         abstract: "Benchmark a Hearsay node, or any running RocketMQ NameServer.",
         discussion: "Without a subcommand it runs the quick set of `run` on a Hearsay node, which takes two minutes.",
         subcommands: [
-            RunCommand.self, SweepCommand.self, PairCommand.self, CompareCommand.self, PlotCommand.self,
-            LimitsCommand.self,
-            MicroCommand.self, GossipCommand.self, SoakCommand.self,
+            CapacityCommand.self, RunCommand.self, SweepCommand.self, PairCommand.self, CompareCommand.self,
+            PlotCommand.self,
+            LimitsCommand.self, MicroCommand.self, GossipCommand.self, SoakCommand.self,
         ], defaultSubcommand: RunCommand.self)
 }
 
@@ -22,6 +23,17 @@ func tenths(_ value: Double) -> String {
 }
 
 func printLine(_ line: String) { writeLine(1, line) }
+
+/// The width that tables and text fit.
+let outputWidth = 100
+
+/// Prints text for people. Long lines are wrapped, and continue with a deeper indentation.
+func printText(_ text: String) {
+    for line in text.split(separator: "\n", omittingEmptySubsequences: false) {
+        let indent = line.prefix { $0 == " " }.count + 2
+        for part in wrapped(String(line), to: outputWidth, indent: indent) { printLine(part) }
+    }
+}
 
 func writeLine(_ descriptor: Int32, _ line: String) {
     let bytes = Array((line + "\n").utf8)

@@ -35,7 +35,7 @@ struct LimitsCommand: ParsableCommand {
             for part in parts.isEmpty ? Limits.Part.allCases : parts {
                 let measured = try limits.measure(part)
                 figures += measured
-                for figure in measured { printLine(figure.line) }
+                for figure in measured { printText(figure.line) }
                 if let json { try Report(figures: figures, command: programWords).write(json) }
             }
             if figures.contains(where: { $0.isReached == false }) { throw ExitCode(1) }

@@ -1,50 +1,46 @@
 import Load
 
-/// The table of `run`: printed line by line as results come, with columns of fixed width.
+/// The table of `run` and `sweep`. It is printed as results arrive, so its columns have fixed widths, which add up to less than 100.
 struct MeasurementTable {
     private static let columns = [
-        ("WORKLOAD", -62), ("CAPACITY/S", 11), ("RATE/S", 10), ("ANSWERED/S", 20), ("CPU US", 18), ("P50 US", 8),
-        ("P99 US", 22),
-        ("P99.9", 9), ("MAX", 9), ("RSS MIB", 8), ("WRONG", 6),
+        ("ANSWERED/S", 12), ("CPU US", 8), ("LOAD US", 8), ("P50 US", 10), ("P99 US", 10), ("P99.9 US", 10),
+        ("MAX US", 10), ("RSS MIB", 8), ("WRONG", 6),
     ]
-    private(set) var latest = ""
+    private static let labelWidth = 8
     private var isEmpty = true
 
-    mutating func add(_ measurement: Measurement) {
+    /// Prints a title, the median, lowest and highest of the repetitions, and the notes.
+    mutating func print(_ measurement: Measurement) {
+        if isEmpty { printLine(line("", Self.columns.map(\.0))) }
+        isEmpty = false
+        printText(measurement.name)
+        let capacity = measurement.capacityPerSecond.map { "; capacity \($0.short)/s" } ?? ""
+        printText(" " + measurement.pacing + capacity)
+        var median = cells(measurement, \.median)
+        if measurement.isNearCeiling { median[0] += "*" }
+        median += [
+            measurement.residentBytes.map { (Double($0) / 1_048_576).decimals(1) } ?? "-", "\(measurement.wrong)",
+        ]
+        printLine(line(" median", median))
+        if measurement.repetitions.count > 1 {
+            printLine(line(" lowest", cells(measurement, \.lowest)))
+            printLine(line(" highest", cells(measurement, \.highest)))
+        }
+        for note in measurement.notes { printText("    " + note) }
+    }
+
+    private func cells(_ measurement: Measurement, _ value: (Spread) -> Double) -> [String] {
+        let costs = [measurement.perSecond, measurement.cpuMicroseconds, measurement.generatorMicroseconds]
         let latencies =
             measurement.isSaturated
-            ? ["-", "saturated", "-", "-"]
-            : [
-                measurement.latency(50).median.short, spread(measurement.latency(99)),
-                measurement.latency(99.9).median.short, measurement.latency(100).highest.short,
-            ]
-        var cells = [
-            measurement.name, measurement.capacityPerSecond.map(\.short) ?? "-",
-            measurement.loop == "open" ? measurement.pace.short : "depth \(Int(measurement.pace))",
-            spread(measurement.perSecond) + (measurement.isNearCeiling ? "*" : ""), spread(measurement.cpuMicroseconds),
-        ]
-        cells +=
-            latencies + [
-                measurement.residentBytes.map { (Double($0) / 1_048_576).decimals(1) } ?? "-", "\(measurement.wrong)",
-            ]
-        var lines = isEmpty ? [line(Self.columns.map(\.0))] : []
-        isEmpty = false
-        lines.append(line(cells))
-        lines += measurement.notes.map { "    \($0)" }
-        latest = lines.joined(separator: "\n")
+            ? ["-", "saturated", "-", "-"] : [50, 99, 99.9, 100].map { value(measurement.latency($0)).short }
+        return costs.map { value($0).short } + latencies
     }
 
-    private func spread(_ value: Spread) -> String {
-        guard !value.values.isEmpty else { return "-" }
-        return value.values.count == 1
-            ? value.median.short : "\(value.median.short) (\(value.lowest.short)-\(value.highest.short))"
-    }
-
-    private func line(_ cells: [String]) -> String {
-        var text = ""
+    private func line(_ label: String, _ cells: [String]) -> String {
+        var text = label + String(repeating: " ", count: Self.labelWidth - label.count)
         for (cell, column) in zip(cells, Self.columns) {
-            let padding = String(repeating: " ", count: max(0, abs(column.1) - cell.count))
-            text += (text.isEmpty ? "" : " ") + (column.1 < 0 ? cell + padding : padding + cell)
+            text += String(repeating: " ", count: 1 + max(0, column.1 - cell.count)) + cell
         }
         return text
     }

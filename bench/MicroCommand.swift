@@ -21,7 +21,7 @@ struct MicroCommand: ParsableCommand {
             var figures: [LimitFigure] = []
             for part in parts.isEmpty ? MicroBenchmark.allCases : parts {
                 let figure = part.run(size: size, rounds: rounds)
-                printLine(figure.line)
+                printText(figure.line)
                 figures.append(figure)
             }
             if let json { try Report(figures: figures, command: programWords).write(json) }

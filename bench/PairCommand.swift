@@ -29,11 +29,11 @@ struct PairCommand: ParsableCommand {
                 throw LoadError(.usage, "rounds, seconds, depth and rate must be above 0")
             }
             for file in json { try TextFile.prepare(file) }
-            let opened = [try open(servers[0]), try open(servers[1])]
+            let opened = [try programs.open(servers[0]), try programs.open(servers[1])]
             defer { for server in opened { server.stop() } }
             if let pinning = try programs.pinning { try pinning.pinLoad() }
             var reports = opened.map { Report(server: $0.label, command: programWords) }
-            printLine("A: \(opened[0].label)   B: \(opened[1].label)   load average \(reports[0].machine.loadAverage)")
+            printText("A: \(opened[0].label)   B: \(opened[1].label)   load average \(reports[0].machine.loadAverage)")
             for workload in workload {
                 let settings = try fleet.settings(
                     workload == .fleet ? workload.usualFleet : Fleet(spread: workload == .hit ? 2 : 1))
@@ -43,21 +43,10 @@ struct PairCommand: ParsableCommand {
                     Arm("A", opened[0], plan), Arm("B", opened[1], plan),
                 ])
                 for index in 0..<2 { reports[index].measurements.append(results[index].measurement) }
-                for line in Comparison(results[0].measurement, results[1].measurement).lines { printLine(line) }
+                for line in Comparison(results[0].measurement, results[1].measurement).lines { printText(line) }
             }
             for (report, file) in zip(reports, json) { try report.write(file) }
         }
-    }
-
-    private func open(_ text: String) throws(LoadError) -> ServerUnderTest {
-        let pinning = try programs.pinning
-        if text.contains("/") { return try .node(Program(text), pinning: pinning) }
-        let parts = text.split(separator: ",")
-        guard let address = parts.first, parts.count <= 2, parts.count == 1 || Int32(parts[1]) != nil else {
-            throw LoadError(.usage, "'\(text)': expected host:port, host:port,pid or the path of a program")
-        }
-        return try .running(
-            at: String(address), process: parts.count == 2 ? Int32(parts[1]) : nil, pinning: pinning)
     }
 }
 

@@ -22,6 +22,18 @@ struct Programs: ParsableArguments {
         }
     }
 
+    /// Opens a server that is given as host:port, as host:port,pid, or as the path of a hearsay program to start.
+    func open(_ text: String) throws(LoadError) -> ServerUnderTest {
+        let pinning = try pinning
+        if text.contains("/") { return try .node(Program(text), pinning: pinning) }
+        let parts = text.split(separator: ",")
+        guard let address = parts.first, parts.count <= 2, parts.count == 1 || Int32(parts[1]) != nil else {
+            throw LoadError(.usage, "'\(text)': expected host:port, host:port,pid or the path of a program")
+        }
+        return try .running(
+            at: String(address), process: parts.count == 2 ? Int32(parts[1]) : nil, pinning: pinning)
+    }
+
     private func program(_ path: String?, _ name: String) throws(LoadError) -> Program {
         if let path { return try Program(path) }
         return try Program.sibling(name)

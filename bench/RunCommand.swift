@@ -8,8 +8,9 @@ struct RunCommand: ParsableCommand {
         abstract: "Measure workloads on one server: throughput, CPU time, latency and wrong answers.",
         discussion: """
             The load is an open loop: requests are sent on schedule whether or not responses arrive, and latency is \
-            measured from the scheduled time. The rate is --rate, or half of the measured capacity. Each value is the \
-            median of the repetitions, followed by the lowest and the highest. A rate near the load generator's own \
+            measured from the scheduled time. The rate is --rate, or half of the measured capacity. The table shows \
+            the median, lowest and highest of the repetitions. CPU US is the server's CPU time per response, and \
+            LOAD US is the load generator's. A rate near the load generator's own \
             limit is marked with *. The exit status is 1 if a response was wrong or missing.
             """)
 
@@ -56,13 +57,12 @@ struct RunCommand: ParsableCommand {
                         try TextFile.write(
                             "\(hgrm)/\(step.kind.rawValue)-\(report.measurements.count).hgrm", measured.hgrm())
                     }
-                    table.add(measured.measurement)
-                    printLine(table.latest)
+                    table.print(measured.measurement)
                 }
                 // After each, since the next one may end the server.
                 if let json { try report.write(json) }
             }
-            for figure in report.figures { printLine(figure.line) }
+            for figure in report.figures { printText(figure.line) }
             if report.measurements.contains(where: { $0.wrong > 0 }) { throw ExitCode(1) }
         }
     }

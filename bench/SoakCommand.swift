@@ -43,10 +43,11 @@ struct SoakCommand: ParsableCommand {
                 let measured = try session.measure(
                     workload.plan(WorkloadSettings(fleet: fleet)), .closed(depth: Self.depth))
                 log.add(measured.measurement, residentBytes: server.usage()?.residentBytes)
+                for reason in measured.measurement.reasons { printText("\(workload.rawValue): \(reason)") }
                 if log.samples.count % Self.workloads.count == 0 || log.answered >= operations { printLine(log.line) }
             }
         }
-        printLine(log.verdict(growth: growth))
+        printText(log.verdict(growth: growth))
         if !log.isGood(growth: growth) { throw ExitCode(1) }
     }
 }

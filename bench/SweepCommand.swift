@@ -57,8 +57,7 @@ struct SweepCommand: ParsableCommand {
                     measured throws(LoadError) in
                     var found = measured.measurement
                     if over == .connections { found.name += ", \(found.connections) connections" }
-                    table.add(found)
-                    printLine(table.latest)
+                    table.print(found)
                     report.measurements.append(found)
                     curve.points.append((step.value.map(Double.init) ?? found.pace, found))
                     try report.write(stem + ".json")

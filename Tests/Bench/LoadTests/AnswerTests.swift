@@ -25,6 +25,9 @@ struct AnswerTests {
         #expect(!accepts(&check, []))
         #expect(!accepts(&check, Array("{\"brokerDatas\":".utf8)))
         #expect(!accepts(&check, Limits.routeBody(Fleet(brokers: 1, topics: 1, spread: 1))))
+        #expect(check.fault == "a route that lacks bench-broker-1")
+        #expect(!accepts(&check, Limits.routeBody(Fleet(brokers: 3, topics: 1, spread: 3))))
+        #expect(check.fault == "a route of 3 brokers instead of 2")
         #expect(accepts(&check, body))
     }
 
@@ -32,6 +35,7 @@ struct AnswerTests {
     func topics() {
         var check = BodyCheck(.topics(2))
         #expect(!accepts(&check, TopicList(topicList: ["a"]).encoded()))
+        #expect(check.fault == "a list of 1 topics instead of 2")
         #expect(accepts(&check, TopicList(topicList: ["a", "b"]).encoded()))
         #expect(!accepts(&check, Array("nonsense".utf8)))
     }

@@ -88,6 +88,7 @@ struct CurveTests {
             "9", "--rate", "100",
         ])
         #expect(run.ending == .exit(0))
+        #expect(run.lines.allSatisfy { $0.count <= 100 })
         #expect(run.lines.contains { $0.contains("3 × 9 topics + 2.00 heartbeat/s + 10.0 changed/s") })
         #expect(run.lines.count { $0.contains("until a client sees 1 of 9 topics changed") } == 2)
     }

@@ -65,7 +65,16 @@ struct HostileServerTests {
         )
         .measure(Workload.hit.plan(settings), .closed(depth: 1)).measurement
         #expect(measured.wrong > 0 && measured.wrong <= measured.repetitions[0].due)
-        #expect(measured.notes.first == "code 0 with an unexpected body of 2 bytes")
+        #expect(measured.reasons == ["code 0 with a route that lacks bench-broker-0"])
+    }
+
+    @Test("a wrong code is reported with the expected one")
+    func wrongCode() throws {
+        let limit = try ServerUnderTest.limit(Program(ProductsDirectory.executable("limit-server")), canned: [])
+        defer { limit.stop() }
+        var generator = try Generator(plan, to: limit.address)
+        let outcome = try generator.run(.once(limit: .milliseconds(30)), usage: { nil })
+        #expect(outcome.reasons == ["code 0 instead of code 17"])
     }
 
     @Test("a preparing request that is refused ends the run")

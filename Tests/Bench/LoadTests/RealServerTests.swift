@@ -46,6 +46,8 @@ struct RealServerTests {
                 #expect(measurement.repetitions.reduce(0) { $0 + $1.due } > 0, "\(plan.name)")
                 #expect(measurement.latency(50).highest > 0)
                 #expect(measurement.cpuMicroseconds.values.allSatisfy { $0 > 0 })
+                #expect(measurement.generatorMicroseconds.values.count == measurement.cpuMicroseconds.values.count)
+                #expect(measurement.generatorMicroseconds.values.allSatisfy { $0 > 0 })
                 #expect((measurement.residentBytes ?? 0) > 1 << 20)
                 #expect(measured.hgrm().contains("#[Max"))
             }

@@ -55,6 +55,28 @@ struct ReportTests {
         #expect(lines.suffix(2) == ["b: only in A", "c: only in B"])
     }
 
+    @Test("a comparison gives the reasons for wrong responses")
+    func reasons() {
+        var wrong = measurement("a", rates: [10], cpu: nil)
+        wrong.repetitions[0].wrong = 2
+        wrong.notes = ["code 2 instead of code 0"]
+        let lines = Comparison(measurement("a", rates: [10], cpu: nil), wrong).lines
+        #expect(lines.suffix(2) == ["  WRONG answers: A 0, B 2", "    B: code 2 instead of code 0"])
+    }
+
+    @Test("a closed loop is never labelled open", arguments: ["open", "closed"], ["open", "closed"])
+    func loopLabel(first: String, second: String) {
+        let reports = [first, second].map { loop in
+            var measurement = measurement("a", rates: [10], cpu: nil)
+            measurement.loop = loop
+            return report([measurement])
+        }
+        let svg = Plot.pictures(reports, names: ["one", "two"])[0].svg
+        let isOpen = first == "open" && second == "open"
+        #expect(svg.contains("open loop") == isOpen)
+        #expect(svg.contains("closed loop") == !isOpen)
+    }
+
     @Test("a result near the generator's own ceiling says so")
     func ceiling() {
         var measurement = measurement("a", rates: [100], cpu: nil)

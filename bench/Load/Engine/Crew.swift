@@ -50,6 +50,7 @@ struct Crew {
         for number in 0..<min(size, lanes.count) {
             var part = number == 0 ? plan : Plan(plan.name, book: plan.book, traffics: [plan.traffics[0]])
             part.checksAnswers = plan.checksAnswers
+            part.spins = plan.spins
             part.traffics[0].lanes = stride(from: number, to: lanes.count, by: size).map { lanes[$0] }
             let share = Double(part.traffics[0].lanes.count) / Double(lanes.count)
             members.append(try Member(part, to: server.address, share: share, core: pinning.map { $0.load + number }))

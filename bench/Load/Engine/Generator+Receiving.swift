@@ -12,7 +12,7 @@ extension Generator {
     /// may last, those that had no time in the turn before first: epoll tells the events in the same order again and again.
     mutating func poll(until instant: Int64) {
         let wait = !dirty.isEmpty ? 0 : instant == .max ? 1_000_000_000 : instant - monotonicTime()
-        poller.wait(nanoseconds: wait < Self.spinLimit ? 0 : wait)
+        poller.wait(nanoseconds: plan.spins && wait < Self.spinLimit ? 0 : wait)
         let count = poller.count
         for number in 0..<count {
             let event = poller.event(number)
@@ -76,7 +76,9 @@ extension Generator {
         // NOTIFY_MIN_BROKER_ID_CHANGE and other requests of the server's own.
         guard header.isResponse else { return }
         guard let request = inFlight.end(header.opaque, socket: Int32(index)) else {
-            return count(.wrongAnswer, "an unexpected response", traffic: lanes[index].traffic, at: now)
+            return count(
+                .wrongAnswer, "a response whose opaque matches no pending request", traffic: lanes[index].traffic,
+                at: now)
         }
         let isRight = !plan.checksAnswers || check(frame, entries[Int(request.request)].expectation)
         if !isRight { complain(frame, request, now) }
@@ -112,7 +114,12 @@ extension Generator {
     private mutating func complain(_ frame: Frame, _ request: InFlight.Request, _ now: Int64) {
         var words = "code \(header.code)"
         if let remark = header.remark { words += " '\(String(decoding: remark.prefix(120), as: UTF8.self))'" }
-        if header.code == 0 { words += " with an unexpected body of \(frame.body.count) bytes" }
+        switch entries[Int(request.request)].expectation {
+        case .code(let code): words += " instead of code \(code)"
+        case .body(let check) where header.code == 0: words += " with \(checks[check].fault)"
+        case .changed(let changed) where header.code == 0: words += " without the field changed=\(changed)"
+        case .body, .changed: words += " instead of code 0"
+        }
         count(.wrongAnswer, words, traffic: request.traffic, at: now)
     }
 
@@ -129,7 +136,10 @@ extension Generator {
 
     /// Notes something wrong; in a repetition it counts there.
     mutating func count(_ kind: LoadError.Kind, _ words: String, traffic: Int32, at instant: Int64) {
-        if outcome.complaints.count < Self.complaintLimit { outcome.complaints.append(LoadError(kind, words)) }
+        let complaint = LoadError(kind, words)
+        if outcome.complaints.count < Self.complaintLimit, !outcome.complaints.contains(complaint) {
+            outcome.complaints.append(complaint)
+        }
         guard traffic >= 0, let repetition = repetition(at: instant) else { return }
         outcome.intervals[Int(traffic)][repetition].wrong += 1
     }

@@ -54,6 +54,7 @@ extension Generator {
         if traffic >= 0, let repetition = repetition(at: due) {
             outcome.intervals[traffic][repetition].due += 1
             let lateness = monotonicTime() - due
+            outcome.intervals[traffic][repetition].sendDelays.record(lateness)
             if lateness > outcome.intervals[traffic][repetition].lateness {
                 outcome.intervals[traffic][repetition].lateness = lateness
             }
@@ -103,7 +104,7 @@ extension Generator {
         while done < large.count {
             flushDirty(large[done])
             done += 1
-            if done % 4 == 0, monotonicTime() > end { break }
+            if done % 2 == 0, monotonicTime() > end { break }
         }
         large.removeFirst(done)
         swap(&dirty, &large)

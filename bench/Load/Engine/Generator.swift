@@ -152,7 +152,7 @@ public struct Generator: ~Copyable {
         for lane in preparing {
             for _ in 0..<min(Self.preparationDepth, lanes[lane].requests.count) { issue(lane, due: start) }
         }
-        nextRefresh = start + Self.refreshInterval
+        nextRefresh = plan.refreshesPreparation ? start + Self.refreshInterval : .max
         try awaitAnswers()
     }
 
@@ -188,12 +188,18 @@ public struct Generator: ~Copyable {
         isSending = true
         beginClosedLanes()
         var (boundary, reached, before) = (measuring.begin, 0, start)
+        var cpuBefore: Int64 = 0
 
         while true {
             let now = monotonicTime()
             if now >= boundary || (endsWhenDone && unfinishedLanes == 0 && reached > 0) {
                 outcome.usages.append(usage())
-                if reached > 0 { outcome.lengths.append(now - before) }
+                let cpu = threadTime()
+                if reached > 0 {
+                    outcome.lengths.append(now - before)
+                    outcome.generatorTimes.append(cpu - cpuBefore)
+                }
+                cpuBefore = cpu
                 if reached == phases.repetitions {
                     if now >= boundary { issueRest(until: boundary - 1) }
                     break

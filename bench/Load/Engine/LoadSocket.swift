@@ -99,8 +99,9 @@ struct LoadSocket {
 struct GatherBuffer: ~Copyable {
     private static let pieces = 128
     private static let scratchSize = 64 << 10
-    /// One call's bytes at most; copying them takes some 50 us.
-    private static let sizeLimit = 128 << 10
+    /// The most bytes in one call, which takes about 100 us. A registration of 1,000 topics (180 KB) must fit: a second call costs two
+    /// changes of the epoll set and another wake-up of the server.
+    private static let sizeLimit = 256 << 10
 
     private let vectors = UnsafeMutablePointer<iovec>.allocate(capacity: GatherBuffer.pieces)
     private let scratch = UnsafeMutableRawPointer.allocate(byteCount: GatherBuffer.scratchSize, alignment: 64)

@@ -12,6 +12,8 @@ public struct Interval {
     public var unanswered = 0
     /// How late the generator itself sent at worst, in nanoseconds: it is part of the latencies, and no fault of the server.
     public var lateness: Int64 = 0
+    /// How late the generator sent each request, in nanoseconds.
+    var sendDelays = Histogram(significantBits: 5)
     /// Of the requests that were due in this time, in nanoseconds.
     public var latencies = Histogram()
 }
@@ -24,6 +26,8 @@ public struct RunOutcome {
     public var lengths: [Int64]
     /// The server's readings at the repetitions' ends, one more than there are repetitions; nil when its pid is unknown.
     public var usages: [ServerUsage?]
+    /// The generator's own CPU time in each repetition, in nanoseconds.
+    var generatorTimes: [Int64] = []
     /// Connections that the server closed.
     public var closedConnections = 0
     /// The first few wrong answers and closed connections.
@@ -42,6 +46,13 @@ public struct RunOutcome {
     /// Answers of all traffics in a repetition.
     public func answered(_ repetition: Int) -> Int { intervals.reduce(0) { $0 + $1[repetition].answered } }
 
+    /// Why responses were wrong or missing, each reason once; empty if all were right.
+    var reasons: [String] {
+        let isMissing = intervals.joined().contains { $0.unanswered > 0 }
+        let missing = "requests had no response \(Generator.drainLimit / 1_000_000_000) s after the end of the run"
+        return (complaints.map(\.description) + (isMissing ? [missing] : [])).distinct
+    }
+
     /// Adds what another generator did with its part of the first traffic, in the same time.
     mutating func add(_ other: RunOutcome) {
         for (repetition, part) in other.intervals[0].enumerated() {
@@ -52,10 +63,20 @@ public struct RunOutcome {
             sum.unanswered += part.unanswered
             sum.lateness = max(sum.lateness, part.lateness)
             sum.latencies.add(part.latencies)
+            sum.sendDelays.add(part.sendDelays)
             intervals[0][repetition] = sum
+            generatorTimes[repetition] += other.generatorTimes[repetition]
         }
         closedConnections += other.closedConnections
         complaints += other.complaints
         isOverloaded = isOverloaded || other.isOverloaded
+    }
+}
+
+extension Array where Element == String {
+    /// The elements in their order, without repetitions.
+    var distinct: [String] {
+        var seen = Set<String>()
+        return filter { seen.insert($0).inserted }
     }
 }

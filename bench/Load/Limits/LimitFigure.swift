@@ -45,6 +45,11 @@ public struct LimitFigure: Codable, Sendable {
 }
 
 extension LimitFigure {
+    /// The number of wrong responses with their reasons, for `detail`.
+    static func wrongText(_ count: Int, reasons: [String]) -> String {
+        "\(count) WRONG: " + reasons.distinct.joined(separator: "; ")
+    }
+
     /// For people: verdict, value with its spread, goal, and what else one wants to know on a line of its own.
     public var line: String {
         let verdict = isReached.map { $0 ? "reached " : "MISSED  " } ?? "        "

@@ -59,8 +59,7 @@ extension Limits {
     }
 
     private func costs(_ arms: [Arm], _ readings: [Measurement]) -> String {
-        let wrong = readings.reduce(0) { $0 + $1.wrong }
         return zip(arms, readings).map { "\($0.label): \($1.cpuMicroseconds.median.short) µs" }.joined(separator: ", ")
-            + wrongText(wrong)
+            + wrongText(readings)
     }
 }

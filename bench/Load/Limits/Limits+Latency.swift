@@ -13,7 +13,7 @@ extension Limits {
             defer { server.stop() }
             let plan = Self.besideRegistrations(topics: topics, changed: changed)
             let reading = try alternation.run([Arm("node", server, plan)])[0].measurement
-            let detail = "slowest \((reading.latency(100).highest / 1_000).short) ms\(wrongText(reading.wrong))"
+            let detail = "slowest \((reading.latency(100).highest / 1_000).short) ms\(wrongText([reading]))"
             figures.append(
                 LimitFigure(
                     "p99 of lookups beside registrations of \(topics.grouped) topics, \(name)",

@@ -58,7 +58,7 @@ extension Limits {
                 Arm("heartbeat", server, heartbeat), Arm("changed", server, changed), Arm("all changed", server, all),
             ]).map(\.measurement)
             let costs = readings.map(\.cpuMicroseconds)
-            let wrong = wrongText(readings.reduce(0) { $0 + $1.wrong })
+            let wrong = wrongText(readings)
             figures.append(
                 LimitFigure(
                     "registration of \(topics.grouped) topics, 1 % changed: CPU to a heartbeat",
@@ -82,7 +82,7 @@ extension Limits {
         _ name: String, _ readings: [Measured], atLeast goal: Double
     ) -> [LimitFigure] {
         let (node, limit) = (readings[0].measurement, readings[1].measurement)
-        let wrong = wrongText(node.wrong + limit.wrong)
+        let wrong = wrongText([node, limit])
         return [
             LimitFigure(
                 "\(name): CPU of plain C to ours", .ratios(limit.cpuMicroseconds, to: node.cpuMicroseconds), "ratio",

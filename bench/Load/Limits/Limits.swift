@@ -58,5 +58,8 @@ public struct Limits {
     func scaled(_ count: Int) -> Int { max(2, Int(Double(count) * scale)) }
 
     /// Wrong answers make a figure worthless, so they are part of it.
-    func wrongText(_ wrong: Int) -> String { wrong == 0 ? "" : "; \(wrong) WRONG" }
+    func wrongText(_ measurements: [Measurement]) -> String {
+        let wrong = measurements.reduce(0) { $0 + $1.wrong }
+        return wrong == 0 ? "" : "; " + LimitFigure.wrongText(wrong, reasons: measurements.flatMap(\.reasons))
+    }
 }

@@ -12,6 +12,8 @@ public struct IdleConnections {
         public var lookups: Histogram
         /// Wrong answers and requests without one.
         public var wrong: Int
+        /// Why they were wrong or missing.
+        var reasons: [String]
     }
 
     /// Connections; the descriptor limit bounds them, in this process and in the server.
@@ -52,7 +54,8 @@ public struct IdleConnections {
         }
         return Reading(
             count: count, bytesPerConnection: bytes, lookups: after.intervals[0][0].latencies,
-            wrong: after.intervals[0][0].wrong + after.intervals[0][0].unanswered + after.closedConnections)
+            wrong: after.intervals[0][0].wrong + after.intervals[0][0].unanswered + after.closedConnections,
+            reasons: after.reasons)
     }
 
     private func plan(_ idle: Int) -> Plan {
@@ -76,7 +79,7 @@ extension Array where Element == IdleConnections.Reading {
         let p99 = Spread(map { Double($0.lookups.quantile(0.99)) / 1e6 })
         let lookups = LimitFigure(
             "p99 of lookups beside \(count.grouped) idle connections", p99, "ms",
-            detail: wrong == 0 ? "" : "\(wrong) WRONG")
+            detail: wrong == 0 ? "" : LimitFigure.wrongText(wrong, reasons: flatMap(\.reasons)))
         let bytes = Spread(compactMap(\.bytesPerConnection))
         guard !bytes.values.isEmpty else { return [lookups] }
         return [LimitFigure("memory of an idle connection, \(count.grouped) of them", bytes, "B").atMost(512), lookups]

@@ -37,15 +37,15 @@ public struct Measured {
                     lateness: Double(interval.lateness) / 1_000,
                     latencies: Measurement.percentiles.map {
                         Double(interval.latencies.quantile($0 / 100)) / 1_000
-                    }))
+                    },
+                    generatorMicroseconds: answered > 0
+                        ? Double(outcome.generatorTimes[index]) / 1_000 / Double(answered) : nil))
             latencies.add(interval.latencies)
         }
         measurement.distribution = PercentileDistribution(latencies).steps.map {
             Measurement.Point(percentile: $0.percentile, value: Double($0.value) / 1_000)
         }
-        for complaint in outcome.complaints where !measurement.notes.contains(complaint.description) {
-            measurement.notes.append(complaint.description)
-        }
+        for reason in outcome.reasons { note(reason) }
         let late = measurement.repetitions.map(\.lateness).max() ?? 0
         measurement.notes.removeAll { $0.hasPrefix(Self.latePrefix) }
         if measurement.loop == "open", late > Self.lateLimit {

@@ -20,6 +20,8 @@ public struct Measurement: Codable, Sendable {
         public var lateness: Double
         /// Microseconds from the intended send time, one for each of `Measurement.percentiles`.
         public var latencies: [Double]
+        /// The generator's CPU time, in microseconds for each answer. Older files do not have it.
+        public var generatorMicroseconds: Double?
 
         /// Answers per second.
         public var perSecond: Double { Double(answered) / seconds }
@@ -72,6 +74,12 @@ public struct Measurement: Codable, Sendable {
     public var perSecond: Spread { Spread(repetitions.map(\.perSecond)) }
     /// Microseconds of the server's CPU time for each answer; empty when unknown.
     public var cpuMicroseconds: Spread { Spread(repetitions.compactMap(\.cpuMicroseconds)) }
+    /// Microseconds of the generator's CPU time for each answer; empty when unknown.
+    public var generatorMicroseconds: Spread { Spread(repetitions.compactMap(\.generatorMicroseconds)) }
+    /// The kind of loop and its pace, for people.
+    public var pacing: String { loop == "open" ? "open loop, \(pace.short)/s" : "closed loop, depth \(Int(pace))" }
+    /// The notes that explain wrong or missing responses; empty if there were none.
+    public var reasons: [String] { wrong > 0 ? notes : [] }
     /// Resident bytes of the server at the end; nil when unknown.
     public var residentBytes: Int? { repetitions.last?.residentBytes }
     /// Wrong answers and requests without one.

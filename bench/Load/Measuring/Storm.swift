@@ -20,6 +20,8 @@ public struct Storm {
         public var addedBytes: Int?
         /// Wrong answers and requests without one.
         public var wrong: Int
+        /// Why they were wrong or missing.
+        var reasons: [String]
     }
 
     /// The brokers that register; nothing else is known but what the lookups ask for.
@@ -73,7 +75,8 @@ public struct Storm {
             bodyBytes: bodyBytes, lookups: outcome.intervals[0][0].latencies,
             lateness: outcome.intervals[0][0].lateness,
             addedBytes: zip(before, after) { $1.residentBytes - $0.residentBytes },
-            wrong: wrong + outcome.intervals.reduce(0) { $0 + $1[0].wrong + $1[0].unanswered })
+            wrong: wrong + outcome.intervals.reduce(0) { $0 + $1[0].wrong + $1[0].unanswered },
+            reasons: outcome.reasons + (wrong > 0 ? ["\(wrong) routes were still incomplete after the storm"] : []))
     }
 
     /// Looks up the last topic of every set until all routes are whole; says how many never were.
@@ -120,7 +123,7 @@ extension Storm {
                 "storm, \(what): all routable", spread(\.routableSeconds), "s",
                 detail:
                     "registered after \(spread(\.registeredSeconds).median.short) s; \(speed.median.short) MB of bodies per CPU second"
-                    + (wrong == 0 ? "" : "; \(wrong) WRONG")),
+                    + (wrong == 0 ? "" : "; " + LimitFigure.wrongText(wrong, reasons: readings.flatMap(\.reasons)))),
             LimitFigure(
                 "storm, \(what): slowest lookup meanwhile", spread { Double($0.lookups.maximum) / 1e6 }, "ms",
                 detail: "p99 \(spread { Double($0.lookups.quantile(0.99)) / 1e6 }.median.short) ms; "

@@ -11,7 +11,7 @@ public struct Comparison {
 
     /// For people.
     public var lines: [String] {
-        var lines = ["\(first.name), \(first.loop == "open" ? "\(first.pace.short)/s" : "depth \(Int(first.pace))")"]
+        var lines = ["\(first.name), \(first.pacing)"]
         lines.append(line("answers/s", first.perSecond, second.perSecond))
         lines.append(line("server CPU µs", first.cpuMicroseconds, second.cpuMicroseconds))
         for percentile in [50.0, 99, 99.9] {
@@ -23,6 +23,7 @@ public struct Comparison {
                 line("resident MiB", Spread([Double(before) / 1_048_576]), Spread([Double(after) / 1_048_576])))
         }
         if first.wrong + second.wrong > 0 { lines.append("  WRONG answers: A \(first.wrong), B \(second.wrong)") }
+        lines += first.reasons.map { "    A: \($0)" } + second.reasons.map { "    B: \($0)" }
         return lines
     }
 

@@ -15,10 +15,19 @@ struct LatencyPlot {
         self.series = series.map { (name: $0.0, measurement: $0.1) }
     }
 
+    /// From when latency counts. With both kinds of loop in one chart, the legend names the closed ones.
+    private var method: String {
+        switch series.count(where: { $0.measurement.loop == "open" }) {
+        case series.count: "open loop: from the intended send time"
+        case 0: "closed loop: from the actual send time"
+        default: "the series use different kinds of loop"
+        }
+    }
+
     var svg: String {
         var canvas = Canvas(
             width: 760, height: 440 + Double(series.count) * 18, title: title,
-            subtitle: "Latency by percentile, all repetitions together; open loop: from the intended send time")
+            subtitle: "Latency by percentile, all repetitions together; \(method)")
         let points = series.flatMap { $0.measurement.distribution.map(\.value) }.filter { $0 > 0 }
         let low = Glibc.floor(log10(max(0.1, points.min() ?? 1)))
         let high = max(low + 1, Glibc.ceil(log10(max(1, points.max() ?? 10))))

@@ -26,6 +26,8 @@ struct BodyCheck {
     }
 
     let meaning: Meaning
+    /// What was wrong with the last body that was rejected.
+    private(set) var fault = ""
     private var accepted: [UInt8] = []
 
     init(_ meaning: Meaning) { self.meaning = meaning }
@@ -35,20 +37,30 @@ struct BodyCheck {
             !accepted.isEmpty && accepted.count == body.count
             && accepted.withUnsafeBytes { memoryIsEqual($0, body) }
         if isSame { return true }
-        guard isRight(body) else { return false }
+        if let found = examine(body) {
+            fault = found
+            return false
+        }
         accepted = [UInt8](body)
         return true
     }
 
-    private func isRight(_ body: UnsafeRawBufferPointer) -> Bool {
+    private func examine(_ body: UnsafeRawBufferPointer) -> String? {
         switch meaning {
         case .route(let brokers):
-            guard let route = try? TopicRouteData.decode(body) else { return false }
-            return route.brokerDatas.map(\.brokerName).sorted() == brokers
-                && route.queueDatas.map(\.brokerName).sorted() == brokers
+            guard let route = try? TopicRouteData.decode(body) else {
+                return "a body of \(body.count) bytes that is not a route"
+            }
+            let (listed, queues) = (route.brokerDatas.map(\.brokerName), route.queueDatas.map(\.brokerName))
+            if listed.sorted() == brokers, queues.sorted() == brokers { return nil }
+            let served = Set(listed).intersection(queues)
+            if let missing = brokers.first(where: { !served.contains($0) }) { return "a route that lacks \(missing)" }
+            return "a route of \(max(listed.count, queues.count)) brokers instead of \(brokers.count)"
         case .topics(let count):
-            guard let list = try? TopicList.decode(body) else { return false }
-            return list.topicList.count >= count
+            guard let list = try? TopicList.decode(body) else {
+                return "a body of \(body.count) bytes that is not a topic list"
+            }
+            return list.topicList.count >= count ? nil : "a list of \(list.topicList.count) topics instead of \(count)"
         }
     }
 }

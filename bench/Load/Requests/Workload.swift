@@ -78,6 +78,7 @@ extension Workload {
         if self != .churn { builder.registerFleet() }
         var plan = Plan(title(settings), book: builder.book, preparation: builder.preparation)
         plan.traffics = [Traffic(rawValue, lanes: lanes(&builder), pacing: .closed(depth: 1))]
+        plan.spins = self != .heartbeat
         var beside = settings.beside
         if self == .fleet {
             beside.append(.init(workload: .heartbeat, perSecond: Double(settings.fleet.brokers) / Self.heartbeatPeriod))

@@ -1,0 +1,93 @@
+import Arguments
+import Load
+
+/// `hearsay-bench capacity`: how many brokers a NameServer carries.
+struct CapacityCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "capacity",
+        abstract: "Find how many brokers a NameServer carries. Takes about a minute per server.",
+        discussion: """
+            Registers 1,000 brokers (fewer if they have more than 1,000 topics), warms the server up, and searches for \
+            the highest heartbeat rate at which the p99 of 1,000 lookups per second stays within --bound. The result \
+            is that rate times the heartbeat period of 30 s. This overloads the server, so do not use a production \
+            server. The exit status is 1 if a server does not carry the registered brokers.
+
+              hearsay-bench capacity --topics 1000
+              hearsay-bench capacity --server 127.0.0.1:9876 --server .build/release/hearsay
+            """)
+
+    @Option(
+        help: """
+            The server: host:port or host:port,pid if it is running, or the path of a hearsay program to start. Give \
+            it twice to compare two servers. Default: a Hearsay node started here.
+            """)
+    var server: [String] = []
+    @OptionGroup(title: "Brokers") var fleet: FleetOptions
+    @OptionGroup(title: "Programs") var programs: Programs
+    @Option(help: "The limit for the p99 of lookups, in milliseconds.") var bound = 10.0
+    @Option(help: "Number of independent searches.") var runs = 5
+    @Option(help: "Seconds per trial, up to 5. A search takes about five trials.") var seconds = 1.5
+    @Option(help: "Seconds of warm-up; up to six times as long while the server is getting faster.") var warmUp = 10.0
+    @Option(help: "Number of load threads, for a server that one thread cannot saturate.") var generators = 1
+    @Option(parsing: .upToNextOption, help: "Result files for `compare`, one per server.", completion: .file)
+    var json: [String] = []
+
+    func run() throws {
+        try exiting {
+            let capacity = try capacity
+            for file in json { try TextFile.prepare(file) }
+            let servers =
+                server.isEmpty ? [try .node(programs.node, pinning: capacity.pinning)] : try server.map(programs.open)
+            defer { for server in servers { server.stop() } }
+            let reports = servers.map { Report(server: $0.label, command: programWords) }
+            let prefixes = servers.count == 2 ? ["A: ", "B: "] : [""]
+            for (prefix, server) in zip(prefixes, servers) {
+                printText(
+                    "\(prefix)server \(server.label) at \(server.address); load average \(MachineFacts.loadAverage)")
+            }
+            let results = try capacity.measure(servers, progress: printText)
+            for (prefix, result) in zip(prefixes, results) {
+                printLine("")
+                printText(prefix + result.sentence)
+                for note in result.notes { printText("  " + note) }
+            }
+            if results.count == 2 { printText("\n" + CapacityResult.ratio(of: results[1], to: results[0])) }
+            for (index, file) in json.enumerated() {
+                var report = reports[index]
+                report.figures = [results[index].figure]
+                try report.write(file)
+            }
+            if !results.allSatisfy(\.isFound) { throw ExitCode(1) }
+        }
+    }
+
+    private var capacity: Capacity {
+        get throws(LoadError) {
+            func require(_ isValid: Bool, _ message: String) throws(LoadError) {
+                if !isValid { throw LoadError(.usage, message) }
+            }
+            try require(server.count <= 2, "expected one or two servers, not \(server.count)")
+            try require(json.isEmpty || json.count == max(1, server.count), "--json takes one file per server")
+            try require(fleet.changed == nil, "--changed does not apply: capacity sends unchanged registrations")
+            try require(fleet.bystanders == 0, "--bystanders does not apply: use more --brokers")
+            try require((0.001...60_000).contains(bound), "--bound \(bound): must be 0.001 to 60,000")
+            try require((1...100).contains(runs), "--runs \(runs): must be 1 to 100")
+            // With two servers, a longer search would let the brokers of the idle server expire.
+            try require((0.01...5).contains(seconds), "--seconds \(seconds): must be 0.01 to 5")
+            try require(
+                warmUp == 0 || (0.01...600).contains(warmUp), "--warm-up \(warmUp): must be 0, or 0.01 to 600")
+            try require((1...256).contains(generators), "--generators \(generators): must be 1 to 256")
+            var defaults = Capacity.fleet(topics: fleet.topics ?? 1_000)
+            // The check then reports an excessive number of topics, not the zero brokers that follow from it.
+            defaults.brokers = max(1, defaults.brokers)
+            var capacity = Capacity(try fleet.settings(defaults))
+            capacity.bound = .milliseconds(bound)
+            capacity.runs = runs
+            capacity.length = .seconds(seconds)
+            capacity.warmUp = .seconds(warmUp)
+            capacity.generators = generators
+            capacity.pinning = try programs.pinning
+            return capacity
+        }
+    }
+}

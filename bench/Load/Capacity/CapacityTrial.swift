@@ -1,0 +1,44 @@
+import Basics
+
+/// The verdict on one trial: heartbeats at a fixed rate, with lookups beside them.
+struct CapacityTrial {
+    /// Why the trial failed; nil if it passed.
+    var failure: String?
+    /// Whether the trial failed while the generator could not keep its schedule. The failure then proves nothing about the server.
+    var isGeneratorLimited = false
+    /// The server's CPU time per heartbeat, in microseconds, including the lookups; nil if its pid is unknown.
+    var serverMicroseconds: Double?
+    /// The same for the generator.
+    var generatorMicroseconds: Double?
+
+    /// A generator that uses more than this share of its threads' time has no reserve.
+    private static let busyShare = 0.9
+}
+
+extension CapacityTrial {
+    /// Judges a run of one repetition, whose first traffic is the heartbeats and whose second is the lookups.
+    init(_ outcome: RunOutcome, bound: Duration, generators: Int) {
+        let (heartbeats, lookups) = (outcome.intervals[0][0], outcome.intervals[1][0])
+        let p99 = lookups.latencies.quantile(0.99)
+        let wrong = heartbeats.wrong + lookups.wrong
+        let unanswered = heartbeats.unanswered + lookups.unanswered
+        if wrong > 0 {
+            failure = "\(wrong.grouped) responses were wrong: \(outcome.complaints.first?.description ?? "unknown")"
+        } else if heartbeats.due - heartbeats.answered > max(heartbeats.due / 50, 2) {
+            // The tolerance covers the heartbeats that are in flight when the trial ends.
+            failure =
+                "only \(heartbeats.answered.grouped) of \(heartbeats.due.grouped) heartbeats were answered in time"
+        } else if unanswered > 0 {
+            failure = "\(unanswered.grouped) requests received no response"
+        } else if p99 > bound.wholeNanoseconds {
+            failure = "lookup p99 was \((Double(p99) / 1e6).short) ms"
+        }
+        let generatorTime = Double(outcome.generatorTimes[0])
+        let isBusy = generatorTime > Double(outcome.lengths[0]) * Double(generators) * Self.busyShare
+        let delay = max(heartbeats.sendDelays.quantile(0.99), lookups.sendDelays.quantile(0.99))
+        isGeneratorLimited = failure != nil && wrong == 0 && (isBusy || delay > bound.wholeNanoseconds / 2)
+        guard heartbeats.answered > 0 else { return }
+        serverMicroseconds = outcome.cpu(0).map { $0 / 1_000 / Double(heartbeats.answered) }
+        generatorMicroseconds = generatorTime / 1_000 / Double(heartbeats.answered)
+    }
+}
