@@ -114,6 +114,22 @@ struct PageViewTests {
         withExtendedLifetime(nodes) {}
     }
 
+    /// A node without peers and brokers waits for at most 7/3 heartbeat intervals, which are 35 s here.
+    @Test func aWarmingNodeShowsTheTimeLeft() throws {
+        let page = try BrowserPage(in: browser)
+        let node = try cluster.serve("ns-1")
+        try page.open(url: cluster.url(of: "ns-1"))
+        func secondsLeft() throws -> Double? {
+            try page.texts(".card .note").first?.firstMatch(of: /at most ([\d.]+) s left/).flatMap { Double($0.1) }
+        }
+        try page.wait(for: "at most", in: ".card .note")
+        let first = try #require(try secondsLeft())
+        #expect(first > 0 && first <= 35)
+        #expect(try page.texts(".card .badge").first == "warming up")
+        #expect(try poll(within: .seconds(60)) { try (secondsLeft() ?? first) < first })
+        withExtendedLifetime(node) {}
+    }
+
     @Test func clientsAreListedWithTheirGroupsAndTopics() throws {
         let nodes = try serveAll()
         let consumed = ["A", Self.markup, "%RETRY%billing", "%RETRY%\(Self.markup)"]

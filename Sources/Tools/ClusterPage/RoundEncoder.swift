@@ -218,6 +218,7 @@ struct RoundEncoder: Sendable {
             json.member("commit", status.commit)
             json.member("mode", node.mode)
             json.member("state", node.state)
+            json.member("warmUpLeft", polled.gossip?.warmUpLeftMillis)
             json.member("uptime", node.uptimeMillis)
             json.member("brokers", node.brokers)
             json.member("topics", node.topics)

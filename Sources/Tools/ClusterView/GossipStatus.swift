@@ -126,6 +126,8 @@ public struct GossipStatus: Decodable, Hashable, Sendable {
     public var mode = "off"
     /// `warming`, `ready`, `isolated` or `draining`; nil when off.
     public var state: String?
+    /// The longest time that the warm-up can still take; nil after it, and from older nodes.
+    public var warmUpLeftMillis: Int64?
     /// The gossip cluster's label.
     public var label: String?
     /// 0 = healthy, 8 = cannot keep up.
@@ -175,6 +177,7 @@ extension GossipStatus {
         members.read("node", into: &node)
         members.read("mode", into: &mode)
         members.read("state", into: &state)
+        members.read("warmUpLeftMillis", into: &warmUpLeftMillis)
         members.read("label", into: &label)
         members.read("localHealth", into: &localHealth)
         members.read("peers", into: &peers)

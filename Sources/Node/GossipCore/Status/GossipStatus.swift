@@ -78,6 +78,8 @@ public struct GossipStatus: Hashable, Sendable {
     public var localHealth: Int
     /// Since the start of gossip.
     public var uptime: Duration
+    /// The longest time that the warm-up can still take; nil unless the node is warming up.
+    public var warmUpLeft: Duration?
     /// In the order of the configuration.
     public var peers: [Peer]
     /// The most urgent first.
@@ -97,6 +99,7 @@ extension Gossip {
     public func status(tables: borrowing some FirstHandTables & ~Copyable, now: Instant) -> GossipStatus {
         GossipStatus(
             state: state, localHealth: localHealth.score, uptime: now - startedAt,
+            warmUpLeft: state == .warming ? max(.zero, settings.brokersReturnLate - (now - startedAt)) : nil,
             peers: peers.filter { isMember($0) }.map { status(of: $0, now: now) }, divergences: divergences.sorted,
             replicas: replicaStatus(tables, now: now), tombstones: departures.tombstones.count,
             floors: departures.floors.count, stalled: stalls.total)

@@ -18,6 +18,7 @@ extension GossipShell {
         json.member("incarnation", hexadecimal(core.pointee.incarnation))
         json.member("protocol", GossipFrame.version)
         json.member("uptimeMillis", status.uptime.wholeMilliseconds)
+        json.member("warmUpLeftMillis", status.warmUpLeft?.wholeMilliseconds)
         json.member("localHealth", status.localHealth)
         json.member("stallMillis", status.stalled.wholeMilliseconds)
         json.member("peers", status.peers) { encode($1, &$0) }
