@@ -14,12 +14,12 @@ struct BrokerTable {
             ? index < learned.count && learned[index] != nil : index < firstHand.count && firstHand[index] != nil
     }
 
-    /// A broker that the table contains, in place.
+    /// A broker that the table contains, in place. Unless they are inlined, the accessors allocate a frame for each call.
     subscript(id: BrokerID) -> Broker {
-        _read {
+        @inline(__always) _read {
             if id.isLearned { yield learned[Int(id.entry.number)]! } else { yield firstHand[Int(id.entry.number)]! }
         }
-        _modify {
+        @inline(__always) _modify {
             if id.isLearned { yield &learned[Int(id.entry.number)]! } else { yield &firstHand[Int(id.entry.number)]! }
         }
     }
