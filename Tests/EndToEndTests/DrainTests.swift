@@ -20,6 +20,7 @@ import Testing
         let cluster = try started("protect")
         for (verb, expected) in [("drain", [4, 6]), ("undrain", [6, 6])] as [(String, [Int64?])] {
             try cluster.nodes[2].kill()
+            #expect(try run(cluster, "drain", "broker-a", "--dry-run").status == .exit(0))
             let command = try run(cluster, verb, "broker-a")
             #expect(command.status == .exit(0) && command.output.contains("ns-3: down; it will receive"), "\(command)")
             #expect(try permissions(at: cluster.nodes[0]) == expected)

@@ -56,8 +56,9 @@ struct DrainChange {
     mutating func preview(_ mark: DrainMark) throws {
         let answers: [NodeAnswer<NodeDrain>] = try admin.ask(ask("mark", mark.value))
         let nodes = answers.compactMap(\.content)
-        report.nodes = answers.compactMap { one in
-            one.problem.map { .init(node: one.node, result: "failed", remark: $0) }
+        let spreads = answers.indices.contains { answers[$0].content != nil && replicatesMarks($0) }
+        report.nodes = answers.indices.filter { answers[$0].problem != nil }.map {
+            unable(answers[$0], at: $0, gossipSpreads: spreads)
         }
         guard !nodes.isEmpty else { return }
         let effect = DrainEffect(nodes, system: SystemTopics(of: ClusterModel(cluster: "", readings: readings)))
@@ -75,8 +76,7 @@ struct DrainChange {
         let able = before.indices.filter { before[$0].content != nil }
         let answers = Dictionary(uniqueKeysWithValues: zip(able, try admin.answers([request], at: able).map { $0[0] }))
         let spreads = able.contains { index in
-            (try? answers[index]?.get())?.code == ResponseCode.success
-                && ["protect", "replicate"].contains(readings[index].gossip?.mode)
+            (try? answers[index]?.get())?.code == ResponseCode.success && replicatesMarks(index)
         }
         report.nodes = before.enumerated().map { index, node in
             switch answers[index] {
@@ -85,11 +85,19 @@ struct DrainChange {
             case .success(let answer)?:
                 return .init(node: node.node, result: "failed", remark: answer.remark ?? "code \(answer.code)")
             case .failure(let error)?: return .init(node: node.node, result: "failed", remark: "\(error)")
-            case nil:
-                let isDown = !node.isAnswered && !readings[index].isUp
-                return .init(node: node.node, result: spreads && isDown ? "byGossip" : "failed", remark: node.problem)
+            case nil: return unable(node, at: index, gossipSpreads: spreads)
             }
         }
+    }
+
+    private func replicatesMarks(_ node: Int) -> Bool {
+        ["protect", "replicate"].contains(readings[node].gossip?.mode)
+    }
+
+    /// The result for a node that cannot take the change now.
+    private func unable(_ node: NodeAnswer<NodeDrain>, at index: Int, gossipSpreads: Bool) -> Report.Node {
+        let isDown = !node.isAnswered && !readings[index].isUp
+        return .init(node: node.node, result: gossipSpreads && isDown ? "byGossip" : "failed", remark: node.problem)
     }
 
     /// Prints what each node did, and waits for clients if all went well.
