@@ -80,6 +80,8 @@ import Testing
         try #require(try poll(within: .seconds(90)) { try node.view().brokers["broker-a:0"]?.probe == "probed" })
         brokers[0].signal(SIGSTOP)
         #expect(try waitFor([4, 6]))
+        let explain = try Command(["explain", "broker-a", "-n", node.address, "--timeout", "20s"])
+        #expect(explain.output.split(whereSeparator: \.isWhitespace).contains("automatically"), "\(explain)")
         brokers[0].signal(SIGCONT)
         #expect(try waitFor([6, 6]))
         let kinds = try node.view().events.filter { $0.broker == "broker-a:0" }.map(\.kind)

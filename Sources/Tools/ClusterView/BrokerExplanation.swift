@@ -167,6 +167,9 @@ public struct BrokerExplanation: Sendable, Encodable {
         if let drain = node.status?.drain(of: key.name) {
             opinion.readOnly = "drained"
             opinion.why += "; drained" + (drain.sinceMillis.map { " \(DurationText.short($0)) ago" } ?? "")
+        } else if node.status?.autoDrained?.contains(key.name) == true {
+            opinion.readOnly = "drained"
+            opinion.why += "; drained automatically until its master answers"
         } else if node.status?.wiped?.contains(key.name) == true {
             opinion.readOnly = "wiped"
             opinion.why += "; its write permission is wiped"

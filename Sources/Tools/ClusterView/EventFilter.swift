@@ -101,10 +101,10 @@ extension EventGroup {
         let phase: Phase =
             switch event.kind {
             case "problemBegan", "diverged", "expired", "connectionClosed", "putAside", "refused", "conflict",
-                "contested", "peerDown", "stopped", "crashed", "nodeDown":
+                "contested", "peerDown", "stopped", "crashed", "nodeDown", "autoDrained":
                 .began
             case "problemEnded", "healed", "registered", "broughtBack", "released", "uncontested", "peerUp", "started",
-                "nodeUp":
+                "nodeUp", "autoUndrained":
                 .ended
             default: .info
             }

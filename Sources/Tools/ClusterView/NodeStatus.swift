@@ -182,6 +182,8 @@ public struct NodeStatus: Codable, Hashable, Sendable {
     public var warnings: [Warning]?
     /// Drained brokers; nil for none.
     public var drained: [Drain]?
+    /// Brokers that are drained because their master is silent; nil for none.
+    public var autoDrained: [String]?
     /// Brokers whose write permission is wiped; nil for none.
     public var wiped: [String]?
     /// The node's address views; nil for none.

@@ -162,6 +162,9 @@ struct SettingReference {
             A broker that advertises an address in these networks is probed there, not at the source address of its \
             registration. Needed behind NAT or a proxy
             """),
+        "probes.drainAfter": .init(
+            "Drain a broker that is silent for this long, until it answers. Ordered topics are spared. 5s to 1h",
+            default: "not set"),
         "http.connections": .init(
             "Concurrent connections. At the limit, a new one replaces the longest-idle one. 4 to 10000"),
         "http.eventStreams": .init("How many of them may be event streams. 1 to 1000, not more than `connections`"),
