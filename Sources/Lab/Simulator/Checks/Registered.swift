@@ -7,6 +7,7 @@ import NameServerNode
 struct Registered: Equatable {
     var fields: RegistrationFields
     var topics: [String: ImageTopic] = [:]
+    var mappings: [String: [UInt8]] = [:]
 
     /// Of a first-hand entry.
     init?(_ token: ReplicaToken, in tables: borrowing NameServer) {
@@ -18,9 +19,9 @@ struct Registered: Equatable {
 
     init(_ summary: RegistrationSummary, image: borrowing ByteWriter) {
         fields = RegistrationFields(summary)
-        (try? RegistrationImages.decode(image.array(), replicas: 1))?.forEachTopic(of: 0) {
-            topics[String(decoding: $0, as: UTF8.self)] = $1
-        }
+        guard let images = try? RegistrationImages.decode(image.array(), replicas: 1) else { return }
+        images.forEachTopic(of: 0) { topics[String(decoding: $0, as: UTF8.self)] = $1 }
+        mappings = images.mappingTexts(of: 0)
     }
 }
 

@@ -62,6 +62,13 @@ public struct RegistrationImages: Hashable, Sendable {
         }
     }
 
+    /// The JSON of a replica's static-topic mappings, by topic.
+    package func mappingTexts(of replica: Int) -> [String: [UInt8]] {
+        var texts: [String: [UInt8]] = [:]
+        forEachMapping(of: replica) { texts[String(decoding: $0, as: UTF8.self)] = $1.json }
+        return texts
+    }
+
     /// Calls back with the name and the mapping of each static topic of a replica.
     func forEachMapping(of replica: Int, _ body: (UnsafeRawBufferPointer, ImageMapping) -> Void) {
         names.withUnsafeBytes { bytes in
