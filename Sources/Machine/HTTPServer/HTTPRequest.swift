@@ -17,7 +17,7 @@ public struct HTTPRequest: Hashable, Sendable {
     /// The connection may carry another request after the answer.
     var keepsAlive = true
     /// HTTP/1.0 must be told when it does.
-    var isVersion10 = false
+    package internal(set) var isVersion10 = false
 
     /// A request for a path, with nothing else said.
     init(isPost: Bool = false, isHead: Bool, path: [String]) {

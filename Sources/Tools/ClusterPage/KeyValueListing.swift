@@ -29,7 +29,8 @@ struct KeyValueListing {
     /// from the same address as the page does, so only then do the nodes' access rules apply to the reader.
     static func admits(_ request: HTTPRequest, from remote: Address?) -> Bool {
         let named = Address(request.field("host") ?? "", defaultPort: 80)
-        return remote?.isLoopback == true && named?.isLoopback == true
+        // Browsers do not speak HTTP/1.0. nginx does by default, and then adds no field that shows the proxy.
+        return remote?.isLoopback == true && named?.isLoopback == true && !request.isVersion10
             && proxyFields.allSatisfy { request.field($0) == nil }
     }
 

@@ -1,11 +1,11 @@
 import Basics
-import HTTPServer
 import Remoting
 import RemotingTransport
 import TestSupport
 import Testing
 
 @testable import ClusterPage
+@testable import HTTPServer
 
 /// Who may read key-values on the page, and what they see.
 @Suite struct KeyValueListingTests {
@@ -19,6 +19,12 @@ import Testing
         ("127.0.0.1", ["host": "localhost", "x-forwarded-for": "10.0.0.1"], false),
         ("127.0.0.1", ["host": "localhost", "forwarded": "for=10.0.0.1"], false),
     ]
+
+    @Test func refusesAProxyWithTheDefaultsOfNginx() {
+        var request = HTTPRequest(post: ["page", "key-values"], query: [], fields: ["host": "127.0.0.1:9878"])
+        request.isVersion10 = true
+        #expect(!KeyValueListing.admits(request, from: Address(host: "127.0.0.1", port: 1)))
+    }
 
     @Test(arguments: Self.readers.indices) func admitsOnlyReadersOnThisHost(index: Int) {
         let (remote, fields, isAdmitted) = Self.readers[index]
