@@ -100,7 +100,7 @@ struct LearnedTable: ~Copyable {
     /// How many learned replicas registered under each cluster name.
     private(set) var clusters: [String: Int] = [:]
     private var expiry = ExpiryQueue()
-    private var topicCount = 0
+    private(set) var topicCount = 0
     private var directory = TopicDirectory<LearnedTopicKind>()
 
     var isEmpty: Bool { count + givingWayCount == 0 }

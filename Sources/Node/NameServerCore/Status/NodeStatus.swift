@@ -6,10 +6,21 @@ import Remoting
 // it, which tells the two apart. Ext field `sinceEvent`: only events with a larger number are wanted.
 
 extension NameServer {
+    /// First-hand and learned topics together. An open console asks every second, so above 20,000 learned topics it is a lower bound.
+    private mutating func servedTopicCount() -> Int {
+        guard hearsay.topicCount <= 20_000 else { return max(tables.topicCount, hearsay.topicCount) }
+        var count = tables.topicCount
+        for id in hearsay.sortedTopics() {
+            let topic = shownTopic(id)
+            if topic.firstHand.map({ tables.isTopic($0) }) != true, isShown(topic) { count += 1 }
+        }
+        return count
+    }
+
     mutating func nodeStatus(_ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter) {
         let since = UInt64(max(header.integer("sinceEvent") ?? 0, 0))
         // `totals.topics` counts first-hand topics only.
-        let servedTopics: Int? = hearsay.isEmpty ? nil : sortedShownTopics().count
+        let servedTopics: Int? = hearsay.isEmpty ? nil : servedTopicCount()
         let mark = output.beginAnswer(arrival)
         output.appendObject { json in
             encodeSummary(now: arrival.now, wallTime: arrival.wallTime, to: &json)

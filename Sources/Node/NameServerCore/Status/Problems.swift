@@ -47,7 +47,9 @@ extension NameServer {
     /// The ordered topics whose `orderTopicConf` lists broker groups that their routes lack, sorted. RocketMQ's proxy fails for
     /// the whole topic then, and other producers fail for the queues of those groups.
     public var brokenOrders: [(topic: String, missing: [String])] {
-        guard properties.orderMessageEnable, let orders = keyValues[KeyValueStore.orderTopicNamespace] else {
+        // After a restart the brokers register one by one.
+        guard properties.orderMessageEnable, !awaitsBrokers, let orders = keyValues[KeyValueStore.orderTopicNamespace]
+        else {
             return []
         }
         var broken: [(topic: String, missing: [String])] = []
@@ -60,8 +62,11 @@ extension NameServer {
         return broken.sorted { $0.topic < $1.topic }
     }
 
-    /// The topics that clients keep requesting although they have no route, the most requested first.
-    public func missingTopicNames(now: Instant) -> [String] { missingTopics(now: now).map(\.name) }
+    /// The topics that clients keep requesting although they have no route. The oldest come first, so that the front of
+    /// the list does not change with every request.
+    public func missingTopicNames(now: Instant) -> [String] {
+        missingTopics(now: now).sorted { ($0.misses.first, $0.name) < ($1.misses.first, $1.name) }.map(\.name)
+    }
 
     /// Whether the topic has a route.
     public func hasRoute(_ topic: String) -> Bool { topic.withBytes { routedTopic(named: $0) != nil } }

@@ -13,7 +13,8 @@ struct ProblemWatch {
     private static let settling = Duration.seconds(45)
     /// `hearsay status` gives two nodes as long to connect.
     private static let connecting = Duration.seconds(15)
-    /// The problems of routes are searched at most so often while the tables keep changing.
+    /// The problems of routes are searched at most so often while the tables keep changing, and up to 15 times less often in large
+    /// tables, because the search runs on the event loop.
     private static let routeInterval = Duration.seconds(2)
 
     private let startedAt: Instant
@@ -23,6 +24,8 @@ struct ProblemWatch {
     private var inherited: Set<HistoryEntry.Topic> = []
     /// The text of the last `configured` event, by setting.
     private var settings: [String: String] = [:]
+    /// The views that `settings` describes. Describing one sorts all its addresses.
+    private var lastViews: [AddressView] = []
     /// When each problem was first found that has not lasted long enough to be recorded.
     private var young: [HistoryEntry.Topic: Instant] = [:]
     /// The groups whose master was removed or excluded since the last check.
@@ -93,8 +96,10 @@ struct ProblemWatch {
 
     private mutating func problems(at node: NameServerNode) -> [HistoryEntry] {
         let (now, wallTime) = (node.platform.now, node.platform.wallTime)
-        let (event, views) = node.inspectTables { ($0.figures(now: now).lastEvent, $0.views) }
-        let isCurrent = routes.map { ($0.event == event && $0.views == views) || now - $0.at < Self.routeInterval }
+        let (figures, views) = node.inspectTables { ($0.figures(now: now), $0.views) }
+        let event = figures.lastEvent
+        let interval = Self.routeInterval * min(15, 1 + figures.brokers / 1_000 + figures.keyValueBytes / 50_000)
+        let isCurrent = routes.map { ($0.event == event && $0.views == views) || now - $0.at < interval }
         if isCurrent != true { routes = (node.inspectTables { NodeProblem.ofRoutes($0) }, event, views, now) }
         return NodeProblem.ofNode(node) + node.inspectTables { NodeProblem.ofBrokers($0, now: now, wallTime: wallTime) }
             + (routes?.entries ?? [])
@@ -108,9 +113,12 @@ struct ProblemWatch {
                 "the list of nodes is " + nodes.map(\.address.description).sorted().joined(separator: ", ")
         }
         for name in settings.keys where name.hasPrefix("view ") { current[name] = "\(name) was removed" }
-        for view in node.inspectTables({ $0.views }) {
-            current["view \(view.name)"] = "view \(view.name) has the rules \(view.rules.prefix(1_000))"
+        let views = node.inspectTables { $0.views }
+        for view in views {
+            let key = "view \(view.name)"
+            current[key] = lastViews.contains(view) ? settings[key] : "\(key) has the rules \(view.rules.prefix(1_000))"
         }
+        lastViews = views
         let changed = current.filter { settings[$0.key] != $0.value }.sorted { $0.key < $1.key }
         settings = current
         return changed.map { HistoryEntry(kind: Self.configured, topic: .init(subject: $0.key), text: $0.value) }

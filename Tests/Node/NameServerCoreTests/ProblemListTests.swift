@@ -1,0 +1,29 @@
+import Basics
+import NameServerCore
+import Remoting
+import Testing
+
+/// The lists from which a node's history records problems.
+@Suite struct ProblemListTests {
+    @Test func missingTopicsKeepTheirOrderWhileClientsPoll() {
+        let node = CoreNode()
+        for (topic, lookups) in [("older", 3), ("newer", 9)] {
+            for _ in 0..<lookups { _ = node.route(topic) }
+            node.pass(.seconds(1))
+        }
+        let names = node.core.missingTopicNames(now: node.now)
+        #expect(names == ["older", "newer"])
+    }
+
+    @Test func anOrderIsNotBrokenWhileBrokersReturnAfterARestart() {
+        let node = CoreNode()
+        _ = node.call(RequestCode.updateNameServerConfig, body: "orderMessageEnable=true")
+        _ = node.call(
+            RequestCode.putKVConfig, ["namespace": "ORDER_TOPIC_CONFIG", "key": "A", "value": "broker-a:8;broker-b:8"])
+        node.register()
+        node.core.awaitsBrokers = true
+        #expect(node.core.brokenOrders.isEmpty)
+        node.core.awaitsBrokers = false
+        #expect(node.core.brokenOrders.map(\.missing) == [["broker-b"]])
+    }
+}
