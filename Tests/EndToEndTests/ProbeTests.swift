@@ -4,6 +4,15 @@ import Glibc
 import TestSupport
 import Testing
 
+extension NodeProcess {
+    /// Starts probed_broker.py, which registers at the node with this port.
+    static func probedBroker(_ name: String, at port: UInt16, _ options: [String] = []) throws -> NodeProcess {
+        let script = Repository.path("Tests/EndToEndTests/probed_broker.py")
+        return try NodeProcess(
+            Repository.path(".build-python/bin/python3"), arguments: [script, "\(port)", name] + options)
+    }
+}
+
 @Suite(.ownThread) struct ProbeTests {
     private let directory = TemporaryDirectory()
     private let ports: [PortReservation]
@@ -22,9 +31,7 @@ import Testing
     }
 
     private func broker(_ name: String = "broker-a", _ options: String...) throws -> NodeProcess {
-        let script = Repository.path("Tests/EndToEndTests/probed_broker.py")
-        return try NodeProcess(
-            Repository.path(".build-python/bin/python3"), arguments: [script, "\(ports[0].port)", name] + options)
+        try NodeProcess.probedBroker(name, at: ports[0].port, options)
     }
 
     private func count(_ line: String, from broker: NodeProcess) -> Int { broker.outputLines.count { $0 == line } }

@@ -1,5 +1,6 @@
 import ClusterView
 import Foundation
+import Glibc
 import TestSupport
 import Testing
 
@@ -7,6 +8,8 @@ import Testing
 private final class Stage {
     let nodes: [ClusterMember]
     let viewPort: PortReservation
+    /// A broker that answers probes, if the story has one.
+    var probedBroker: NodeProcess?
     private let directory = TemporaryDirectory()
     private let ports: [(listen: PortReservation, gossip: PortReservation)]
     /// By `name:id`, with one connection per node.
@@ -170,6 +173,20 @@ private final class Stage {
                 try $0.register("b")
             }
         case .drained: administering(["drain", "a", "--force"], ["undrain", "a"])
+        case .autoDrained:
+            Story(events: ("autoDrained", "autoUndrained")) { stage in
+                let node = stage.nodes[0]
+                try node.terminate()
+                try stage.configure(0, more: "probes: {drainAfter: 5s}")
+                try node.start()
+                // Otherwise every broker of the only host is silent, which is an outage.
+                try stage.register("a")
+                stage.probedBroker = try NodeProcess.probedBroker("b", at: node.port)
+                try #require(try poll(within: .seconds(90)) { try node.view().brokers["b:0"]?.probe == "probed" })
+                stage.probedBroker?.signal(SIGSTOP)
+            } end: {
+                $0.probedBroker?.signal(SIGCONT)
+            }
         case .wiped: administering(["admin", "perm", "wipe", "a"], ["admin", "perm", "add", "a"])
         case .missingTopic:
             Story { stage in

@@ -121,7 +121,7 @@ import Testing
         try node.start()
         #expect(try health().status == .exit(0))
         try node.pause()
-        #expect(try poll { try health("200ms").output.contains("no reaction") })
+        #expect(try poll { try health("200ms").output.contains("no response within") })
         try node.resume()
         #expect(try health().status == .exit(0))
         #expect(node.logCount("event=connectionRefused") == 0, "\(node.log)")

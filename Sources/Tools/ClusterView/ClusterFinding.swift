@@ -30,6 +30,8 @@ public struct ClusterFinding: Hashable, Sendable, Encodable {
         case actingMaster
         /// A broker is drained.
         case drained
+        /// A broker is drained because its master is silent (`probes.drainAfter`).
+        case autoDrained
         /// A broker's write permission is wiped.
         case wiped
         /// A topic without a route is asked for again and again.

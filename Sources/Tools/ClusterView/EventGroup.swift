@@ -136,7 +136,7 @@ extension EventGroup {
         case Self.heartbeatsResumed:
             "\(enumeration(nodes)) \(nodes.count == 1 ? "receives" : "receive") heartbeats from \(brokers) again"
         case "registered": "\(brokers) registered"
-        case "reregistered": "\(brokers) registered again with changes"
+        case "reregistered": "\(brokers) registered again"
         case "unregistered": "\(brokers) unregistered"
         case "expired": "\(brokers) were removed: no heartbeat within the timeout"
         case "connectionClosed": "\(brokers) were removed: their connections closed"

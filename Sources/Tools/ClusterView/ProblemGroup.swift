@@ -93,6 +93,11 @@ extension ClusterFinding.Kind {
         case .actingMaster:
             ("a slave acts as master in \(count) broker groups", "start the broker with id 0 in each group")
         case .drained: ("\(count) broker groups are drained", "after the maintenance, run hearsay undrain for each")
+        case .autoDrained:
+            (
+                "\(count) broker groups are drained automatically: their masters do not answer",
+                "check the masters' processes and network; each drain ends with the first answer"
+            )
         case .wiped:
             (
                 "the write permission of \(count) broker groups is wiped",

@@ -6,7 +6,7 @@ import TerminalText
 extension ClusterJudgement {
     static func routing(_ readings: [NodeReading]) -> [ClusterFinding] {
         let statuses = readings.compactMap { reading in reading.status.map { (node: reading.name, status: $0) } }
-        return drained(statuses) + wiped(statuses) + views(statuses.map(\.status))
+        return drained(statuses) + autoDrained(statuses) + wiped(statuses) + views(statuses.map(\.status))
             + brokenOrders(readings) + missingTopics(statuses.map(\.status))
     }
 
@@ -26,6 +26,16 @@ extension ClusterJudgement {
                 kind: .drained, severity: .notice, subject: name, sinceMillis: marks.compactMap(\.sinceMillis).max(),
                 text: "\(name) is drained\(place(nodes, of: statuses)): producers do not send to it\(extent)",
                 advice: "after the maintenance, run hearsay undrain \(shellArguments([name], options: []))")
+        }
+    }
+
+    private static func autoDrained(_ statuses: Statuses) -> [ClusterFinding] {
+        Set(statuses.flatMap { $0.status.autoDrained ?? [] }).map { name in
+            let nodes = statuses.filter { $0.status.autoDrained?.contains(name) == true }
+            return ClusterFinding(
+                kind: .autoDrained, subject: name,
+                text: "\(name) is drained automatically\(place(nodes, of: statuses)): its master does not answer",
+                advice: "check the master's process and network; the drain ends with its first answer")
         }
     }
 

@@ -6,7 +6,8 @@ import Platform
 /// A problem that one node can observe. The raw values are those of the findings of `hearsay status`.
 ///
 /// Other findings are covered by other events: a node that is down by `stopped`, `crashed` and `started`, and nodes that do not
-/// match by `diverged`, `healed`, `peerDown`, `peerUp` and `configured`.
+/// match by `diverged`, `healed`, `peerDown`, `peerUp` and `configured`. An automatic drain has `autoDrained` and
+/// `autoUndrained`.
 enum NodeProblem: String {
     case nodeHung, nodeMisfit, storage, noBrokers
     case masterless, silentBroker, lostBroker, addressClash, unmappedBroker, orderedTopic
