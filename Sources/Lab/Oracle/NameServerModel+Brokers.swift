@@ -164,7 +164,7 @@ extension NameServerModel {
                 if withGroup(name, { $0.learn { $0.live[place]?.version == held } }) { isRight = true }
             }
             if !isRight {
-                throw Complaint("322 \(describe(request)): says \(held.map { "\($0)" } ?? "unknown")")
+                throw Complaint("322 \(describe(request)): returns \(held.map { "\($0)" } ?? "unknown")")
             }
         }
         hear(names, at: place, on: connection)

@@ -43,7 +43,7 @@ extension NameServerModel {
                 }
             } ?? said.brokerAddrs.isEmpty
         if isRight, said.brokerName == request["brokerName"], said.cluster == request["clusterName"] { return }
-        throw Complaint("901 \(describe(request)): says \(said.brokerAddrs.sorted { $0.key < $1.key })")
+        throw Complaint("901 \(describe(request)): returns \(said.brokerAddrs.sorted { $0.key < $1.key })")
     }
 
     // MARK: Lists of topics
@@ -145,7 +145,7 @@ extension NameServerModel {
         }
         try expectFields(value.map { ["value": $0] } ?? [:], answer, to: request)
         if keyValues.allows(value, at: key ?? "", in: name ?? "") { return }
-        throw Complaint("101 \(describe(request)): says \(value ?? "that there is none")")
+        throw Complaint("101 \(describe(request)): returns \(value ?? "no value")")
     }
 
     mutating func checkNamespace(_ request: RemotingCommand, _ answer: RemotingCommand) throws(Complaint) {

@@ -93,7 +93,7 @@ extension NameServerModel {
                     $1.allows(RoutePart(), of: name, topic ?? "", instead: $0, at: now)
                 }
                 if mayLack { continue }
-                throw Complaint("route of \(topic ?? ""): says that there is none, but \(name) has it")
+                throw Complaint("route of \(topic ?? ""): returns no route, but \(name) has it")
             }
             return
         }

@@ -185,10 +185,10 @@ struct MutantTests {
 
     /// Whether node 1 names broker 1, at a true time, in the route of the topic that only that broker has.
     private func isRouted(
-        at time: Double, with bug: PlantedBug?, traits: Set<Trait> = [], _ script: @escaping (Simulation) -> Void
+        at time: Double, with bug: PlantedBug?, probes: Bool = true, _ script: @escaping (Simulation) -> Void
     ) -> Bool? {
         var options = Catch(.doubtsUnreported, 0, .protect, 1, 200, Int(time) + 1).options
-        options.cluster.traits = traits
+        if !probes { options.cluster.traits = [.noProbes] }
         var isRouted: Bool?
         options.script = { run in
             script(run)
@@ -221,8 +221,8 @@ struct MutantTests {
             WrittenRuns.brokerIsKilled(run)
             run.at(80.1, .kill(.node(0), restartAfter: 100_000_000))
         }
-        #expect(isRouted(at: 90, with: nil, traits: [.noProbes], script) == false)
-        #expect(isRouted(at: 90, with: .handoverIgnoresDoubt, traits: [.noProbes], script) == true)
+        #expect(isRouted(at: 90, with: nil, probes: false, script) == false)
+        #expect(isRouted(at: 90, with: .handoverIgnoresDoubt, probes: false, script) == true)
     }
 
     @Test(arguments: catches)

@@ -59,6 +59,6 @@ extension NameServerModel {
         else { return }
         let sent = told.map { "\($0.fields.sorted { $0.key < $1.key }) to \($0.recipients.sorted())" }
         throw Complaint(
-            "\(request.code) \(describe(request)): the group is not told of its smallest id; sent were \(sent)")
+            "\(request.code) \(describe(request)): the group is not notified of its smallest id; sent were \(sent)")
     }
 }

@@ -37,7 +37,8 @@ final class GapsAreBridged: Invariant {
                 if watch.goodbyes[node.index][broker.index].map({ watch.time - $0 <= Self.twoHeartbeats }) == true {
                     continue
                 }
-                return "\(node.host.name) lacks \(broker.replica.label), which \(witnesses) of its peers hear"
+                return
+                    "\(node.host.name) lacks \(broker.replica.label), which \(witnesses) of its peers receive heartbeats from"
             }
         }
         return nil

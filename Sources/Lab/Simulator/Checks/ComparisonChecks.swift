@@ -93,7 +93,8 @@ final class GossipLiveness: Invariant {
             let expected = cluster.brokers.count { $0.isUp && $0.registers(at: node) }
             let (heard, learned) = server.inspectTables { ($0.firstHandTokens.count, $0.learnedCount) }
             if heard != expected || (learned > 0 && isEverywhere) {
-                return "\(node.host.name) hears \(heard) of \(expected) brokers and has learned \(learned)"
+                return
+                    "\(node.host.name) receives heartbeats from \(heard) of \(expected) brokers and has learned \(learned)"
             }
             if let peer = watch.peers[node.index].first(where: { !$0.isLinked }) {
                 return "\(node.host.name) has lost \(peer.name)"

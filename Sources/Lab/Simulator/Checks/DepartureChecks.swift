@@ -58,7 +58,7 @@ final class DepartureChecks: Invariant {
             // A heartbeat may have raced the goodbye.
             let later = watch.lastHeard(of: broker, except: node.index).map { $0 > goodbye + 2_900_000_000 } ?? false
             if !later, age > 100_000_000 {
-                return fail(8, "goodbye holds", "said goodbye \(seconds(age)) ago and is served again")
+                return fail(8, "unregistration lasts", "unregistered \(seconds(age)) ago and is served again")
             }
         }
         guard age > 100_000_000, age < timeout * 2 - timeout / 50,
@@ -66,7 +66,7 @@ final class DepartureChecks: Invariant {
         else { return nil }
         let isKnown = node.node?.inspectGossip { $0.inspectTombstone(of: watch.hashes[broker]) != nil } ?? true
         if isKnown { return nil }
-        return fail(8, "goodbye holds", "said goodbye \(seconds(age)) ago, which is forgotten")
+        return fail(8, "unregistration lasts", "unregistered \(seconds(age)) ago, which is forgotten")
     }
 
     /// 10.
@@ -79,7 +79,7 @@ final class DepartureChecks: Invariant {
             !watch.wasAnyFrozen(since: floor.event - timeout)
         else { return nil }
         if let later = watch.lastHeard(of: broker, except: node.index), later > floor.event { return nil }
-        return fail(10, "floor", "is learned though nobody heard it since it was removed here")
+        return fail(10, "floor", "is learned, although no node has had a heartbeat since it was removed here")
     }
 
     /// 9: what rests on evidence rests on some that came surely after the goodbye.
@@ -110,7 +110,7 @@ final class DepartureChecks: Invariant {
             if suspected.contains(key) {
                 return fail(
                     9, "tombstone wins",
-                    "\(node.host.name) goes on serving \(replica.label) on evidence from before its goodbye")
+                    "\(node.host.name) goes on serving \(replica.label) on evidence from before its unregistration")
             }
             suspects.insert(key)
         }
@@ -133,7 +133,7 @@ final class DepartureChecks: Invariant {
         if let oldest = tombstones.min(), node.host.now - oldest > .seconds(12),
             watch.time - watch.cluster.truth.resumedAt[node.host.index] > 12_000_000_000
         {
-            return fail(23, "bounds", "\(node.host.name) keeps a goodbye that was to be forgotten")
+            return fail(23, "bounds", "\(node.host.name) keeps an expired tombstone")
         }
         let isWithin =
             sizes.tombstones <= GossipLimits.departures && sizes.floors <= GossipLimits.departures
@@ -148,7 +148,7 @@ final class DepartureChecks: Invariant {
 /// where `applyUnregister` says so.
 final class GoodbyesArrive: Invariant {
     let number = 8
-    let name = "goodbye holds"
+    let name = "unregistration lasts"
     private let watch: GossipWatch
 
     /// When after a goodbye that is looked at: soon enough for the shortest timeout not to have ended its memory.
@@ -177,9 +177,9 @@ final class GoodbyesArrive: Invariant {
         let (hash, isHeard) = (watch.hashes[broker.index], watch.hearing(of: broker.index, at: node) != nil)
         let areClocksSteady = watch.aged.allSatisfy { $0 == 0 }
         return node.node?.inspectGossip { gossip -> String? in
-            if gossip.inspectTombstone(of: hash) == nil { return "does not know the goodbye of" }
+            if gossip.inspectTombstone(of: hash) == nil { return "does not know the unregistration of" }
             let applies = gossip.settings.mode == .replicate && gossip.settings.appliesUnregister && areClocksSteady
-            return applies && isHeard ? "does not apply the goodbye of" : nil
+            return applies && isHeard ? "does not apply the unregistration of" : nil
         } ?? nil
     }
 }

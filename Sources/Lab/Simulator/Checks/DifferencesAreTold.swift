@@ -7,7 +7,7 @@ import NameServerNode
 /// 33: what has differed between two nodes for 12 s while all compared is reported by both, and nothing else is.
 final class DifferencesAreTold: Invariant {
     let number = 33
-    let name = "differences are told"
+    let name = "differences are reported"
     private let watch: GossipWatch
     private var nextLook: Int64 = 0
 

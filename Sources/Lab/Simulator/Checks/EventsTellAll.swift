@@ -6,7 +6,7 @@ import Remoting
 /// 38, of events: whoever reads them all knows which brokers a node has heard, and which of them it has put aside.
 final class EventsTellAll: Invariant {
     let number = 38
-    let name = "true accounts"
+    let name = "reports match the tables"
     /// By node: how far its events were read, and which brokers were aside then, by their addresses.
     private var read: [(life: Int, sequence: UInt64, isAside: [String: Bool])]
 
@@ -51,7 +51,7 @@ final class EventsTellAll: Invariant {
         // Only the last ones are kept.
         guard events.first?.sequence ?? sequence + 1 == sequence + 1 else { return nil }
         return cluster.brokers.first { told[$0.replica.address] != real[$0.replica.address] }.map {
-            "the events of \(node.host.name) do not tell what became of \($0.replica.label)"
+            "the events of \(node.host.name) do not show what happened to \($0.replica.label)"
         }
     }
 

@@ -62,7 +62,7 @@ final class EvidenceBounds: Invariant {
         // A report is made older by what the peer may have lost, in one number for both ends of the interval.
         let low = bound.ageLo(at: now).wholeNanoseconds - watch.aged[peer] - watch.aged[node]
         guard let last = watch.heard[peer][broker].last else {
-            return fail(1, "age bound", "nothing it could have told")
+            return fail(1, "age bound", "an age that the peer cannot have reported")
         }
         let age = watch.time - last.time
         let allowance = allowance(node, peer, since: last.time, isTrusted: isTrusted)

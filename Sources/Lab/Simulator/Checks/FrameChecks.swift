@@ -78,7 +78,7 @@ final class FrameChecks: Invariant {
     private func digest(_ digest: Digest, _ frame: GossipWatch.Frame, _ look: GossipWatch.Look) -> String? {
         note(digest, frame)
         guard digest.root == look.root || digest.root == frame.root else {
-            return fail(7, "first-hand only", "a digest of something else than what it heard")
+            return fail(7, "first-hand only", "a digest of data that is not first-hand")
         }
         guard digest.root == look.root else { return nil }
         let state = (look.life, look.root, look.revision)
@@ -93,7 +93,7 @@ final class FrameChecks: Invariant {
             }
         }
         guard let items, digest.root.count == items.count, digest.root.sum == items.reduce(0, ^) else {
-            return fail(7, "first-hand only", "the digest is not that of the replicas it heard")
+            return fail(7, "first-hand only", "the digest is not that of its first-hand replicas")
         }
         return nil
     }
@@ -127,14 +127,15 @@ final class FrameChecks: Invariant {
     private func told(_ hearing: ReportedHearing, _ broker: Int, _ frame: GossipWatch.Frame) -> String? {
         let label = watch.cluster.brokers[broker].replica.label
         guard let last = watch.heard[frame.from][broker].last, last.life == frame.life else {
-            return fail(7, "first-hand only", "an age of \(label), which it never heard")
+            return fail(7, "first-hand only", "an age of \(label), which was never first-hand")
         }
         let age = watch.time - last.time
         let told = hearing.age.wholeNanoseconds
         // Its clock may be slow, or have stood still without its knowing.
         let slow = told / 1_000 + 1_000 + watch.frozen(frame.from, since: last.time)
         guard told + slow < age else { return nil }
-        return fail(7, "first-hand only", "\(label) is \(seconds(told)) old, it says; it heard it \(seconds(age)) ago")
+        return fail(
+            7, "first-hand only", "it reports \(label) as \(seconds(told)) old; the true age is \(seconds(age))")
     }
 
     /// 28: what goes from node to node by hearsay is at least as old as the last heartbeat that anybody heard.
@@ -147,7 +148,7 @@ final class FrameChecks: Invariant {
         if told + told / 1_000 + 1_000_000 >= age { return nil }
         return fail(
             28, "hearsay ages",
-            "\(broker.replica.label) is handed on as \(seconds(told)) old; nobody has heard it for \(seconds(age))")
+            "\(broker.replica.label) is handed on as \(seconds(told)) old; the true age is \(seconds(age))")
     }
 
     // MARK: 21
@@ -229,7 +230,8 @@ final class FrameChecks: Invariant {
                 continue
             }
             return fail(
-                12, "one life", "\(watch.cluster.nodes[node].host.name) goes by a digest of \(peer.name)'s former life")
+                12, "one incarnation",
+                "\(watch.cluster.nodes[node].host.name) goes by a digest of \(peer.name)'s former life")
         }
         return nil
     }
@@ -238,7 +240,7 @@ final class FrameChecks: Invariant {
 /// 12, of names: while two living nodes go by one name, neither is a witness for long.
 final class OneNodeAName: Invariant {
     let number = 12
-    let name = "one life"
+    let name = "one incarnation"
     private let watch: GossipWatch
     /// Seconds, by node and name, that it was believed.
     private var believed: [String: Int] = [:]

@@ -51,7 +51,7 @@ final class NothingLeft: Invariant {
                 ("live entries", figures.brokers, up.count), ("addresses", names.addresses, up.count),
                 ("names of groups", names.groups, Set(up.map(\.name)).count),
                 ("clusters", names.clusters, Set(up.map(\.cluster)).count),
-                ("closed connections", figures.closing, 0), ("brokers aside", figures.aside, 0),
+                ("closed connections", figures.closing, 0), ("excluded brokers", figures.aside, 0),
                 ("contested places", figures.contested, 0),
                 ("bytes of routes", figures.routeCacheBytes, figures.routeCacheLimit),
             ]

@@ -76,7 +76,8 @@ final class StatesInTime: Invariant {
             let isWrong =
                 isLinked ? state == .isolated : state == .ready && cluster.nodes.count > 1 && hearsNobody(node)
             if wrong.note(node.index, isWrong, at: watch.time) > Self.noticing {
-                return "\(node.host.name) is \(isLinked ? "isolated, with a peer" : "not isolated, and hears nobody")"
+                return
+                    "\(node.host.name) is \(isLinked ? "isolated, with a peer" : "not isolated, and receives no heartbeats")"
             }
         }
         return nil

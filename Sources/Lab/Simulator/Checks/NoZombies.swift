@@ -30,12 +30,13 @@ final class NoZombies: Invariant {
                 .wholeNanoseconds
             let allowed = limit + NoZombies.slack(limit)
             guard let heard = cluster.truth.lastHeard[index].map({ max($0, view.heardAt ?? 0) }) else {
-                return "\(node.host.name) serves \(cluster.brokers[index].replica.label), which nobody ever heard"
+                return "\(node.host.name) serves \(cluster.brokers[index].replica.label), which never sent a heartbeat"
             }
             if time - heard <= allowed { continue }
             let age = time - heard - cluster.truth.pausedTime(of: node.host, since: heard)
             if age > allowed, !isProvisional(cluster.brokers[index], cluster, node) {
-                return "\(node.host.name) serves \(cluster.brokers[index].replica.label), last heard by anybody "
+                return
+                    "\(node.host.name) serves \(cluster.brokers[index].replica.label), whose last heartbeat at any node was "
                     + "\(seconds(time - heard)) ago"
             }
         }

@@ -123,7 +123,7 @@ final class OneView: Invariant {
         }
         let isThere =
             route?.brokerDatas.contains { $0.cluster == cluster && all.brokerAddrTable[$0.brokerName] != nil } == true
-        return list.topicList.contains(topic) == isThere ? nil : "224 says otherwise of \(cluster)"
+        return list.topicList.contains(topic) == isThere ? nil : "224 disagrees about \(cluster)"
     }
 
     // MARK: Answers and registrations

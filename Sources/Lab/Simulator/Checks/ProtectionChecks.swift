@@ -74,7 +74,7 @@ final class NoFalseEviction: Invariant {
             for other in cluster.nodes where other !== node {
                 guard let age = vouches(other, for: broker, to: node, look, settings) else { continue }
                 return "\(node.host.name) evicts \(cluster.brokers[broker].replica.label), which "
-                    + "\(other.host.name) heard \(seconds(age)) ago"
+                    + "\(other.host.name) had a heartbeat from \(seconds(age)) ago"
             }
         }
         return nil

@@ -24,7 +24,7 @@ final class FirstHandUntouched: Invariant {
         for (broker, hearing) in look.hearings.enumerated() {
             guard let hearing, let old = last.hearings[broker], hearing.lastHeard > old.lastHeard else { continue }
             return
-                "\(node.host.name) dates \(watch.cluster.brokers[broker].replica.label) later without having heard it"
+                "\(node.host.name) dates \(watch.cluster.brokers[broker].replica.label) later without a heartbeat"
         }
         return nil
     }
@@ -33,7 +33,7 @@ final class FirstHandUntouched: Invariant {
 /// 20: a place in a broker group has one address, and what was heard wins.
 final class OneAddress: Invariant {
     let number = 20
-    let name = "one address a place"
+    let name = "one address per broker id"
     private let watch: GossipWatch
 
     init(_ watch: GossipWatch) { self.watch = watch }
@@ -49,7 +49,7 @@ final class OneAddress: Invariant {
                 if !places.insert(place).inserted { return "\(node.host.name) serves two replicas as \(place)" }
             }
             for learned in tables.learned where tables.token(of: learned.summary.identity) != nil {
-                return "\(node.host.name) learned \(learned.summary.identity.label), which it hears"
+                return "\(node.host.name) learned \(learned.summary.identity.label), which is first-hand"
             }
             return nil
         }
@@ -77,7 +77,7 @@ final class WritesUntouched: Invariant {
             guard let server = node.node, let shadow = node.shadow, !replicates(node).keyValues else { continue }
             let own = server.inspectTables { $0.keyValueDigest(hash: SimulatedNode.hash) }
             let stock = shadow.inspectTables { $0.keyValueDigest(hash: SimulatedNode.hash) }
-            if own != stock { return "\(node.host.name)'s key-values are not those that it was told" }
+            if own != stock { return "\(node.host.name)'s key-values are not those that were written" }
         }
         return nil
     }
@@ -152,7 +152,7 @@ final class LearnedAnswersNobody: Invariant {
         ) { [weak self] isUnchanged in
             let isHeard = node.node?.inspectTables { $0.token(of: identity) != nil } ?? false
             if isUnchanged, !isHeard {
-                self?.problem = "\(node.host.name) tells \(identity.label) that it need not register"
+                self?.problem = "\(node.host.name) answers \(identity.label) that it need not register"
             }
         }
     }

@@ -10,7 +10,7 @@ import Remoting
 /// The other checks compare nodes with each other, and so miss what all of them keep wrongly.
 final class ToldAsRegistered: Invariant {
     let number = 21
-    let name = "told as registered"
+    let name = "reported as registered"
     private let watch: GossipWatch
     private var nextLook: Int64 = 0
     /// By node and broker: the registration that was wrong at the last look. It may have been a change, which names one topic only.
@@ -36,7 +36,7 @@ final class ToldAsRegistered: Invariant {
                 guard let old = before[key], old.version == broker.topics.dataVersion,
                     old.registeredAt != hearing.registeredAt
                 else { continue }
-                return "\(node.host.name) tells \(text) of \(broker.replica.label)"
+                return "\(node.host.name) reports \(text) for \(broker.replica.label)"
             }
         }
         return nil

@@ -8,7 +8,7 @@ import Remoting
 /// 38: what pages and metrics are made of says what answers and tables say.
 final class TrueAccounts: Invariant {
     let number = 38
-    let name = "true accounts"
+    let name = "reports match the tables"
     private let answers: AnswerChecks
     private var random: SeededGenerator
 
@@ -158,7 +158,8 @@ final class TrueAccounts: Invariant {
                         tables.token(of: replica).flatMap({ tables.hearing(of: $0) })?.isLate(at: now + .seconds(-3))
                             == true
                     else { continue }
-                    return "it blames the link to \(peer.name) for \(replica.label), which it does not hear itself"
+                    return
+                        "it blames the link to \(peer.name) for \(replica.label), from which it receives no heartbeats itself"
                 }
                 let learned = Set(status.replicas.filter { $0.source == .learned }.map(\.identity))
                 if !learned.isSuperset(of: tables.learned.map(\.summary.identity)) || figures.learned != learned.count {

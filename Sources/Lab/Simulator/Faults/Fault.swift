@@ -96,7 +96,7 @@ extension Fault: CustomStringConvertible {
         case .powerLoss(let who, let after): "\(who) loses power\(Fault.back(after))"
         case .stop(let broker, let after): "b-\(broker + 1) unregisters and stops\(Fault.back(after))"
         case .pause(let who, let kind, let time, let timersFirst, let wallCatchesUp):
-            "\(who) stands still (\(Fault.text(kind))) for \(seconds(time))"
+            "\(who) pauses (\(Fault.text(kind))) for \(seconds(time))"
                 + (timersFirst ? ", timers first" : "") + (wallCatchesUp ? ", wall clock set right" : "")
         case .drift(let who, let ppm, let time): "\(who)'s clock runs \(ppm) ppm fast for \(seconds(time))"
         case .wallStep(let who, let step): "\(who)'s wall clock steps by \(seconds(step))"
@@ -134,8 +134,8 @@ extension Fault: CustomStringConvertible {
     private static func text(_ kind: HostPause) -> String {
         switch kind {
         case .process: "process"
-        case .machine(clockRuns: true): "machine, clock runs"
-        case .machine(clockRuns: false): "machine and clock"
+        case .machine(clockRuns: true): "host, clock keeps running"
+        case .machine(clockRuns: false): "host and clock"
         }
     }
 }

@@ -35,7 +35,7 @@ extension SimulatedNode {
 /// 33, of configurations: nodes whose labels or keys differ never compare; that, and other timings, they report, and nothing where all fits.
 final class MistakesAreTold: Invariant {
     let number = 33
-    let name = "mistakes are told"
+    let name = "misconfiguration is reported"
     private let watch: GossipWatch
     private var wrong = Lasting()
     private var shutOut = Lasting()

@@ -121,7 +121,7 @@ final class Stranger: Invariant {
                 continue
             }
             return
-                "\(call.node.host.name) tells a stranger something else than \(call.refusal.map { "\($0)" } ?? "nothing")"
+                "\(call.node.host.name) sends an unknown peer something other than \(call.refusal.map { "\($0)" } ?? "nothing")"
         }
         calls.removeAll { $0.stream == nil }
         return nil

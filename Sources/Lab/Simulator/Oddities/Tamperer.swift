@@ -25,7 +25,7 @@ public enum Tampering: Hashable, Sendable {
 /// Tampers, and checks 24 of it: a node starts with what its files say, and an edited value gives way to no write of before.
 final class Tamperer: Invariant {
     let number = 24
-    let name = "files count"
+    let name = "edited files take effect"
     /// True time when stamps last lost their worth, or values went with their file.
     private(set) var lastAt: Int64?
     private unowned let cluster: Cluster

@@ -164,7 +164,7 @@ extension NameServer {
         }
         if given > 0 {
             tables.groupChanged(names.group, at: tick)
-            difference.details.append("id \(request.brokerID) instead of an older one")
+            difference.details.append("its id changed to \(request.brokerID)")
         }
     }
 

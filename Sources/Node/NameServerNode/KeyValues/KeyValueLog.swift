@@ -16,7 +16,7 @@ extension NodeLog {
     func keyValuesSetAside(path: String, aside: String, error: RemotingError) {
         logger.error(
             """
-            the key-value file cannot be read and was set aside; starting without it. Repair and restore it, or delete \
+            the key-value file cannot be read and was renamed; starting without it. Repair and restore it, or delete \
             it. The .bak file may have its previous content
             """,
             metadata: ["file": "\(path)", "aside": "\(aside)", "error": "\(error)"])
@@ -47,7 +47,7 @@ extension NodeLog {
                 + "The journal's writes of \(Self.named($0)) are not applied: set them again if you need them"
         }
         logger.warning(
-            text ?? "the key-value file was deleted, so its journal is not replayed and was set aside",
+            text ?? "the key-value file was deleted, so its journal is not replayed and was renamed",
             metadata: ["file": "\(path)", "aside": "\(aside)"])
     }
 

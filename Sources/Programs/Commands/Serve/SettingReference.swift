@@ -163,7 +163,7 @@ struct SettingReference {
             registration. Needed behind NAT or a proxy
             """),
         "probes.drainAfter": .init(
-            "Drain a broker that is silent for this long, until it answers. Ordered topics are spared. 5s to 1h",
+            "Drain a broker that is silent for this long, until it answers. Ordered topics stay writable. 5s to 1h",
             default: "not set"),
         "http.connections": .init(
             "Concurrent connections. At the limit, a new one replaces the longest-idle one. 4 to 10000"),

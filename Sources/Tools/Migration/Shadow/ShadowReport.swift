@@ -135,7 +135,7 @@ public struct ShadowTable: Sendable {
         var lines = summary(report)
         if !report.differences.isEmpty {
             var table = TextTable([
-                .left("WHAT"), .left("ABOUT"), .left("REFERENCE SAYS"), .left("CANDIDATE SAYS"), .right("SEEN FOR"),
+                .left("WHAT"), .left("ABOUT"), .left("REFERENCE"), .left("CANDIDATE"), .right("SEEN FOR"),
             ])
             for row in report.differences {
                 table.add([
