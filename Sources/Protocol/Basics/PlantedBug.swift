@@ -87,8 +87,6 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     case handoverSkips
     /// A handover that is complete does not count.
     case handoverNeverEnds
-    /// A broker is handed over while it is in doubt.
-    case handoverIgnoresDoubt
 
     // Protection
     /// A hold moves the time stamp of the last heartbeat.

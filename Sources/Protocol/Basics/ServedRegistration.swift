@@ -8,7 +8,7 @@ public struct ServedRegistration: Hashable, Sendable {
     public var summary: RegistrationSummary
     /// At least the bytes of its image.
     public var imageBytes: Int
-    /// Whether a handover must wait a moment: its topics are entering the tables, or it is in doubt.
+    /// Its topics are entering the tables right now: what the image has is not all.
     public var isUnderWay: Bool
 
     /// Puts the parts together.

@@ -179,16 +179,13 @@ struct MutantTests {
 
     @Test func noneIsMissing() {
         // No invariant catches these. They have tests of their own: below, and in GossipBacklogTests.
-        let others: [PlantedBug] = [.lastRouteExcluded, .doubtsUnreported, .handoverIgnoresDoubt, .ignoreBacklog]
+        let others: [PlantedBug] = [.lastRouteExcluded, .doubtsUnreported, .ignoreBacklog]
         #expect(Set(Self.catches.map(\.bug) + others) == Set(PlantedBug.allCases))
     }
 
     /// Whether node 1 names broker 1, at a true time, in the route of the topic that only that broker has.
-    private func isRouted(
-        at time: Double, with bug: PlantedBug?, probes: Bool = true, _ script: @escaping (Simulation) -> Void
-    ) -> Bool? {
+    private func isRouted(at time: Double, with bug: PlantedBug?, _ script: @escaping (Simulation) -> Void) -> Bool? {
         var options = Catch(.doubtsUnreported, 0, .protect, 1, 200, Int(time) + 1).options
-        if !probes { options.cluster.traits = [.noProbes] }
         var isRouted: Bool?
         options.script = { run in
             script(run)
@@ -213,16 +210,6 @@ struct MutantTests {
     @Test func aNodeThatIsCutOffLearnsOfAKillFromItsPeers() {
         #expect(isRouted(at: 82, with: nil, WrittenRuns.brokerIsKilledDuringCut) == false)
         #expect(isRouted(at: 82, with: .doubtsUnreported, WrittenRuns.brokerIsKilledDuringCut) == true)
-    }
-
-    /// Without probes the peers are in doubt for a whole second, and the node restarts within it.
-    @Test func aBrokerInDoubtIsNotHandedToANodeThatRestarts() {
-        func script(_ run: Simulation) {
-            WrittenRuns.brokerIsKilled(run)
-            run.at(80.1, .kill(.node(0), restartAfter: 100_000_000))
-        }
-        #expect(isRouted(at: 90, with: nil, probes: false, script) == false)
-        #expect(isRouted(at: 90, with: .handoverIgnoresDoubt, probes: false, script) == true)
     }
 
     @Test(arguments: catches)

@@ -10,8 +10,7 @@ extension NameServer {
 
     /// The first replica that is served whose number is at least `number`; nil when there is none. Needs tracking.
     ///
-    /// Excluded replicas are skipped: the other node would serve them until it has asked about them. One that is in doubt
-    /// counts as under way, because the other node would miss the doubt and serve a broker that has just been killed.
+    /// Excluded replicas are skipped: the other node would serve them until it has asked about them.
     public func served(from number: UInt64) -> ServedRegistration? {
         var number = number
         while number < UInt64(tables.live.count) {
@@ -20,12 +19,11 @@ extension NameServer {
         }
         var index = number <= Self.firstLearned ? 0 : Int(clamping: number - Self.firstLearned)
         while index < hearsay.entries.count {
-            let id = BrokerID.learned(LearnedID(number: UInt32(index)))
-            if let entry = hearsay.entries[index], !detector.isExcluded(id) {
+            if let entry = hearsay.entries[index], !detector.isExcluded(.learned(LearnedID(number: UInt32(index)))) {
                 return ServedRegistration(
                     number: Self.firstLearned + UInt64(index),
                     token: entry.isGivingWay ? token(of: entry.identity) : nil, summary: entry.replica.summary,
-                    imageBytes: entry.imageBytes, isUnderWay: isInDoubt(id))
+                    imageBytes: entry.imageBytes)
             }
             index += 1
         }
@@ -51,12 +49,7 @@ extension NameServer {
         }
         let isUnderWay = if case .underWay(let step) = steps { step.live == live } else { false }
         return ServedRegistration(
-            number: UInt64(replica.number), token: replica, summary: summary, imageBytes: bytes,
-            isUnderWay: isUnderWay || isInDoubt(.firstHand(live)))
-    }
-
-    private func isInDoubt(_ id: BrokerID) -> Bool {
-        detector.report(id)?.state == .inDoubt && !planted(.handoverIgnoresDoubt)
+            number: UInt64(replica.number), token: replica, summary: summary, imageBytes: bytes, isUnderWay: isUnderWay)
     }
 
     /// Calls back with each topic that is served otherwise than the replica registered it: added, changed or deleted by a request.
