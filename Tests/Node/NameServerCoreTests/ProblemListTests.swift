@@ -7,6 +7,8 @@ import Testing
 @Suite struct ProblemListTests {
     @Test func missingTopicsKeepTheirOrderWhileClientsPoll() {
         let node = CoreNode()
+        node.caller.slot = node.core.addCaller(
+            at: Address(host: "10.0.0.9", port: 1), language: 0, version: 515, view: .mainPort, now: node.now)
         for (topic, lookups) in [("older", 3), ("newer", 9)] {
             for _ in 0..<lookups { _ = node.route(topic) }
             node.pass(.seconds(1))
