@@ -7,6 +7,15 @@ import Testing
 /// One node receives a broker's registrations and another learns them from it. Operators send their requests to both, as
 /// mqadmin does. After every change both nodes answer alike, and so does a third one that has just been filled by either.
 @Suite struct LearnedChangesTests {
+    /// Other queues come from a 217 at the peer, and not from a change of the permission.
+    @Test(arguments: [(8, 4), (7, 6)] as [(Int32, Int32)])
+    func aPermissionIsInheritedOnlyWithTheSameQueues(queues: Int32, expected: Int32) {
+        let node = CoreNode.tracking()
+        #expect(node.learn(Hearsay().with { $0.topics[0] = Hearsay.topic("A", queues, queues, perm: 4) }) == .learned)
+        node.register()
+        #expect(node.routeData("A")?.queueDatas.map(\.perm) == [expected])
+    }
+
     private static let topics = (0..<8).map { "T\($0)" }
 
     private struct Broker {

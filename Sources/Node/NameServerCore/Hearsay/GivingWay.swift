@@ -42,8 +42,8 @@ extension NameServer {
         if isComplete || !step.standing.contributesTopics { endGivingWay(id) }
     }
 
-    /// Under one DataVersion, what was learned differs from the registration only where an operator has set the permission
-    /// (205, 327). That lasts until the next DataVersion, as it would have if this node had not restarted.
+    /// Under one DataVersion, a topic that was learned with another permission and the same queues shows that an operator has set
+    /// the permission (205, 327). That lasts until the next DataVersion, as it would have if this node had not restarted.
     private mutating func inheritPermissions(of id: LearnedID, by step: RegistrationUnderWay) {
         let (group, version) = (step.registration.names.group, step.body.dataVersion)
         let registered = RegistrationVersion(
@@ -51,11 +51,12 @@ extension NameServer {
         guard hearsay[id].replica.summary.version == registered else { return }
         var tick: UInt64?
         for place in hearsay[id].places {
-            let permission = hearsay.topics[place.topic.index][Int(place.position)].permission
+            let queue = hearsay.topics[place.topic.index][Int(place.position)]
             guard let topic = tables.topicNames.lookup(hearsay.topicNames.bytes(of: place.topic)),
-                var entry = tables.entry(of: group, in: topic), entry.permission != permission
+                var entry = tables.entry(of: group, in: topic), entry.permission != queue.permission,
+                (entry.readQueues, entry.writeQueues) == (queue.topic.readQueues, queue.topic.writeQueues)
             else { continue }
-            entry.permission = permission
+            entry.permission = queue.permission
             let now = tick ?? tables.tick()
             tables.put(entry, in: topic, at: now)
             tick = now
