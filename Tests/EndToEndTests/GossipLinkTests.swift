@@ -108,7 +108,8 @@ import Testing
             let line = explained.text.split(separator: "\n").first { $0.hasPrefix("  \(node.name)") } ?? ""
             let words =
                 outcome.keeps
-                ? ["yes", "protected: no heartbeat here", "ns-1 received a heartbeat"] : ["no", "removed", "no heartbeat for"]
+                ? ["yes", "protected: no heartbeat here", "ns-1 received a heartbeat"]
+                : ["no", "removed", "no heartbeat for"]
             for word in words { #expect(line.contains(word), "\(node.name): \(explained.text)") }
         }
 

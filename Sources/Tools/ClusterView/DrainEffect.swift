@@ -52,7 +52,8 @@ public struct DrainEffect: Encodable, Sendable {
             ? "It is the last writable broker of these topics. Sends to them will fail:"
             : "It is the last writable broker of these topics, and stays writable for them (--force drains them too):"
         let lines =
-            ["\(broker) has \(counted(topicCount, "writable topic"))."] + section(last, lastWritable)
+            ["\(broker) has \(counted(topicCount, "writable topic")), including system topics."]
+            + section(last, lastWritable)
             + section("Senders of these topics ignore a drain, because they follow orderTopicConf:", ordered)
             + section("Senders of these static topics ignore a drain:", staticTopics)
             + ["Keys that producers hash over the queues move to other queues, so their order can break."]

@@ -21,7 +21,7 @@ extension ClusterJudgement {
         let marks = Dictionary(grouping: statuses.flatMap { $0.status.drained ?? [] }, by: \.name)
         return marks.map { name, marks in
             let nodes = statuses.filter { $0.status.drain(of: name) != nil }
-            let extent = marks.allSatisfy(\.isForced) ? "" : ", except for topics that no other broker takes"
+            let extent = marks.allSatisfy(\.isForced) ? "" : ", unless it is a topic's last writable broker"
             return ClusterFinding(
                 kind: .drained, severity: .notice, subject: name, sinceMillis: marks.compactMap(\.sinceMillis).max(),
                 text: "\(name) is drained\(place(nodes, of: statuses)): producers do not send to it\(extent)",

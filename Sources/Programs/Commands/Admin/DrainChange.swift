@@ -50,7 +50,7 @@ struct DrainChange {
         return request
     }
 
-    private func say(_ line: String) { if !admin.json { printLine(printable(line)) } }
+    func say(_ line: String) { if !admin.json { printLine(printable(line)) } }
 
     /// Shows what the mark would do.
     mutating func preview(_ mark: DrainMark) throws {
@@ -137,7 +137,10 @@ struct DrainChange {
             let (polling, stale) = (states.compactMap(\.polling).reduce(0, +), states.compactMap(\.stale).reduce(0, +))
             if stale == 0 {
                 report.fetched = polling
-                say("Every known client has fetched the new routes (\(polling) pairs of connection and topic).")
+                say(
+                    polling == 0
+                        ? "No known client polls this broker's topics."
+                        : "Every known client has fetched the new routes (\(polling) in all).")
                 if report.effect != nil { say("Retries, delayed messages and sends to named queues still arrive.") }
                 return true
             }

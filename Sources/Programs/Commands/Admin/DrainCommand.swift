@@ -33,7 +33,7 @@ struct DrainCommand: ParsableCommand {
         // A repeated drain keeps its time, and so its place among the drained brokers of a topic.
         if let earlier = change.marks.map(\.since).min() { mark.since = earlier }
         try change.preview(mark)
-        if !dryRun { try change.write(mark) }
+        if dryRun { change.say("Dry run: nothing was changed.") } else { try change.write(mark) }
         try change.finish(waits: wait)
     }
 }

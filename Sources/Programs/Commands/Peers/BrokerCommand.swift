@@ -34,7 +34,7 @@ struct BrokerCommand: ParsableCommand {
     @Option(help: "Register this host:port instead of the listen address.") var advertise: String?
     @Option(
         name: [.customShort("n"), .long], parsing: .list,
-        help: "NameServers: host:port, separated by commas or semicolons.")
+        help: "NameServers: host:port, separated by commas or semicolons. NAMESRV_ADDR is not read.")
     var namesrv: String?
     @Option(help: "Time between registrations. Default: from the cluster.yaml, or 30s.") var heartbeat: TimeArgument?
     @Option(help: "Time between additional lightweight heartbeats (code 904). Default: none.") var lightHeartbeat:
