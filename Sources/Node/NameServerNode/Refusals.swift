@@ -68,8 +68,10 @@ extension NameServerNode {
     func refusesUnorderedWrite(of connection: ClientConnection, _ output: inout ByteWriter) -> Bool {
         switch hot.pointee.header.code {
         case RequestCode.putKVConfig, RequestCode.deleteKVConfig:
-            let namespace = hot.pointee.header.string("namespace") ?? ""
-            guard gossip?.core.pointee.replicates(namespace) == true else { return false }
+            // An invalid request gets its own error, because a retry would not help.
+            guard let namespace = hot.pointee.header.string("namespace"), hot.pointee.header.field("key") != nil,
+                gossip?.core.pointee.replicates(namespace) == true
+            else { return false }
         case RequestCode.wipeWritePermOfBroker, RequestCode.addWritePermOfBroker:
             guard options.gossip?.settings.replicatesPermissions == true else { return false }
         default: return false

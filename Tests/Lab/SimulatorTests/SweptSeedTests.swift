@@ -1,0 +1,27 @@
+import Basics
+import GossipCore
+import Simulator
+import Testing
+
+/// Runs of `hearsay simulate --seed N` in which a node, or a check, was once wrong.
+struct SweptSeedTests {
+    @Test(
+        arguments: [
+            // A permission from a 217, inherited after a restart.
+            (263, .protect, [8, 9, 31, 32]),
+            // A broker that is excluded just after the node's pause.
+            (573, .protect, [28, 33]),
+            // A static-topic mapping that only some nodes have.
+            (928, .protect, [63, 65, 71]),
+            // An invalid write just after a pause.
+            (595, .replicate, nil),
+        ] as [(UInt64, GossipMode, Set<Int>?)])
+    func holds(seed: UInt64, mode: GossipMode, faults: Set<Int>?) {
+        var cluster = ClusterOptions(seed: seed)
+        (cluster.nodes, cluster.clients, cluster.mode) = (3, 2, mode)
+        cluster.drawWorld()
+        var options = SimulationOptions(cluster: cluster)
+        (options.duration, options.only) = (.seconds(1_200), faults)
+        #expect(Simulation(options).run().violation == nil)
+    }
+}
