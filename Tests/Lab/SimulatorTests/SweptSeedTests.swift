@@ -13,6 +13,8 @@ struct SweptSeedTests {
             (573, .protect, [28, 33]),
             // A static-topic mapping that only some nodes have.
             (928, .protect, [63, 65, 71]),
+            // A static topic that is deleted on a learned broker.
+            (721, .replicate, [63, 83, 88]),
             // An invalid write just after a pause.
             (595, .replicate, nil),
         ] as [(UInt64, GossipMode, Set<Int>?)])

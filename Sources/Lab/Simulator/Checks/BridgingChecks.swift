@@ -109,7 +109,7 @@ final class LearnedAsRegistered: Invariant {
             switch deed.command {
             case .deleteTopic(let topic), .deleteTopicOfCluster(let topic, _):
                 let isRecent = watch.time - deed.time < window.wholeNanoseconds + Self.patience
-                if isRecent, served.topics[topic] == nil { edited.topics[topic] = nil }
+                if isRecent, served.topics[topic] == nil { (edited.topics[topic], edited.mappings[topic]) = (nil, nil) }
             case .wipeWritePermission(broker), .addWritePermission(broker):
                 let grants = deed.command == .addWritePermission(broker: broker)
                 for (name, topic) in told.topics {
