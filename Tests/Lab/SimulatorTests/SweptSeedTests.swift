@@ -14,7 +14,7 @@ struct SweptSeedTests {
             // A static-topic mapping that only some nodes have.
             (928, .protect, [63, 65, 71]),
             // A static topic that is deleted on a learned broker.
-            (721, .replicate, [63, 83, 88]),
+            (721, .replicate, nil),
             // An invalid write just after a pause.
             (595, .replicate, nil),
         ] as [(UInt64, GossipMode, Set<Int>?)])

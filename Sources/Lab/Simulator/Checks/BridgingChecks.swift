@@ -79,7 +79,9 @@ final class LearnedAsRegistered: Invariant {
         /// Operators put topics on learned brokers, too.
         func brokersOwn(_ content: Registered) -> Registered {
             var content = content
-            for topic in cluster.administrator.registeredTopics { content.topics[topic] = nil }
+            for topic in cluster.administrator.registeredTopics {
+                (content.topics[topic], content.mappings[topic]) = (nil, nil)
+            }
             return content
         }
         // What was handed over may be more than was registered, until every broker has registered anew.
