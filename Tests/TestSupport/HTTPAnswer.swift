@@ -13,10 +13,16 @@ public struct HTTPAnswer: Sendable {
 }
 
 extension RawConnection {
-    /// Asks `GET path` over a new connection that is closed afterwards.
+    /// Sends `GET path` over a new connection that is closed afterwards.
+    ///
+    /// Repeats the request while the response is 429, because a test that polls exceeds a node's rate limit on a fast machine.
     public static func get(_ path: String, port: UInt16) throws -> HTTPAnswer {
-        let connection = try RawConnection(port: port)
-        return try connection.get(path)
+        var answer = try RawConnection(port: port).get(path)
+        try poll(every: .milliseconds(50)) {
+            if answer.status == 429 { answer = try RawConnection(port: port).get(path) }
+            return answer.status != 429
+        }
+        return answer
     }
 
     /// Asks `GET path` and waits for the answer.
