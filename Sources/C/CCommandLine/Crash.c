@@ -14,6 +14,7 @@
 #include <signal.h>
 #include <stdatomic.h>
 #include <string.h>
+#include <sys/auxv.h>
 #include <time.h>
 #include <unistd.h>
 #include <ucontext.h>
@@ -77,9 +78,18 @@ static void say_place(uintptr_t address) {
     say_number(address - object.dlfo_link_map->l_addr, 16);
 }
 
+// The DWARF number of the frame pointer register.
+#ifdef __aarch64__
+enum { frame_pointer_register = 29 };
+#else
+enum { frame_pointer_register = 6 };
+#endif
+
 struct walk {
     int frames;
     bool has_begun;
+    // The registers of the last frame that the unwinder reached. The frame pointer is 0 if the trace is complete.
+    uintptr_t frame_pointer, stack_pointer;
 };
 
 static _Unwind_Reason_Code say_frame(struct _Unwind_Context *context, void *data) {
@@ -89,10 +99,30 @@ static _Unwind_Reason_Code say_frame(struct _Unwind_Context *context, void *data
     // The first ones are this very handler's.
     if (was_interrupted) walk->has_begun = true;
     if (!walk->has_begun) return _URC_NO_REASON;
+    walk->frame_pointer = 0;
     if (address == 0 || walk->frames++ == frame_limit) return _URC_END_OF_STACK;
+    walk->frame_pointer = _Unwind_GetGR(context, frame_pointer_register);
+    walk->stack_pointer = _Unwind_GetCFA(context);
     // Callers go on behind their call, which may be another line, or another function.
     say_place(was_interrupted ? address : address - 1);
     return _URC_NO_REASON;
+}
+
+// Continues a trace where the unwinder stopped. The functions that Swift generates (outlined copies, value witnesses, metadata
+// accessors) have no unwind tables, but Swift code keeps frame pointers. C libraries may not, so each pointer is checked.
+static void follow_frame_pointers(struct walk *walk) {
+    // The kernel puts these random bytes above the main thread's frames, and glibc puts a thread's descriptor above its frames.
+    uintptr_t top = gettid() == getpid() ? getauxval(AT_RANDOM) : (uintptr_t)pthread_self();
+    uintptr_t bottom = walk->stack_pointer, at = walk->frame_pointer;
+    const struct frame { uintptr_t caller, return_address; } *frame;
+    struct dl_find_object object;
+    while (at >= bottom && at <= top - sizeof *frame && at % sizeof at == 0 && walk->frames++ < frame_limit) {
+        frame = (const struct frame *)at;
+        if (_dl_find_object((void *)frame->return_address, &object) != 0) return;
+        say_place(frame->return_address - 1);
+        bottom = at + sizeof *frame;
+        at = frame->caller;
+    }
 }
 
 static void report(int number, const siginfo_t *info) {
@@ -139,6 +169,7 @@ static void report(int number, const siginfo_t *info) {
     say("in");
     struct walk walk = {0};
     _Unwind_Backtrace(say_frame, &walk);
+    if (walk.frame_pointer != 0) follow_frame_pointers(&walk);
     end_line();
 }
 
