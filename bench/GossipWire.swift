@@ -29,7 +29,7 @@ enum GossipWire {
         if after.segments == before.segments {
             section.notes.append("ss (iproute2) shows no such connection: nothing could be counted.")
         } else {
-            section.goal("G1 bytes per second on the wire, real nodes", wire, atMost: 500)
+            section.goal("G1 bytes a second on the wire, real nodes", wire, atMost: 500)
         }
         return section
     }

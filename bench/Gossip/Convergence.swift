@@ -10,8 +10,8 @@ extension GossipBench {
         var section = BenchSection(
             "convergence", "Periods (1 s) until all nodes know a registration that one node received",
             columns: [
-                "nodes", "loss", "trials", "known mean", "known p99", "known max", "served mean", "served p99",
-                "served max",
+                "nodes", "loss", "trials", "known mean", "known p99", "known most", "served mean", "served p99",
+                "served most",
             ])
         let losses: [(String, BenchLoss)] = [
             ("none", .none), ("20 % of frames", .frames(perMille: 200)), ("20 % of segments", .segments(perMille: 200)),
@@ -27,7 +27,7 @@ extension GossipBench {
                     .hundredths(times.served.max))
                 if count <= 7, case .none = loss {
                     section.goal(
-                        "G3 periods until \(count) nodes know, p99.9", times.known.quantile(0.999), atMost: 1.2)
+                        "G3 \(count) nodes know within periods, p99.9", times.known.quantile(0.999), atMost: 1.2)
                 }
             }
         }

@@ -9,14 +9,14 @@ extension GossipBench {
         var section = BenchSection(
             "detection",
             "Time from a node's last received heartbeat to its alarm that the link is cut (\(cuts) cuts each)",
-            columns: ["timings", "cuts detected", "mean s", "p99 s", "max s", "s before eviction"])
+            columns: ["timings", "cuts seen", "mean s", "p99 s", "most s", "s before eviction"])
         for (interval, timeout, goal) in [(30, 120, 40.0), (1, 10, 4.0)] {
             let delays = delays(.seconds(interval), .seconds(timeout), cuts: cuts, seed: seed)
             section.add(
                 "\(interval) s / \(timeout) s", .count(delays.values.count), .hundredths(delays.mean),
                 .hundredths(delays.quantile(0.99)), .hundredths(delays.max), .hundredths(Double(timeout) - delays.max))
             section.goal(
-                "G4 cuts not detected at \(interval) s / \(timeout) s", Double(cuts - delays.values.count), atMost: 0)
+                "G4 cuts not seen at \(interval) s / \(timeout) s", Double(cuts - delays.values.count), atMost: 0)
             section.goal("G4 seconds to the alarm at \(interval) s / \(timeout) s", delays.max, atMost: goal)
         }
         section.notes = [

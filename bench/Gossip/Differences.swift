@@ -19,7 +19,7 @@ extension GossipBench {
             "differences",
             "Finding the brokers that differ between two nodes of \(brokers) brokers (beyond the idle exchange)",
             columns: [
-                "differing", "trials", "B mean", "B p99", "B max", "RTT mean", "RTT p99", "naming B mean",
+                "differing", "trials", "B mean", "B p99", "B most", "RTT mean", "RTT p99", "naming B mean",
                 "naming RTT mean", "longest turn us", "whole list B",
             ])
         let cluster = pair(of: brokers, seed: seed)

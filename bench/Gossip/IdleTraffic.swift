@@ -32,7 +32,7 @@ extension GossipBench {
         }
         let (most, least) = (rates.max() ?? 0, rates.min() ?? 0)
         let spread = (most - least) / (most + least) * 100
-        section.goal("G1 bytes per second per link, with TCP/IP", rates.max() ?? 0, atMost: 500)
+        section.goal("G1 bytes a second per link, with TCP/IP", rates.max() ?? 0, atMost: 500)
         section.goal("G1 spread over the numbers of brokers, ± per cent", spread, atMost: 2)
         section.goal("G1 CPU per exchange and node, us", cpu.max() ?? 0, atMost: 30)
         section.notes = [

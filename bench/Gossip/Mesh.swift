@@ -11,7 +11,7 @@ extension GossipBench {
         var section = BenchSection(
             "mesh", "A full mesh of many nodes (\(seconds) s of virtual time, \(trials) registrations)",
             columns: [
-                "nodes", "links per node", "known mean", "known max", "KB/s per node", "KB/s with TCP/IP",
+                "nodes", "links per node", "known mean", "known most", "KB/s per node", "KB/s with TCP/IP",
                 "CPU ms/s per node", "longest turn us",
             ])
         for count in nodes {

@@ -24,7 +24,7 @@ extension GossipBench {
             decodes.add(Double(decode(here, there, differences)) / 1_000)
         }
         section.add(
-            "one update (a broker is added or removed)", .hundredths(updates.quantile(0.001)),
+            "one update (a broker comes or goes)", .hundredths(updates.quantile(0.001)),
             .hundredths(updates.quantile(0.5)))
         section.add(
             "decoding \(differences) differences", .tenths(decodes.quantile(0.001)), .tenths(decodes.quantile(0.5)))

@@ -49,6 +49,21 @@ struct GossipBenchTests {
         for goal in healthy.goals { #expect(goal.isReached, "\(goal)") }
     }
 
+    /// `gossip --json` uses the column titles as keys, so they must not be reworded.
+    @Test func columnsKeepTheirReleasedNames() {
+        let sections = [
+            GossipBench.differences([1], brokers: 10, trials: 1), GossipBench.convergence(nodes: [3], trials: 1),
+            GossipBench.mesh(nodes: [3], seconds: 5, trials: 1), GossipBench.detection(cuts: 1),
+        ]
+        let released = [
+            "differing, trials, B mean, B p99, B most, RTT mean, RTT p99, naming B mean, naming RTT mean, longest turn us, whole list B",
+            "nodes, loss, trials, known mean, known p99, known most, served mean, served p99, served most",
+            "nodes, links per node, known mean, known most, KB/s per node, KB/s with TCP/IP, CPU ms/s per node, longest turn us",
+            "timings, cuts seen, mean s, p99 s, most s, s before eviction",
+        ]
+        #expect(sections.map { $0.columns.joined(separator: ", ") } == released)
+    }
+
     @Test("the arithmetic and the long turns are measured")
     func times() {
         let sketch = GossipBench.sketchCosts(brokers: 300, differences: 50, repeats: 3)
