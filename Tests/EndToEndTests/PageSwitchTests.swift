@@ -39,15 +39,24 @@ struct PageSwitchTests {
         return (cluster, run, browser, page)
     }
 
+    /// Waits for exactly these texts, in sorted order. On a busy host, one round of the page may show a node as not responding.
+    private func expectShown(_ page: BrowserPage, _ selector: String, _ texts: [String]) throws {
+        var shown: [String] = []
+        try poll(within: .seconds(60), every: .milliseconds(50)) {
+            shown = try page.texts(selector).sorted()
+            return shown == texts
+        }
+        #expect(shown == texts, "\(selector)")
+    }
+
     private func toggle(_ from: String, _ to: String) -> String { "button.toggle[title^='\(from) → \(to):']" }
 
     @Test func aCutLinkIsShownAndHeals() throws {
         let (cluster, run, browser, page) = try started()
         try expectAgreement(page, cluster) { Set($0.values) == ["heard"] }
         try page.wait(until: "document.getElementById('verdict').classList.contains('good')")
-        #expect(
-            try page.text("document.getElementById('verdict-text').textContent") == "All 3 nodes agree on 4 brokers")
-        #expect(try page.texts("#differences .open, #findings li") == [])
+        try expectShown(page, "#verdict-text", ["All 3 nodes agree on 4 brokers"])
+        try expectShown(page, "#differences .open, #findings li", [])
 
         // The link from a broker to a node.
         let cell = "#rows button[aria-label^='broker-a:0 at ns-1:']"
@@ -76,9 +85,9 @@ struct PageSwitchTests {
         let difference = try cluster.ask("diff", "--topics", "none", "--settle", "50ms")["differences"]?.elements.first
         #expect(difference?["subject"]?.text == "broker-a:0" && difference?["kind"]?.text == "late")
         let headline = "ns-1 receives no heartbeats from broker-a:0"
-        #expect(try page.texts("#differences .open .what span:first-child") == ["▲ \(headline)"])
-        #expect(try page.texts("#verdict-text") == [headline])
-        #expect(try page.texts(".card.differs .name").sorted() == PageCluster.nodeNames)
+        try expectShown(page, "#differences .open .what span:first-child", ["▲ \(headline)"])
+        try expectShown(page, "#verdict-text", [headline])
+        try expectShown(page, ".card.differs .name", PageCluster.nodeNames)
 
         // And why, by the keyboard.
         try page.evaluate("document.querySelector(\"\(cell)\").focus()")

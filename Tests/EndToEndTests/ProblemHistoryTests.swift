@@ -83,7 +83,11 @@ private final class Stage {
 
     /// The times of the events with this kind and cause.
     func times(of event: String) throws -> [Int64] {
-        let events = try JSONMeaning(try run("events", "--json").output)["events"]?.elements ?? []
+        // Each node records `configured` at its own start, and only the first one is reconfigured.
+        let command =
+            event == "configured"
+            ? try Command(["events", "--json", "-n", nodes[0].address]) : try run("events", "--json")
+        let events = try JSONMeaning(command.output)["events"]?.elements ?? []
         return events.filter {
             [$0["kind"]?.text, $0["cause"]?.text].compactMap { $0 }.joined(separator: " ") == event
         }
@@ -132,6 +136,8 @@ private final class Stage {
             )
         case .nodeHung:
             Story { stage in
+                // A pause is dated by the check that it delays, so no check may be overdue already.
+                for _ in 0..<2 { _ = try stage.nodes[0].view() }
                 try stage.nodes[0].pause()
                 // It takes the timeout of 3 s, which makes the pause long enough to be recorded.
                 try stage.run("status")
@@ -144,10 +150,9 @@ private final class Stage {
                 begin: { try restart($0, period: 200) }, end: { try restart($0, period: 100) })
         case .storage:
             Story { stage in
-                try stage.limitFiles(to: "4096")
-                #expect(
-                    try stage.run("admin", "kv", "put", "N", "k", String(repeating: "x", count: 9_000)).status
-                        == .exit(1))
+                // With any room, the node's next small write would succeed and end the problem.
+                try stage.limitFiles(to: "0")
+                #expect(try stage.run("admin", "kv", "put", "N", "k", "v").status == .exit(1))
             } end: {
                 try $0.limitFiles(to: "unlimited")
             }

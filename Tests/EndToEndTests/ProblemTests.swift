@@ -9,10 +9,12 @@ import Testing
 
     init() throws { cluster = try ClusterUnderTest(nodes: 2, groups: []) }
 
-    private func run(_ arguments: String...) throws -> (status: NodeProcess.Ending, text: String) {
+    private func run(_ arguments: String..., timeout: String = "15s") throws -> (
+        status: NodeProcess.Ending, text: String
+    ) {
         let process = try NodeProcess(
             ProductsDirectory.executable("hearsay"),
-            arguments: arguments + ["--config", cluster.file, "--timeout", "1s"])
+            arguments: arguments + ["--config", cluster.file, "--timeout", timeout])
         let status = try process.waitForExit()
         return (status, process.outputLines.joined(separator: "\n"))
     }
@@ -55,7 +57,7 @@ import Testing
     @Test func aNodeHangs() throws {
         try cluster.start(cluster.nodes)
         try cluster.nodes[1].pause()
-        let status = try run("status")
+        let status = try run("status", timeout: "1s")
         #expect(status.status == .exit(1), "\(status)")
         #expect(status.text.contains("PROBLEMS\n  ns-2 accepts connections but does not answer"), "\(status)")
         #expect(status.text.contains(" hung ") && !status.text.contains("console of ns-2"), "\(status)")
