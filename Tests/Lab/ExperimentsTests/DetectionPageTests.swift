@@ -46,6 +46,15 @@ import Testing
         #expect(picture.curves[1].points[4].rate.text == "40 % (25 to 58)")
     }
 
+    @Test(arguments: [(12, 30), (30, 12)]) func aTimeoutCountsWithItsBetterHeartbeat(worse: Int, better: Int) throws {
+        var records = Self.records
+        for index in records.indices where records[index].timeout == 120 && records[index].heartbeat == worse {
+            records[index].missing = [3]
+        }
+        let point = try #require(DetectionPicture(records).curves[0].points.last)
+        #expect(point.setting.heartbeat == .seconds(better) && point.rate.percent == 20)
+    }
+
     @Test func outagesCoverTheWholeRange() {
         let lengths = (1...30).compactMap { DetectionFault.cutFromAll.outageSeconds(DetectionSetting(), run: $0) }
         #expect(Set(lengths.map { ($0 - 1) / 15 }) == Set(0..<10))

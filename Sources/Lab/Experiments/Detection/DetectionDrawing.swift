@@ -12,8 +12,9 @@ struct DetectionDrawing {
         let meanings = DetectionPicture.outages.map { "\($0.rawValue): \($0.title)" }.joined(separator: "; ")
         return """
             <section id="picture"><h2>Detection time against false removals</h2>
-            <p class="note">Each point is one threshold: the heartbeat timeout in stock and off, with about ten heartbeats per \
-            timeout, and gossip.unreachableAfter in protect and replicate. A false removal is an outage after which the live \
+            <p class="note">Each point is one threshold: the heartbeat timeout in stock and off, and gossip.unreachableAfter in \
+            protect and replicate. A timeout is run with the 30 s heartbeat and with about ten heartbeats per timeout, and \
+            the point shows the one with fewer false removals. A false removal is an outage after which the live \
             broker was missing from any node's routes. Lower and further left is better. Bands and parentheses are 95 % \
             intervals. \(meanings). Outage lengths are uniform and the three kinds count equally; a real network has its own mix.</p>
             \(legend)<div class="panels">\(all)\(kinds)</div>

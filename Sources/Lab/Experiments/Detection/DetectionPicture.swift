@@ -48,14 +48,14 @@ public struct DetectionPicture {
 
     /// In seconds. The default of `gossip.unreachableAfter` and Apache's timeout are among them.
     static let thresholds = [10, 20, 34, 60, 90, 120]
-    /// Brokers send this many heartbeats within a swept timeout, so that one lost heartbeat does not decide.
+    /// With fast heartbeats, brokers send this many within a swept timeout, so that one lost heartbeat does not decide.
     private static let heartbeatsPerTimeout = 10
     /// Outages that the broker survives.
     static let outages: [DetectionFault] = [.cutFromOne, .cutFromAll, .variedPause]
     /// The fault whose detection is timed.
     static let death = DetectionFault.powerLoss
 
-    /// For each detector, its points by threshold.
+    /// For each detector, its points by threshold. Of a threshold's settings, the one with the fewest false removals counts.
     let curves: [(mode: Arm, points: [Point])]
     /// Each detector with its default settings.
     let defaults: [Point]
@@ -64,17 +64,27 @@ public struct DetectionPicture {
         [.stock, .off] + [Arm.protect, .replicate].filter(modes.contains)
     }
 
-    /// The setting with this threshold; without one, the defaults.
-    private static func setting(_ mode: Arm, threshold: Int?, seed: UInt64) -> DetectionSetting {
+    private static func standardSetting(_ mode: Arm, seed: UInt64) -> DetectionSetting {
         var setting = DetectionSetting()
         setting.seed = seed
-        if mode.gossips {
-            setting.unreachableAfter = threshold ?? 34
-        } else if let threshold {
-            setting.timeout = .seconds(threshold)
-            setting.heartbeat = .seconds(threshold / heartbeatsPerTimeout)
-        }
+        if mode.gossips { setting.unreachableAfter = 34 }
         return setting
+    }
+
+    /// The settings with this threshold, the one with less traffic first.
+    ///
+    /// A timeout is tried with the default heartbeat and with a fast one. Neither is always better: a broker with fast
+    /// heartbeats gives up its connection sooner, and `stock` removes a broker whose connection closes.
+    private static func settings(_ mode: Arm, threshold: Int, seed: UInt64) -> [DetectionSetting] {
+        var setting = standardSetting(mode, seed: seed)
+        if mode.gossips {
+            setting.unreachableAfter = threshold
+            return [setting]
+        }
+        setting.timeout = .seconds(threshold)
+        var fast = setting
+        fast.heartbeat = .seconds(threshold / heartbeatsPerTimeout)
+        return setting.heartbeat < setting.timeout ? [setting, fast] : [fast]
     }
 
     /// The runs that the picture needs: for `stock`, `off`, and those of `modes` that exclude brokers.
@@ -82,10 +92,8 @@ public struct DetectionPicture {
     /// - Parameter runs: of each fault, for each point.
     public static func jobs(modes: [Arm], runs: ClosedRange<Int>, seed: UInt64) -> [DetectionJob] {
         detectors(modes).flatMap { mode -> [DetectionJob] in
-            let all: [Int?] = mode.gossips ? thresholds : thresholds + [nil]
-            return all.flatMap { threshold -> [DetectionJob] in
-                let setting = Self.setting(mode, threshold: threshold, seed: seed)
-                return ([death] + outages).flatMap { fault in
+            thresholds.flatMap { settings(mode, threshold: $0, seed: seed) }.flatMap { setting in
+                ([death] + outages).flatMap { fault in
                     runs.map { DetectionJob(fault, in: mode, run: $0, setting: setting) }
                 }
             }
@@ -94,18 +102,22 @@ public struct DetectionPicture {
 
     /// A point needs at least one death and one outage among the records, which must share one seed.
     public init(_ records: [DetectionRecord]) {
-        func point(_ mode: Arm, _ threshold: Int?) -> Point? {
-            let setting = Self.setting(mode, threshold: threshold, seed: records.first?.seed ?? 1)
+        let seed = records.first?.seed ?? 1
+        func point(_ mode: Arm, _ setting: DetectionSetting) -> Point? {
             let own = records.filter { $0.mode == mode && DetectionJob($0).setting == setting }
             let served = Distribution(own.filter { $0.fault == Self.death }.flatMap(\.served))
             let outages = own.filter { Self.outages.contains($0.fault) }
             guard !outages.isEmpty, let median = served.median, let worst = served.worst else { return nil }
             return Point(mode: mode, setting: setting, detection: (median, worst), outages: outages)
         }
+        func best(_ mode: Arm, _ threshold: Int) -> Point? {
+            Self.settings(mode, threshold: threshold, seed: seed).compactMap { point(mode, $0) }
+                .min { $0.rate.percent < $1.rate.percent }
+        }
         let modes = Self.detectors(Arm.allCases)
-        let all = modes.map { mode in (mode: mode, points: Self.thresholds.compactMap { point(mode, $0) }) }
+        let all = modes.map { mode in (mode: mode, points: Self.thresholds.compactMap { best(mode, $0) }) }
         curves = all.filter { !$0.points.isEmpty }
-        defaults = modes.compactMap { point($0, nil) }
+        defaults = modes.compactMap { point($0, Self.standardSetting($0, seed: seed)) }
     }
 
     /// The shortest median detection time with which a curve stays within a false-removal rate, interpolated between its points.
