@@ -20,7 +20,7 @@ struct ExperimentTable {
 
     private static func figures(_ result: ExperimentResult) -> TextTable {
         var table = TextTable([.left("")] + result.arms.map { .right($0.arm.rawValue) })
-        for figure in Figure.allCases where isShown(figure, in: result.arms) {
+        for figure in Figure.allCases where isShown(figure, in: result) {
             table.add([figure.title] + result.arms.map { figure.text($0.figures[figure]) })
         }
         return table
@@ -32,7 +32,7 @@ struct ExperimentTable {
             .left("\(result.runs.count) RUNS"), .left("ARM"), .right("MEDIAN"), .right("P5"), .right("P95"),
             .right("WORST"),
         ])
-        for figure in Figure.allCases where isShown(figure, in: result.arms) {
+        for figure in Figure.allCases where isShown(figure, in: result) {
             for (place, arm) in result.arms.enumerated() {
                 let runs = result.distribution(of: figure, in: arm.arm)
                 let shares = [0.5, 0.05, 0.95, 1].map { figure.text(runs.quantile($0)) }
@@ -62,8 +62,10 @@ struct ExperimentTable {
     }
 
     /// Whether a line of it says anything: that nobody ever noticed or agreed does.
-    private static func isShown(_ figure: Figure, in arms: [ArmResult]) -> Bool {
-        figure == .timeToNotice || figure == .timeToConverge || arms.contains { $0.figures[figure] != nil }
+    private static func isShown(_ figure: Figure, in result: ExperimentResult) -> Bool {
+        guard result.scenario.reasonNotMeasured(figure) == nil else { return false }
+        return figure == .timeToNotice || figure == .timeToConverge
+            || result.arms.contains { $0.figures[figure] != nil }
     }
 }
 

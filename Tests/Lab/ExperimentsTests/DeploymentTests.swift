@@ -93,6 +93,38 @@ import Testing
         #expect(clients[.brokerMissing] == nil && clients[.sendsRetried] == all[1][.sendsRetried])
     }
 
+    private func figures(_ more: String, _ arm: Arm = .off) throws -> [Figure: Double] {
+        let run = try Simulated(try read(more), arm)
+        return ArmFigures.compute(run.history, of: run.scenario, arm: arm)
+    }
+
+    @Test(arguments: [true, false]) func onlyARunningClientMakesABrokerReachable(isRunning: Bool) throws {
+        let cut = "{at: 5s, for: 30s, cut: a <-> nodes and producer-1 and producer-2}"
+        let missing = try #require(
+            try figures("faults: [\(isRunning ? "" : "{at: 1s, kill: m2}, ")\(cut)]")[.brokerMissing])
+        #expect(isRunning ? missing > 20 : missing < 5)
+    }
+
+    @Test func aWipedGroupDoesNotCountAsDrained() throws {
+        let wipes = "faults: [{at: 5s, wipeWritePermission: a}, {at: 5s, wipeWritePermission: b}]"
+        let values = try figures("probes: {drainAfter: 8s}\n" + wipes)
+        #expect(values[.wrongAnswers] == 0 && values[.routeLacking] == 0, "\(values)")
+    }
+
+    @Test func aTimeThatWasNotMeasuredIsNotReportedAsNever() throws {
+        func result(_ more: String) throws -> ExperimentResult {
+            ExperimentResult(
+                scenario: try read(more), driver: .simulated, seed: 1, startedAt: "", environment: [],
+                arms: [ArmResult(arm: .off, history: [], figures: try figures(more))], verdicts: [])
+        }
+        let (whole, client) = (
+            try result("answer: [timeToNotice]"), try result("answer: [timeToNotice]\nmeasure: producer-1")
+        )
+        #expect(ExperimentAnswer(whole).sentences[0].hasSuffix("that never happened."))
+        #expect(ExperimentAnswer(client).figures == [.sendsRetried])
+        #expect(!ResultComparison(whole, client).rows.contains { $0.figure == .timeToConverge })
+    }
+
     @Test func aDeploymentReadsBackFromItsResult() throws {
         let directory = TemporaryDirectory()
         let result = ExperimentResult(
@@ -112,6 +144,9 @@ import Testing
         ("heartbeat: 6s", "heartbeat: 12s", "12s must be shorter than timings.expiry"),
         ("count: 2", "count: 32", "has 33 clients; the limit is 32"),
         ("nodes: 2", "nodes: 2\nmeasure: brokers", "measure: must include a node or a client"),
+        ("nodes: 2", "nodes: 2\nmeasure: producer-1\nchecks: [{brokerMissing: at least 1}]", "needs a node"),
+        ("nodes: 2", "nodes: 2\nmeasure: ns-1\nchecks: [{routeLacking: at least 1}]", "has no clients"),
+        ("nodes: 2", "nodes: 2\nmeasure: ns-1\nchecks: [{sendTimeLost: 0}]", "has no clients.producers"),
         (", west: [m2, producer-2]}", "}\nfaults: [{at: 1s, partition: sites}]", "needs two or more sites"),
     ])
     func mistakesAreReported(old: String, new: String, message: String) {

@@ -7,6 +7,7 @@ struct GroundTruth {
     let observation: Double
     private(set) var nodes: [HistoryEvent.ProcessState]
     private(set) var brokers: [HistoryEvent.ProcessState]
+    private var clients: [HistoryEvent.ProcessState]
     /// When each broker's process took its present state.
     private(set) var brokerSince: [Double]
     /// Links of cuts that go on; several cuts may share one.
@@ -17,6 +18,7 @@ struct GroundTruth {
         observation = scenario.timings.scan.inSeconds / 4
         nodes = Array(repeating: .up, count: scenario.nodes.count)
         brokers = Array(repeating: .up, count: scenario.replicas.count)
+        clients = Array(repeating: .up, count: scenario.clients.count)
         brokerSince = Array(repeating: -.infinity, count: scenario.replicas.count)
     }
 
@@ -24,6 +26,7 @@ struct GroundTruth {
     mutating func take(_ event: HistoryEvent) -> Bool {
         switch event.kind {
         case .process(.node(let node), let state): nodes[node] = state
+        case .process(.client(let client), let state): clients[client] = state
         case .process(.broker(let broker), let state):
             if brokers[broker] != state { brokerSince[broker] = event.time }
             brokers[broker] = state
@@ -50,12 +53,12 @@ struct GroundTruth {
     /// Whether the broker lives at that time.
     func isLiving(_ broker: Int, at time: Double) -> Bool { livingSince(broker).map { $0 <= time } ?? false }
 
-    /// Whether a running node or a client can reach the broker. A scenario without clients cuts no client's link.
+    /// Whether a running node or a running client can reach the broker. A scenario without clients cuts no client's link.
     func isReachable(_ broker: Int) -> Bool {
         isHeard(broker) || scenario.clients.isEmpty
             || scenario.clients.indices.contains { client in
                 let link = Link(from: .client(client), to: .broker(broker))
-                return cuts[link, default: 0] <= 0 && cuts[link.reversed, default: 0] <= 0
+                return clients[client] == .up && cuts[link, default: 0] <= 0 && cuts[link.reversed, default: 0] <= 0
             }
     }
 

@@ -22,13 +22,14 @@ public struct ExperimentAnswer {
             let values = groups.filter { $0.text != figure.text(nil) }.map { "\($0.text) in \(names($0.arms))" }
             let never = groups.first { $0.text == figure.text(nil) }.map { "that never happened in \(names($0.arms))" }
             let basis = result.runs.count > 1 ? " (median of \(result.runs.count) runs)" : ""
-            let clauses = (values.isEmpty ? ["not measured"] : values) + (never.map { [$0] } ?? [])
+            let clauses = values.isEmpty ? ["unbounded: that never happened"] : values + (never.map { [$0] } ?? [])
             return "\(figure.subject)\(basis) was \(clauses.joined(separator: "; "))."
         }
     }
 
     /// Arms with the same displayed median, in the order of the arms. Arms to which the figure does not apply are left out.
     private static func groups(of figure: Figure, in result: ExperimentResult) -> [(text: String, arms: [Arm])] {
+        guard result.scenario.reasonNotMeasured(figure) == nil else { return [] }
         var groups: [(text: String, arms: [Arm])] = []
         for arm in result.arms.map(\.arm) {
             let median = result.distribution(of: figure, in: arm).median

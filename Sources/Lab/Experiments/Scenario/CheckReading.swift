@@ -57,7 +57,10 @@ struct CheckReading {
     /// Those given, or all that have the figure.
     private func arms(of entry: MappingReader<CheckKey>, _ figure: Figure) -> [Arm]? {
         let able = scenario.arms.filter { $0.gossips || !(figure.needsGossip || figure == .timeToNotice) }
-        if needsClients(figure, entry) { return nil }
+        if let reason = scenario.reasonNotMeasured(figure) {
+            entry.report(CheckKey(figure), reason)
+            return nil
+        }
         guard entry.isGiven(.arms) else {
             if able.isEmpty {
                 entry.report(CheckKey(figure), "needs gossip, but no arm of this file uses gossip")
@@ -73,25 +76,6 @@ struct CheckReading {
             }
         }
         return given.isEmpty ? nil : given
-    }
-
-    /// Whether clients are missing that the figure is about; it is reported.
-    private func needsClients(_ figure: Figure, _ entry: MappingReader<CheckKey>) -> Bool {
-        let clients = scenario.clients.indices.filter { scenario.measures(.client($0)) }.map { scenario.clients[$0] }
-        let producers = clients.count { $0.isProducer }
-        let missing: String? =
-            switch figure {
-            case .wrongAnswers, .unanswered: clients.isEmpty ? "clients" : nil
-            case .sendsFailed, .sendFailureRate, .sendsRetried, .sendLatencyMedian, .sendLatencyP99, .longestSendOutage:
-                producers == 0 ? "clients.producers" : nil
-            case .unread:
-                !scenario.clients.contains(where: \.isProducer) || producers == clients.count
-                    ? "clients.producers and clients.consumers" : nil
-            default: nil
-            }
-        let scope = scenario.measured == nil ? "this file" : "the part named by measure"
-        if let missing { entry.report(CheckKey(figure), "needs clients, but \(scope) has no \(missing)") }
-        return missing != nil
     }
 
     /// `median`, `p95`.

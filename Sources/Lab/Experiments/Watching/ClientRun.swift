@@ -114,8 +114,8 @@ public final class ClientRun {
             onEvent(.asks(client: client, node: node))
         }
         // A group that the nodes have drained is of no use to a producer, so it counts as missing from its route.
-        let outcome = replicas.outcome(
-            plan.isProducer && scenario.drainAfter != nil ? answer.map(\.writablePart) : answer)
+        let isDrainable = plan.isProducer && scenario.drainAfter != nil
+        let outcome = replicas.outcome(isDrainable ? answer.map { $0.withoutDrainedGroups(of: scenario) } : answer)
         if case .brokers(let brokers) = outcome, !brokers.isEmpty { hasRoute = true }
         switch answer {
         case .success: producer?.refusal = nil
@@ -212,10 +212,12 @@ struct ReplicaNames {
 }
 
 extension TopicRouteData {
-    fileprivate var writablePart: TopicRouteData {
-        let writable = Set(queueDatas.filter { $0.perm & PermissionBits.write != 0 }.map(\.brokerName))
+    /// Removes the groups without write permission, except those whose permission a fault of the scenario wipes.
+    fileprivate func withoutDrainedGroups(of scenario: Scenario) -> TopicRouteData {
+        var kept = Set(queueDatas.filter { $0.perm & PermissionBits.write != 0 }.map(\.brokerName))
+        for case .wipeWritePermission(let group, _) in scenario.faults.map(\.fault) { kept.insert(group) }
         var route = self
-        route.brokerDatas.removeAll { !writable.contains($0.brokerName) }
+        route.brokerDatas.removeAll { !kept.contains($0.brokerName) }
         return route
     }
 }

@@ -72,7 +72,11 @@ public struct ResultComparison: Sendable {
         let pairs = first.arms.compactMap { one in
             second.arms.first { $0.arm == one.arm }.map { (one, $0) }
         }
-        rows = Figure.allCases.flatMap { figure in
+        // Without this filter, a time that one side did not measure would read "never".
+        let figures = Figure.allCases.filter { figure in
+            !figure.awaitsEvent || [first, second].allSatisfy { $0.scenario.reasonNotMeasured(figure) == nil }
+        }
+        rows = figures.flatMap { figure in
             pairs.compactMap { one, other -> Row? in
                 Row(
                     figure, one.arm, first.distribution(of: figure, in: one.arm),
