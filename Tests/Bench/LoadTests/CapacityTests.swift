@@ -1,4 +1,5 @@
 import Basics
+import Glibc
 import TestSupport
 import Testing
 
@@ -54,6 +55,7 @@ struct CapacityTests {
         var latency: Int64 = 1
         var delay: Int64 = 0
         var generatorTime: Int64 = 400
+        var generatorWait: Int64 = 0
 
         var verdict: CapacityTrial {
             var (heartbeats, lookups) = (Interval(), Interval())
@@ -64,6 +66,7 @@ struct CapacityTests {
             var outcome = RunOutcome(
                 intervals: [[heartbeats], [lookups]], lengths: [1_000_000_000], usages: [nil, nil])
             outcome.generatorTimes = [generatorTime * 1_000_000]
+            outcome.generatorWait = generatorWait * 1_000_000
             outcome.complaints = [LoadError(.wrongAnswer, "code 2 instead of code 0")]
             return CapacityTrial(outcome, bound: .milliseconds(10), generators: 1)
         }
@@ -74,6 +77,7 @@ struct CapacityTests {
         (Trial(answered: 980, latency: 9, delay: 8, generatorTime: 1_000), nil, false),
         (Trial(answered: 979), "only 979 of 1,000 heartbeats were answered in time", false),
         (Trial(answered: 500, generatorTime: 950), "only 500 of 1,000 heartbeats were answered in time", true),
+        (Trial(answered: 500, generatorWait: 550), "only 500 of 1,000 heartbeats were answered in time", true),
         (Trial(latency: 11, delay: 4), "lookup p99 was 11.0 ms", false),
         (Trial(latency: 11, delay: 6), "lookup p99 was 11.0 ms", true),
         (Trial(wrong: 3, delay: 6), "3 responses were wrong: code 2 instead of code 0", false),
@@ -118,6 +122,64 @@ struct CapacityTests {
                 == "B carries 4.00 times as many brokers as A (3.00 to 5.00 in 3 pairs of runs).")
         #expect(none.sentence.hasPrefix("ns did not carry 1,000 brokers") && none.sentence.contains("2 of 3 runs"))
         #expect(CapacityResult.ratio(of: first, to: none).hasPrefix("There is no ratio"))
+    }
+
+    @Test func aComparisonKeepsTheNotes() {
+        var report = Report(server: "ns", command: [])
+        report.figures = [result([5_000], failed: Trial(latency: 12, delay: 9)).figure]
+        #expect(report.compared(with: report).count { $0.contains("The load generator was the limit") } == 2)
+    }
+
+    // MARK: A real node
+
+    private func smallCapacity() -> Capacity {
+        var capacity = Capacity(WorkloadSettings(fleet: Fleet(brokers: 4, topics: 3)))
+        (capacity.bound, capacity.runs, capacity.length, capacity.warmUp) = (.seconds(60), 3, .milliseconds(30), .zero)
+        return capacity
+    }
+
+    /// The descriptors of this process that are connected to a port.
+    private func connections(to port: UInt16) -> [Int32] {
+        (0..<1_024).filter { descriptor in
+            var (peer, length) = (sockaddr_in(), socklen_t(MemoryLayout<sockaddr_in>.size))
+            let status = withUnsafeMutablePointer(to: &peer) {
+                $0.withMemoryRebound(to: sockaddr.self, capacity: 1) { getpeername(descriptor, $0, &length) }
+            }
+            return status == 0 && peer.sin_family == AF_INET && UInt16(bigEndian: peer.sin_port) == port
+        }
+    }
+
+    @Test func aClosedConnectionDoesNotFailTheLaterRuns() throws {
+        let server = try ServerUnderTest.node(Program(ProductsDirectory.executable("hearsay")))
+        defer { server.stop() }
+        let found = try smallCapacity().measure([server]) { line in
+            // The lookups have the last connections.
+            guard line.hasPrefix("run 1 ") else { return }
+            for descriptor in connections(to: server.address.port).suffix(7) { shutdown(descriptor, Int32(SHUT_RDWR)) }
+        }[0]
+        #expect(found.brokers.lowest >= 4)
+        #expect(found.notes.contains { $0.hasPrefix("The benchmark reconnected once") }, "\(found.notes)")
+    }
+
+    @Test(arguments: ["capacity", "run", "pair"]) func aRunningNodeReportsNoCrashAfterwards(command: String) throws {
+        let hearsay = ProductsDirectory.executable("hearsay")
+        let node = try ServerUnderTest.node(Program(hearsay))
+        defer { node.stop() }
+        let server = try ServerUnderTest.running(at: "\(node.address)", process: nil)
+        var settings = WorkloadSettings(fleet: Fleet(brokers: 4, topics: 3))
+        settings.bystanders = Fleet(brokers: 2, topics: 2, label: "other")
+        let (plan, length) = (Workload.heartbeat.plan(settings), Duration.milliseconds(30))
+        switch command {
+        case "capacity": _ = try smallCapacity().measure([server]) { _ in }
+        case "run":
+            let phases = Phases(warmUp: .zero, repetitions: 1, length: length)
+            _ = try Session(server: server, phases: phases).measure(plan, .closed(depth: 1))
+        default: _ = try Alternation(rounds: 2, length: length).run([Arm("node", server, plan)])
+        }
+        let status = try NodeProcess(hearsay, arguments: ["status", "-n", "\(node.address)"])
+        _ = try status.waitForExit()
+        let text = status.outputLines.joined(separator: "\n")
+        #expect(text.contains("0 brokers") && !text.contains("disappeared"), "\(text)")
     }
 
     // MARK: The command

@@ -62,8 +62,8 @@ struct LoadSocketTests {
     func moments(form: HeaderForm, style: BrokerStyle) throws {
         var settings = WorkloadSettings(fleet: Fleet(brokers: 1, topics: 3))
         (settings.fleet.header, settings.fleet.style) = (form, style)
-        let book = Workload.heartbeat.plan(settings).book
-        let request = RequestBook.RequestID(book.entries.count - 1)
+        let plan = Workload.heartbeat.plan(settings)
+        let (book, request) = (plan.book, plan.traffics[0].lanes[0][0])
         var gather = GatherBuffer()
         var (moment, bodies) = (Int64(1_800_000_000_000), Set<[UInt8]>())
         for number in 0..<20 {

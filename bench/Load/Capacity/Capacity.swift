@@ -41,18 +41,22 @@ public struct Capacity {
         for server in servers { crews.append(try Crew(plan, to: server, size: generators, pinning: pinning)) }
         var results = servers.map { CapacityResult(server: $0.label, fleet: settings.fleet, bound: bound) }
         if warmUp > .zero {
-            let warmUps = try warm(crews)
+            let warmUps = try warm(&crews)
             for index in results.indices { results[index].wasStillWarming = !warmUps[index].isSteady }
             let seconds = warmUp / .seconds(1) * Double(warmUps[0].rates.count) / Double(WarmUp.minimumSlices)
             progress("warm-up: \(seconds.short) s")
         }
         for run in 0..<runs {
             for index in run % 2 == 0 ? Array(crews.indices) : crews.indices.reversed() {
-                results[index].runs.append(try search(crews[index]))
+                results[index].runs.append(try search(&crews[index]))
                 results[index].residentBytes = servers[index].usage()?.residentBytes
             }
             let counts = results.map { $0.runs[run].brokers.grouped }.joined(separator: " and ")
             progress("run \(run + 1) of \(runs): \(counts) brokers")
+        }
+        for (index, server) in servers.enumerated() {
+            results[index].reconnections = crews[index].reconnections
+            withExtendedLifetime(crews) { server.unregisterBrokers(of: plan) }
         }
         return results
     }
@@ -67,29 +71,31 @@ public struct Capacity {
     }
 
     /// All servers stay under load until all are warm, because the brokers of an idle server would expire.
-    private func warm(_ crews: [Crew]) throws(LoadError) -> [WarmUp] {
+    private func warm(_ crews: inout [Crew]) throws(LoadError) -> [WarmUp] {
         var warmUps = crews.map { _ in WarmUp() }
         for _ in 0..<WarmUp.maximumSlices where !warmUps.allSatisfy(\.isSteady) {
-            for (index, crew) in crews.enumerated() {
-                warmUps[index].rates.append(try throughput(crew, for: warmUp / WarmUp.minimumSlices))
+            for index in crews.indices {
+                warmUps[index].rates.append(try throughput(&crews[index], for: warmUp / WarmUp.minimumSlices))
             }
         }
         return warmUps
     }
 
     /// Heartbeats per second in a closed loop. Every broker sends at least one.
-    private func throughput(_ crew: Crew, for length: Duration) throws(LoadError) -> Double {
+    private func throughput(_ crew: inout Crew, for length: Duration) throws(LoadError) -> Double {
         let outcome = try crew.run(.closed(depth: 1), warmUp: .zero, length: length)
+        try crew.reconnect(after: outcome)
         return Double(outcome.intervals[0][0].answered) / (Double(outcome.lengths[0]) / 1e9)
     }
 
-    private func search(_ crew: Crew) throws(LoadError) -> CapacityResult.Run {
-        let estimate = try throughput(crew, for: length / 3) * Double(Self.period)
+    private func search(_ crew: inout Crew) throws(LoadError) -> CapacityResult.Run {
+        let estimate = try throughput(&crew, for: length / 3) * Double(Self.period)
         var search = BrokerSearch(estimate: estimate, minimum: settings.fleet.brokers)
         var run = CapacityResult.Run()
         while let brokers = search.next {
             let rate = Double(brokers) / Double(Self.period)
             let outcome = try crew.run(.open(perSecond: rate), warmUp: length / 10, length: length)
+            try crew.reconnect(after: outcome)
             let trial = CapacityTrial(outcome, bound: bound, generators: min(generators, settings.fleet.brokers))
             if trial.failure == nil { run.passed = trial } else { run.failed = trial }
             search.record(hasPassed: trial.failure == nil)

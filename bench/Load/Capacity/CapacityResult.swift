@@ -18,6 +18,8 @@ public struct CapacityResult {
     let bound: Duration
     var runs: [Run] = []
     var wasStillWarming = false
+    /// How often the server closed a connection that was in use.
+    var reconnections = 0
     var residentBytes: Int?
 
     /// The number of brokers in each run.
@@ -52,10 +54,14 @@ public struct CapacityResult {
         }
         if generatorLimitedRuns > 0 {
             notes.append(
-                "The load generator was the limit in \(generatorLimitedRuns) of \(runCount): it was fully busy or sent "
+                "The load generator was the limit in \(generatorLimitedRuns) of \(runCount): it lacked CPU time or sent "
                     + "late. The server may carry more. Use idle cores (--pin), more --generators, or another host.")
         } else if !isFound {
             notes.append("Try fewer --brokers or a higher --bound.")
+        }
+        if reconnections > 0 {
+            let times = reconnections == 1 ? "once" : "\(reconnections) times"
+            notes.append("The benchmark reconnected \(times) after a connection closed. That can lower the result.")
         }
         if wasStillWarming { notes.append("The server was still getting faster. Use a longer --warm-up.") }
         let serverTime = Spread(runs.compactMap { $0.passed?.serverMicroseconds })

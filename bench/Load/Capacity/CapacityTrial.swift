@@ -11,7 +11,7 @@ struct CapacityTrial {
     /// The same for the generator.
     var generatorMicroseconds: Double?
 
-    /// A generator that uses more than this share of its threads' time has no reserve.
+    /// A generator that runs or waits for a core for more than this share of its threads' time has no reserve.
     private static let busyShare = 0.9
 }
 
@@ -34,7 +34,8 @@ extension CapacityTrial {
             failure = "lookup p99 was \((Double(p99) / 1e6).short) ms"
         }
         let generatorTime = Double(outcome.generatorTimes[0])
-        let isBusy = generatorTime > Double(outcome.lengths[0]) * Double(generators) * Self.busyShare
+        let demand = generatorTime + Double(outcome.generatorWait)
+        let isBusy = demand > Double(outcome.lengths[0]) * Double(generators) * Self.busyShare
         let delay = max(heartbeats.sendDelays.quantile(0.99), lookups.sendDelays.quantile(0.99))
         isGeneratorLimited = failure != nil && wrong == 0 && (isBusy || delay > bound.wholeNanoseconds / 2)
         guard heartbeats.answered > 0 else { return }

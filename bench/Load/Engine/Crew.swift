@@ -40,12 +40,16 @@ struct Crew {
         }
     }
 
+    private let plan: Plan
     private let server: ServerUnderTest
+    private let pinning: Pinning?
     private var members: [Member] = []
+    /// How often `reconnect(after:)` has replaced the connections.
+    private(set) var reconnections = 0
 
     /// So many generators, but no more than connections; pinned, they take the load's core and those after it.
     init(_ plan: Plan, to server: ServerUnderTest, size: Int, pinning: Pinning?) throws(LoadError) {
-        self.server = server
+        (self.plan, self.server, self.pinning) = (plan, server, pinning)
         let lanes = plan.traffics[0].lanes
         for number in 0..<min(size, lanes.count) {
             var part = number == 0 ? plan : Plan(plan.name, book: plan.book, traffics: [plan.traffics[0]])
@@ -55,6 +59,16 @@ struct Crew {
             let share = Double(part.traffics[0].lanes.count) / Double(lanes.count)
             members.append(try Member(part, to: server.address, share: share, core: pinning.map { $0.load + number }))
         }
+    }
+
+    /// Replaces all connections if a run lost requests on a closed one, because every later run would lose requests too.
+    mutating func reconnect(after outcome: RunOutcome) throws(LoadError) {
+        guard outcome.closedConnections > 0, outcome.intervals.joined().contains(where: { $0.wrong > 0 }) else {
+            return
+        }
+        let count = reconnections + 1
+        self = try Crew(plan, to: server, size: members.count, pinning: pinning)
+        reconnections = count
     }
 
     /// One repetition, which begins when nothing of the one before is left.

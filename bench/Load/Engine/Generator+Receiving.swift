@@ -120,7 +120,8 @@ extension Generator {
         case .changed(let changed) where header.code == 0: words += " without the field changed=\(changed)"
         case .body, .changed: words += " instead of code 0"
         }
-        count(.wrongAnswer, words, traffic: request.traffic, at: now)
+        // A wrong response that arrives after the last repetition still counts.
+        count(.wrongAnswer, words, traffic: request.traffic, at: repetition(at: now) == nil ? request.intended : now)
     }
 
     /// A connection is gone; what was on its way counts as wrong.

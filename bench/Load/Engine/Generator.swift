@@ -188,18 +188,19 @@ public struct Generator: ~Copyable {
         isSending = true
         beginClosedLanes()
         var (boundary, reached, before) = (measuring.begin, 0, start)
-        var cpuBefore: Int64 = 0
+        var (cpuBefore, waitBefore): (Int64, Int64) = (0, 0)
 
         while true {
             let now = monotonicTime()
             if now >= boundary || (endsWhenDone && unfinishedLanes == 0 && reached > 0) {
                 outcome.usages.append(usage())
-                let cpu = threadTime()
+                let (cpu, wait) = (threadTime(), threadWaitTime())
                 if reached > 0 {
                     outcome.lengths.append(now - before)
                     outcome.generatorTimes.append(cpu - cpuBefore)
+                    outcome.generatorWait += wait - waitBefore
                 }
-                cpuBefore = cpu
+                (cpuBefore, waitBefore) = (cpu, wait)
                 if reached == phases.repetitions {
                     if now >= boundary { issueRest(until: boundary - 1) }
                     break

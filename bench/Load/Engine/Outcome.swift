@@ -28,6 +28,8 @@ public struct RunOutcome {
     public var usages: [ServerUsage?]
     /// The generator's own CPU time in each repetition, in nanoseconds.
     var generatorTimes: [Int64] = []
+    /// How long the generator waited for a core in all repetitions, in nanoseconds.
+    var generatorWait: Int64 = 0
     /// Connections that the server closed.
     public var closedConnections = 0
     /// The first few wrong answers and closed connections.
@@ -67,6 +69,7 @@ public struct RunOutcome {
             intervals[0][repetition] = sum
             generatorTimes[repetition] += other.generatorTimes[repetition]
         }
+        generatorWait += other.generatorWait
         closedConnections += other.closedConnections
         complaints += other.complaints
         isOverloaded = isOverloaded || other.isOverloaded

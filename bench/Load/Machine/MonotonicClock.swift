@@ -15,3 +15,9 @@ func threadTime() -> Int64 {
     clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
     return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
 }
+
+/// Nanoseconds for which the calling thread was ready to run but had no core; 0 if the kernel does not count them.
+func threadWaitTime() -> Int64 {
+    let fields = TextFile.read("/proc/thread-self/schedstat", limit: 100).split(separator: " ")
+    return fields.count > 1 ? Int64(fields[1]) ?? 0 : 0
+}

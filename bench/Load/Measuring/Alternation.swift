@@ -39,6 +39,8 @@ public struct Alternation {
             for index in round % 2 == 0 ? Array(arms.indices) : arms.indices.reversed() {
                 var generator = try Generator(arms[index].plan, to: arms[index].server.address)
                 results[index].add(try generator.run(phases, usage: arms[index].server.usage))
+                arms[index].server.unregisterBrokers(of: arms[index].plan)
+                _ = consume generator
             }
         }
         return results

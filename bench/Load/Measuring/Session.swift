@@ -68,7 +68,7 @@ public struct Session {
             result.finish(capacity: known, ceiling: ceiling)
             try take(result)
         }
-        withExtendedLifetime(crew) {}
+        withExtendedLifetime(crew) { server.unregisterBrokers(of: plan) }
     }
 
     /// Sent and not counted before a repetition of a server that is warm.

@@ -67,6 +67,7 @@ extension Report {
             }
             lines.append("\(figure.name)")
             lines.append(Comparison.line(figure.unit, figure.value, second.value))
+            lines += [("A", figure.detail), ("B", second.detail)].filter { !$0.1.isEmpty }.map { "    \($0): \($1)" }
         }
         lines += other.figures.filter { new in !figures.contains { $0.name == new.name } }.map {
             "\($0.name): only in B"

@@ -56,6 +56,14 @@ struct PlanBuilder {
         }
     }
 
+    /// One request for each broker of the fleet and each bystander.
+    mutating func unregistrations() -> [RequestBook.RequestID] {
+        let own = (0..<fleet.brokers).map { unregistration(of: $0) }
+        guard let bystanders = settings.bystanders else { return own }
+        var others = PlanBuilder(WorkloadSettings(fleet: bystanders), book: book)
+        return own + others.unregistrations()
+    }
+
     /// What makes an unknown broker known: a server refuses exactly one topic from it (protocol.md 2.5), so that one comes
     /// after none.
     mutating func firstRegistrations(of broker: Int) -> [RequestBook.RequestID] {

@@ -78,6 +78,7 @@ extension Workload {
         if self != .churn { builder.registerFleet() }
         var plan = Plan(title(settings), book: builder.book, preparation: builder.preparation)
         plan.traffics = [Traffic(rawValue, lanes: lanes(&builder), pacing: .closed(depth: 1))]
+        plan.unregistrations = builder.unregistrations()
         plan.spins = self != .heartbeat
         var beside = settings.beside
         if self == .fleet {
@@ -92,6 +93,7 @@ extension Workload {
                 senders = PlanBuilder(own, book: builder.book)
                 if other.workload != .churn { senders.registerFleet() }
                 plan.preparation += senders.preparation
+                plan.unregistrations += senders.unregistrations()
             }
             plan.traffics.append(
                 Traffic(

@@ -112,6 +112,16 @@ public final class ServerUnderTest {
     /// What the server has used so far.
     public func usage() -> ServerUsage? { process.flatMap(ServerUsage.read) }
 
+    /// Unregisters the plan's brokers from a server that keeps running after the benchmark. Call it before their connections
+    /// close: otherwise a Hearsay node reports them as crashed for an hour.
+    func unregisterBrokers(of plan: Plan) {
+        guard children.isEmpty, !plan.unregistrations.isEmpty else { return }
+        let cleanup = Plan(plan.name, book: plan.book, preparation: [plan.unregistrations])
+        // The measurement is valid even if this fails.
+        guard var generator = try? Generator(cleanup, to: address) else { return }
+        try? generator.getReady()
+    }
+
     /// Ends what was started here, waits for it, and removes what it wrote.
     public func stop() {
         Self.end(children)
