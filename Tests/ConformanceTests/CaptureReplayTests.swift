@@ -104,7 +104,11 @@ private struct Replay {
                 let connection = try #require(connections[event.connection])
                 try connection.send(request.bytes)
                 history.append(request)
-                if let flag = request.flag, flag & 3 != 0 { continue }
+                if let flag = request.flag, flag & 3 != 0 {
+                    // This frame has no response. Without a round trip, the node may read another connection first.
+                    try connection.call(206).expectOK()
+                    continue
+                }
                 let answer = try connection.receiveFrame()
                 let captured = capturedAnswer(after: index, to: request, event)
                 try compare(request, answer, captured: captured, event.line)
