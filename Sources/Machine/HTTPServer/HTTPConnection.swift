@@ -102,7 +102,8 @@ final class HTTPConnection: StreamHandler {
         self.request = request
         hasPart = false
         phase = .answering
-        guard server.admits(stream.remoteAddress.host) else {
+        let isHealthCheck = server.handler?.isHealthCheck(request) == true
+        guard isHealthCheck || server.admits(stream.remoteAddress.host) else {
             var response = HTTPResponse(.tooManyRequests, text: "429 Too Many Requests: retry in one second")
             response.fields = [("Retry-After", "1")]
             self.request?.keepsAlive = false
@@ -112,7 +113,7 @@ final class HTTPConnection: StreamHandler {
         else {
             return answer(HTTPResponse(.misdirected, text: Self.misdirection))
         }
-        guard server.mayAnswer else {
+        guard isHealthCheck || server.mayAnswer else {
             self.request?.keepsAlive = false
             return answer(HTTPResponse(.serviceUnavailable, text: "503 Service Unavailable: too many unread responses"))
         }

@@ -15,11 +15,18 @@ public protocol HTTPHandler: AnyObject {
     /// Whether a request is answered under whatever name it came (`HTTPHosts`): when the answer is no secret, and programs
     /// ask for it under names that nobody here knows. By default no.
     func answersAnyHost(_ request: HTTPRequest) -> Bool
+
+    /// Whether a request is a health check. It is exempt from the rate limit and from the limit on unread responses, so that
+    /// other clients cannot make it fail. Its response must be small and cheap. Default: false.
+    func isHealthCheck(_ request: HTTPRequest) -> Bool
 }
 
 extension HTTPHandler {
     /// No.
     public func answersAnyHost(_ request: HTTPRequest) -> Bool { false }
+
+    /// False.
+    public func isHealthCheck(_ request: HTTPRequest) -> Bool { false }
 }
 
 /// What a server did since it started.

@@ -153,6 +153,15 @@ import Testing
         try expectServing(server)
     }
 
+    @Test func healthChecksPassWhileOthersDoNotRead() throws {
+        let server = try ServerUnderTest { $0.unsentBytes = 1 << 20 }
+        let stalled = try RawConnection(port: server.port)
+        try stalled.send("GET /size/32000000 HTTP/1.1\r\nHost: a\r\n\r\n")
+        #expect(try poll { try RawConnection.get("/hello", port: server.port).status == 503 })
+        #expect(try RawConnection.get("/hello/health", port: server.port).status == 200)
+        stalled.close()
+    }
+
     /// A reader of events that stops reading is dropped; the others go on.
     @Test func slowEventReader() throws {
         let server = try ServerUnderTest()

@@ -99,6 +99,8 @@ final class TestSite: HTTPHandler {
         }
     }
 
+    func isHealthCheck(_ request: HTTPRequest) -> Bool { request.path == ["hello", "health"] }
+
     /// An event of 8 KiB each millisecond while somebody listens.
     private func tick() {
         guard !streams.isEmpty else { return }

@@ -31,6 +31,19 @@ import Testing
         }
     }
 
+    /// A failed liveness probe restarts the node, and the kubelet can share its address with other HTTP clients.
+    @Test func healthChecksPassWhileTheirHostIsRateLimited() throws {
+        let node = try NodeUnderTest {
+            $0.http?.server.requestsPerSecond = 1
+            $0.http?.server.requestBurst = 1
+        }
+        func status(_ path: String) throws -> Int { try RawConnection(port: node.httpPort).get(path).status }
+        for path in ["/livez", "/healthz", "/readyz"] {
+            #expect(try poll { try status("/api") == 429 })
+            #expect(try status(path) == 200, "\(path)")
+        }
+    }
+
     /// Who is given a page shows it and tells it all that it needs; who is given none shows what else there is.
     @Test func showsThePageItIsGiven() throws {
         let bare = try NodeUnderTest()

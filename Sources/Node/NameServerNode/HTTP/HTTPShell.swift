@@ -78,9 +78,11 @@ final class HTTPShell: HTTPHandler {
 
     /// Load balancers ask for health, and RocketMQ's clients for the address list, under names of their own: by default
     /// `jmenv.tbsite.net`. What they get says no more than the port's being open.
-    func answersAnyHost(_ request: HTTPRequest) -> Bool {
+    func answersAnyHost(_ request: HTTPRequest) -> Bool { isHealthCheck(request) || request.path.first == "rocketmq" }
+
+    func isHealthCheck(_ request: HTTPRequest) -> Bool {
         switch request.path.first {
-        case "livez", "healthz", "readyz", "rocketmq": true
+        case "livez", "healthz", "readyz": true
         default: false
         }
     }

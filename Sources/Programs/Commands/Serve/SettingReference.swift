@@ -169,7 +169,8 @@ struct SettingReference {
             "Concurrent connections. At the limit, a new one replaces the longest-idle one. 4 to 10000"),
         "http.eventStreams": .init("How many of them may be event streams. 1 to 1000, not more than `connections`"),
         "http.requestsPerSecond": .init(
-            "Per client host, with bursts of four times as many. Excess requests get status 429. 1 to 100000"),
+            "Per client host, with bursts of four times as many. Excess requests get status 429, except health checks. 1 to 100000"
+        ),
         "http.brokerMetrics": .init("Whether `/metrics` has each broker's heartbeat age"),
         "http.hosts": .init(
             """
