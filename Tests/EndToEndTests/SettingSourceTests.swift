@@ -48,6 +48,13 @@ import Testing
         #expect(!"\(checked)".contains("5a5a"))
     }
 
+    @Test(arguments: [("", true), ("listenPort=9886", false)])
+    func anEntryWithAnotherPortIsPointedOut(properties: String, isNoticed: Bool) throws {
+        let checked = try check("hearsay.node=203.0.113.1:9886\n" + properties, Self.key, "--peers", "203.0.113.1:9886")
+        #expect(checked.status == .exit(0), "\(checked)")
+        #expect(checked.lines.contains { $0.contains("but its entry in --peers") } == isNoticed, "\(checked)")
+    }
+
     @Test(arguments: [
         ("hearsay.peers=203.0.113.1;203.0.113.2", "n.properties:1: no entry is an address of this node"),
         ("hearsay.peers=127.0.0.1:1", "no entry has this node's port 9876"),

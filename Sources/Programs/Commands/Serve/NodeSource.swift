@@ -48,6 +48,11 @@ struct NodeSource {
             try peers.map { try Self.entry(in: $0, overrides["nodes.name"], running, own) }
             ?? Self.loneNode(overrides, at: own, discovers: discovers)
         notices = rocketMQ.notices + overrides.notices
+        if let peers, own.port != 0, own.port != node.address.port {
+            notices.append(
+                "this node listens on port \(own.port), but its entry in \(peers.source) is \(node.address). "
+                    + "Unless NAT forwards that port, set listenPort or --listen")
+        }
         settings = try Self.withJavaOptions(overrides, &notices) {
             try NodeSettings(
                 nodes: peers?.nodes ?? [node], source: peers?.source ?? $0["gossip.discovery"]?.source, node: node.name,
