@@ -112,7 +112,8 @@ let package = Package(
         module("Machine/HTTPServer", ["Basics", "Platform"]),
         module("Machine/Supervisor", ["Basics", "Platform"]),
 
-        // Node: four cores, which decide without IO, and the shell around them.
+        // Node: its settings, four cores, which decide without IO, and the shell around them.
+        module("Node/ClusterSettings", ["Basics"]),
         module("Node/FailureDetector", ["Basics"]),
         module("Node/NameServerCore", ["Basics", "Remoting", "FailureDetector"]),
         module("Node/GossipCore", ["Basics"]),
@@ -121,7 +122,7 @@ let package = Package(
             "Node/NameServerNode",
             [
                 "Basics", "Platform", "Remoting", "RemotingTransport", "SecureTransport", "HTTPServer",
-                "FailureDetector", "NameServerCore", "GossipCore", "AccessControl",
+                "FailureDetector", "NameServerCore", "GossipCore", "AccessControl", "ClusterSettings",
             ]),
 
         // Peers: who speaks with a node.
@@ -130,7 +131,7 @@ let package = Package(
 
         // Tools: what operators use.
         module("Tools/Arguments", ["Basics", "CCommandLine"]),
-        module("Tools/ClusterConfiguration", ["Basics", "AccessControl", "CYAML"]),
+        module("Tools/ClusterConfiguration", ["Basics", "AccessControl", "ClusterSettings", "CYAML"]),
         module("Tools/TerminalText"),
         module("Tools/ClusterView", ["Basics", "Platform", "Remoting", "RemotingTransport", "TerminalText"]),
         module(
@@ -154,7 +155,7 @@ let package = Package(
             "Lab/Simulator",
             [
                 "Basics", "Platform", "Remoting", "RemotingTransport", "NameServerCore", "NameServerNode", "GossipCore",
-                "FailureDetector", "BrokerAgent", "RouteClient", "AccessControl", "Oracle",
+                "FailureDetector", "BrokerAgent", "RouteClient", "AccessControl", "ClusterSettings", "Oracle",
             ]),
         // One scenario vocabulary, drivers in virtual time and on real processes, figures, the report.
         module(

@@ -75,13 +75,14 @@ extension NameServerModel {
         if let rules, rules.mayBeWarming, answer.code == ResponseCode.systemError { return }
         let topic = request["topic"]
         let names = topic.map { self.names(holding: $0) } ?? []
-        let isGated = rules?.mayGate == true && answer.code == ResponseCode.systemError
+        let gates = rules?.mayGate == true || awaitsBrokers
+        let isGated = gates && answer.code == ResponseCode.systemError
         if isGated, topic == "TBW102" { return }
         if isGated || answer.code == ResponseCode.topicNotExist {
             let remark =
                 "No topic route info in name server for the topic: \(topic ?? "null")\n"
                 + "See https://rocketmq.apache.org/docs/bestPractice/06FAQ for further details."
-            if !isGated, rules?.mayGate == true {
+            if !isGated, gates {
                 throw Complaint("route of \(topic ?? ""): denied by a node that is not ready")
             }
             if !isGated { try expect(answer, to: request, code: ResponseCode.topicNotExist, remark: remark) }

@@ -19,6 +19,9 @@ public struct NameServerModel {
     /// The node's pauses by its own clock, each until it has read what waited in its sockets.
     public var pauses: [ClosedRange<Instant>] = []
 
+    /// Whether the node waits for the brokers that it had before its restart. It then refuses what it would deny, and TBW102.
+    package var awaitsBrokers = false
+
     /// What gossip may change in its answers; nil = nothing.
     public var rules: HearsayRules?
 

@@ -2,6 +2,7 @@
 // driven by ClusterReader), and all faults are reported together. docs/settings.md documents every key.
 
 import Basics
+@_exported import ClusterSettings
 
 /// A whole cluster: its nodes, how they behave, and the brokers of the demonstration. Every value is within its range.
 public struct ClusterConfiguration: Hashable, Sendable {

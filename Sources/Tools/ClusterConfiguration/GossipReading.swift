@@ -1,6 +1,14 @@
 import Basics
 
 extension GossipConfiguration {
+    enum Key: String, SectionKey {
+        case mode, portOffset, period, label
+        case preSharedKeys, certificate, privateKey, authority, insecure, allow
+        case discovery
+        case replicate, applyUnregister, witnesses, closeGrace, unreachableAfter, outageShare, gateUnknownTopics
+        static let section = "gossip"
+    }
+
     /// How many there may be.
     private enum Counts {
         /// A rotation needs two; every further one is tried for each connection.

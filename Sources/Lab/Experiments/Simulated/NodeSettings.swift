@@ -1,59 +1,38 @@
 import Basics
 import ClusterConfiguration
-import GossipCore
-import NameServerCore
 import NameServerNode
 import Remoting
 import Simulator
 
-/// What every node of an arm is told, from the scenario.
+/// The settings of every node of an arm, from the scenario.
 struct NodeSettings {
-    private let scenario: Scenario
-    private let mode: GossipMode
-    private let removesAsStock: Bool
-    private let gossip: GossipConfiguration
-    private let properties: PropertiesText
+    private let names: [String]
+    private var setup = NodeSetup(name: "")
+    private var properties = PropertiesText()
 
     init(_ scenario: Scenario, arm: Arm) throws(ExperimentError) {
-        self.scenario = scenario
-        guard arm != .apache, let mode = GossipMode(name: arm.gossipMode) else {
+        guard arm != .apache, let mode = GossipConfiguration.Mode(rawValue: arm.gossipMode) else {
             throw ExperimentError("arm \(arm.rawValue) cannot be simulated")
         }
-        self.mode = mode
-        removesAsStock = arm == .stock
-        gossip = try scenario.gossipConfiguration()
-        var properties = PropertiesText()
+        names = scenario.nodes.map(\.name)
+        let timings = scenario.timings
+        setup.timings.heartbeat = timings.heartbeat
+        (setup.timings.scan, setup.timings.expiry) = (timings.scan, timings.expiry)
+        setup.gossip = try scenario.gossipConfiguration()
+        (setup.gossip.mode, setup.gossip.label, setup.gossip.period) = (mode, scenario.name, timings.gossipPeriod)
+        setup.probes.drainAfter = scenario.drainAfter
+        setup.removesAsStock = arm == .stock
         for setting in scenario.nodeProperties { properties[setting.key] = setting.value }
-        self.properties = properties
     }
 
-    /// What a node is told at its start.
+    /// The options that a node starts with.
     ///
     /// - Parameter hosts: of all nodes, in the order of the scenario.
     func options(of node: SimulatedNode, among hosts: [String]) -> NodeOptions {
-        var options = node.options(scan: scenario.timings.scan, properties: properties)
-        options.limits.brokerTimeout = scenario.timings.expiry
-        // `hearsay serve` sets these three in the same way.
-        options.removesAsStock = removesAsStock
-        (options.remembersBrokers, options.gatesAfterRestart) = (!removesAsStock, gossip.gatesAfterRestart)
-        options.probes.drainAfter = removesAsStock ? nil : scenario.drainAfter
-        guard mode != .off else { return options }
-        let peers = zip(scenario.nodes.map(\.name), hosts).filter { $0.1 != node.host.ip }
-        var talk = node.gossip(mode, label: scenario.name, with: peers.map { ($0.0, $0.1) })
-        talk.settings.period = scenario.timings.gossipPeriod
-        talk.settings.heartbeat = scenario.timings.heartbeat
-        talk.settings.scan = scenario.timings.scan
-        talk.settings.expiry = scenario.timings.expiry
-        talk.settings.closeGrace = gossip.closeGrace
-        talk.settings.unreachableAfter = gossip.unreachableAfter
-        talk.settings.witnesses = gossip.witnesses
-        talk.settings.massShare = gossip.outageShare
-        talk.settings.appliesUnregister = mode == .replicate && gossip.applyUnregister
-        talk.settings.replicatesKeyValues = mode == .replicate && gossip.replicate.contains(.kv)
-        talk.settings.replicatesPermissions = mode == .replicate && gossip.replicate.contains(.perm)
-        talk.gatesUnknownTopics = gossip.gateUnknownTopics
-        options.gossip = talk
-        return options
+        var setup = setup
+        setup.name = node.host.name
+        let peers = zip(names, hosts).filter { $0.1 != node.host.ip }
+        return node.options(setup, properties: properties, peers: peers.map { ($0.0, $0.1) })
     }
 }
 

@@ -163,6 +163,7 @@ final class AnswerChecks: Invariant {
         guard let life = lives[node] else { preconditionFailure("node \(node) has not begun") }
         hearsay.time = Instant(nanoseconds: cluster.world.time)
         notePause(of: cluster.nodes[node], life)
+        life.oracle.model.awaitsBrokers = awaitsBrokers(cluster.nodes[node])
         guard var rules = life.oracle.model.rules else { return life.oracle }
         let uptime = cluster.nodes[node].host.now - cluster.nodes[node].startedByItsClock
         let state = cluster.nodes[node].node?.inspectGossip { $0.state }
@@ -187,6 +188,14 @@ final class AnswerChecks: Invariant {
             gatesUnknownTopics && (state == .draining ? life.oracle.model.rules?.mayGate == true : state != .ready)
         life.oracle.model.rules = rules
         return life.oracle
+    }
+
+    /// Whether the node reports that it waits for its brokers, and may still do so: only after a restart, and not beyond the warm-up.
+    private func awaitsBrokers(_ node: SimulatedNode) -> Bool {
+        guard node.starts > 1, node.node?.inspectTables({ $0.awaitsBrokers }) == true else { return false }
+        // A node that stops cancels its timers, and one that was paused reads its sockets first.
+        return node.host.now - node.startedByItsClock <= cluster.options.timeout * 13 / 24 || node.isStopping
+            || cluster.hasJustResumed(node.host)
     }
 
     private func notePause(of node: SimulatedNode, _ life: Life) {

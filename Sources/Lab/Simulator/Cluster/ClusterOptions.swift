@@ -1,5 +1,6 @@
 import Basics
 import BrokerAgent
+import ClusterSettings
 import GossipCore
 import NameServerNode
 
@@ -75,15 +76,13 @@ public struct ClusterOptions: Sendable {
 
     /// What a node is told at its start.
     func options(of node: SimulatedNode, peers: [Int], isShadow: Bool) -> NodeOptions {
-        var options = node.options(scan: scan, properties: drawnProperties)
-        if mode != .off, !isShadow {
-            let names = peers.map { SimulatedNode.name($0) }
-            options.gossip = node.gossip(mode, label: "simulated", with: names.map { ($0, $0) })
-            options.gossip?.settings.heartbeat = heartbeat
-            options.gossip?.settings.scan = scan
-            options.gossip?.settings.expiry = timeout
-        }
-        options.removesAsStock = isShadow && !hasExactShadows
+        var setup = NodeSetup(name: node.host.name)
+        (setup.timings.heartbeat, setup.timings.scan, setup.timings.expiry) = (heartbeat, scan, timeout)
+        (setup.gossip.mode, setup.gossip.label) = (isShadow ? .off : GossipConfiguration.Mode(mode), "simulated")
+        setup.removesAsStock = isShadow && !hasExactShadows
+        applyTraits(to: &setup)
+        let names = setup.gossip.discovery == nil ? peers.map { SimulatedNode.name($0) } : []
+        var options = node.options(setup, properties: drawnProperties, peers: names.map { ($0, $0) })
         applyTraits(to: &options)
         adjustNode?(&options, isShadow)
         return options

@@ -1,5 +1,6 @@
 import AccessControl
 import Basics
+import ClusterSettings
 import GossipCore
 import NameServerCore
 import NameServerNode
@@ -112,27 +113,57 @@ public final class SimulatedNode: SimulatedMachine {
 }
 
 extension SimulatedNode {
-    /// What any node in virtual time is told: operators sit at machines of their own, so everybody may do everything.
+    /// The options of a node with the default settings and without gossip.
     public func options(scan: Duration, properties text: PropertiesText = PropertiesText()) -> NodeOptions {
-        var properties = NamesrvProperties()
-        properties.kvConfigPath = "kvConfig.json"
-        properties.load(text)
-        var options = NodeOptions(properties: properties)
-        options.name = host.name
-        options.listen = address
-        options.scanInterval = scan
+        var setup = NodeSetup(name: host.name)
+        setup.timings.scan = scan
+        return options(setup, properties: text, peers: [])
+    }
+
+    /// The default options for gossip with these peers, whose hosts are names or addresses.
+    public func gossip(_ mode: GossipMode, label: String, with peers: [(name: String, host: String)]) -> GossipOptions {
+        var setup = NodeSetup(name: host.name)
+        (setup.gossip.mode, setup.gossip.label) = (GossipConfiguration.Mode(mode), label)
+        return gossip(setup, with: peers)
+    }
+
+    /// The options that `hearsay serve` would have, without HTTP. Every host may send every request, because operators have their own.
+    package func options(
+        _ setup: NodeSetup, properties: PropertiesText, peers: [(name: String, host: String)]
+    ) -> NodeOptions {
+        var options = setup.options(listen: address, kvConfigPath: "kvConfig.json", properties: properties)
         options.access.rules = .open
+        if setup.gossip.mode != .off { options.gossip = gossip(setup, with: peers) }
         return options
     }
 
-    /// How it gossips with these peers, whose hosts are names or addresses.
-    public func gossip(_ mode: GossipMode, label: String, with peers: [(name: String, host: String)]) -> GossipOptions {
-        var settings = GossipSettings(node: host.name, label: label, mode: mode, hash: Self.hash, salt: 7)
-        settings.peers = peers.map(\.name)
-        var gossip = GossipOptions(
-            settings: settings, listen: Address(host: host.ip, port: Self.gossipPort),
-            peers: peers.map { Address(host: $0.host, port: Self.gossipPort) }, seed: random.next())
-        gossip.security = .plaintext(beyondLoopback: true)
-        return gossip
+    private func gossip(_ setup: NodeSetup, with peers: [(name: String, host: String)]) -> GossipOptions {
+        var setup = setup
+        setup.gossip.insecure = true
+        return setup.gossipOptions(
+            listen: Address(host: host.ip, port: Self.gossipPort),
+            peers: peers.map { ($0.name, Address(host: $0.host, port: Self.gossipPort)) },
+            keys: [GossipKey(hash: Self.hash, salt: 7)], seed: random.next())
+    }
+}
+
+extension GossipConfiguration.Mode {
+    /// The setting that selects a mode.
+    init(_ mode: GossipMode) {
+        self =
+            switch mode {
+            case .off: .off
+            case .observe: .observe
+            case .protect: .protect
+            case .replicate: .replicate
+            }
+    }
+}
+
+extension GossipOptions {
+    /// Replaces the cluster's key by one that no other node has.
+    mutating func useWrongKey() {
+        settings.salt += 1
+        settings.keys = [GossipKey(hash: settings.hash, salt: settings.salt)]
     }
 }

@@ -1,4 +1,5 @@
 import Basics
+import ClusterSettings
 import GossipCore
 import NameServerCore
 import NameServerNode
@@ -102,11 +103,23 @@ extension ClusterOptions {
         return text
     }
 
-    func applyTraits(to options: inout NodeOptions) {
-        if traits.contains(.noProbes) { options.probes.isEnabled = false }
-        if traits.contains(.tightLimits) {
-            (options.limits.routeCacheBytes, options.limits.inlineBodyBytes) = (4 << 10, 8 << 10)
+    /// Applies the traits that are settings of a cluster.yaml.
+    func applyTraits(to setup: inout NodeSetup) {
+        setup.probes.enabled = !traits.contains(.noProbes)
+        if traits.contains(.tightLimits) { setup.limits.routeCacheBytes = 4 << 10 }
+        if traits.contains(.discovery) {
+            setup.gossip.discovery = Address(host: SimulatedNode.commonName, port: SimulatedNode.gossipPort)
         }
+        if traits.contains(.twoWitnesses) { setup.gossip.witnesses = 2 }
+        setup.gossip.gateUnknownTopics = traits.contains(.gateUnknownTopics)
+        setup.gossip.applyUnregister = traits.contains(.applyUnregister)
+        if traits.contains(.replicateKeyValues) { setup.gossip.replicate.insert(.kv) }
+        if traits.contains(.replicatePermissions) { setup.gossip.replicate.insert(.perm) }
+    }
+
+    /// Applies the traits that no setting can express.
+    func applyTraits(to options: inout NodeOptions) {
+        if traits.contains(.tightLimits) { options.limits.inlineBodyBytes = 8 << 10 }
         if traits.contains(.refusals) {
             (options.limits.clusters, options.limits.keyValueBytes) = (Refusals.clusters, Refusals.keyValueBytes)
         }
@@ -115,19 +128,6 @@ extension ClusterOptions {
             options.properties.origin = SettingsOrigin(file: has(.storedSettings, 0) ? "cluster.yaml" : nil, keys: keys)
             if has(.storedSettings, 1) { options.properties.configStorePath = "namesrv.properties" }
         }
-        if traits.contains(.discovery) {
-            options.gossip?.settings.peers = []
-            options.gossip?.settings.acceptsUnlistedPeers = true
-            options.gossip?.peers = []
-            options.gossip?.discovery = Address(host: SimulatedNode.commonName, port: SimulatedNode.gossipPort)
-        }
-        if traits.contains(.twoWitnesses) { options.gossip?.settings.witnesses = 2 }
-        guard mode >= .protect else { return }
-        if traits.contains(.gateUnknownTopics) { options.gossip?.gatesUnknownTopics = true }
-        guard mode == .replicate else { return }
-        options.gossip?.settings.replicatesKeyValues = traits.contains(.replicateKeyValues)
-        options.gossip?.settings.replicatesPermissions = traits.contains(.replicatePermissions)
-        options.gossip?.settings.appliesUnregister = traits.contains(.applyUnregister)
     }
 }
 

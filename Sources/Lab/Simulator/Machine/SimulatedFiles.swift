@@ -5,8 +5,14 @@ import Platform
 final class SimulatedFiles: FileStore {
     private unowned let platform: SimulatedPlatform
     private var replacements = FileReplacements()
+    /// One generator for each file. A node and its shadow write different histories, but their key-values must take equally long.
+    private var generators: [String: SeededGenerator] = [:]
+    private let seed: UInt64
 
-    init(_ platform: SimulatedPlatform) { self.platform = platform }
+    init(_ platform: SimulatedPlatform) {
+        self.platform = platform
+        seed = platform.random.next()
+    }
 
     func read(_ path: String, limit: Int) throws(PlatformError) -> [UInt8]? {
         guard let content = platform.host.files[key(path)] else { return nil }
@@ -23,7 +29,7 @@ final class SimulatedFiles: FileStore {
     }
 
     func append(_ path: String, _ content: [UInt8], completion: @escaping (PlatformError?) -> Void) {
-        platform.later(after: Int64.random(in: platform.fileTime, using: &platform.random)) { [self] in
+        platform.later(after: duration(of: path)) { [self] in
             completion(put((platform.host.files[key(path)] ?? []) + content, path))
         }
     }
@@ -31,7 +37,7 @@ final class SimulatedFiles: FileStore {
     func extend(
         _ path: String, from offset: Int, with content: [UInt8], completion: @escaping (PlatformError?) -> Void
     ) {
-        platform.later(after: Int64.random(in: platform.fileTime, using: &platform.random)) { [self] in
+        platform.later(after: duration(of: path)) { [self] in
             guard let old = platform.host.files[key(path)], old.count >= offset else {
                 let operation = "extend \(path)"
                 return completion(PlatformError(operation: operation, name: "ESPIPE", message: "invalid seek"))
@@ -50,8 +56,15 @@ final class SimulatedFiles: FileStore {
 
     private func key(_ path: String) -> String { platform.filePrefix + path }
 
+    /// How long the next write of a file takes, in nanoseconds.
+    private func duration(of path: String) -> Int64 {
+        var random = generators[path] ?? SeededGenerator(seed: path.utf8.reduce(seed) { $0 &* 31 &+ UInt64($1) })
+        defer { generators[path] = random }
+        return Int64.random(in: platform.fileTime, using: &random)
+    }
+
     private func write(_ replacement: FileReplacements.Replacement, _ path: String) {
-        platform.later(after: Int64.random(in: platform.fileTime, using: &platform.random)) { [self] in
+        platform.later(after: duration(of: path)) { [self] in
             let error = put(replacement.content, path, backup: replacement.backup)
             if let next = replacements.next(path) { write(next, path) }
             for completion in replacement.completions { completion(error) }

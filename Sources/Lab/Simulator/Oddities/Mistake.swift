@@ -14,7 +14,7 @@ public enum Mistake: CaseIterable, Sendable {
     func apply(to gossip: inout GossipOptions, ofNode index: Int) {
         switch self {
         case .label: gossip.settings.label = "mistyped"
-        case .key: gossip.settings.salt += 1
+        case .key: gossip.useWrongKey()
         case .timings: gossip.settings.scan += .seconds(1)
         case .name:
             gossip.settings.node = SimulatedNode.name(index == 0 ? 1 : 0)

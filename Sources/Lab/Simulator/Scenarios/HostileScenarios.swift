@@ -44,7 +44,7 @@ extension FaultScenario {
                 isKey ? "other key" : "other label", settled: 60,
                 prepare: { cluster in
                     cluster.nodes[2].adjust = { options in
-                        if isKey { options.gossip?.settings.salt = 8 } else { options.gossip?.settings.label = "other" }
+                        if isKey { options.gossip?.useWrongKey() } else { options.gossip?.settings.label = "other" }
                     }
                 })
             stage.at(100, .partition(.broker(0), .node(1), for: ns(500)))

@@ -8,12 +8,25 @@ import Remoting
 public struct HistoryOptions: Sendable {
     /// The file; nil = in memory only, until the node ends.
     public var path: String?
+    /// Whether `path` is ignored, and the file follows the node's `kvConfigPath`.
+    private var followsKeyValues = false
 
     /// A history in a file, or in memory.
     public init(path: String?) { self.path = path }
 
     /// In the folder where key-values are kept; in memory when they are.
     public init(besides kvConfigPath: String) { path = kvConfigPath.isEmpty ? nil : kvConfigPath + ".history" }
+
+    /// A history beside the key-values that the node starts with. `serve` may still move those after it has read the settings.
+    static var besideKeyValues: HistoryOptions {
+        var options = HistoryOptions(path: nil)
+        options.followsKeyValues = true
+        return options
+    }
+
+    fileprivate func path(with kvConfigPath: String) -> String? {
+        followsKeyValues ? HistoryOptions(besides: kvConfigPath).path : path
+    }
 }
 
 /// Keeps a node's history: in memory, and in a file as long as the disk takes it. No request waits for it.
@@ -60,7 +73,7 @@ final class HistoryKeeper {
     /// Goes on from what the file holds. One that cannot be read is no reason not to start.
     init(node: NameServerNode, _ options: HistoryOptions) {
         self.node = node
-        path = options.path
+        path = options.path(with: node.options.properties.kvConfigPath)
         // What is wrong with the disk is told when it is written to.
         let content = path.flatMap { try? node.platform.files.read($0, limit: Self.fileLimit + HistoryLog.byteLimit) }
         let log = HistoryLog(reading: content ?? [])

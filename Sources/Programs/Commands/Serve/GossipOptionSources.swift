@@ -10,9 +10,9 @@ import SecureTransport
 extension GossipOptions {
     /// What the file says of the node's gossip; nil for mode off. A key or certificate that cannot be used is named with the
     /// reason.
-    init?(_ cluster: ClusterConfiguration, node: NodeConfiguration) throws {
-        guard let mode = GossipMode(name: node.gossipMode.rawValue), mode != .off else { return nil }
-        let configured = cluster.gossip
+    init?(_ setup: NodeSetup, _ cluster: ClusterConfiguration, node: NodeConfiguration) throws {
+        let configured = setup.gossip
+        guard configured.mode != .off else { return nil }
         let credentials = try Self.credentials(configured.security)
         let keys = try Self.hashKeys(credentials, label: configured.label).map { bytes in
             guard let hash = KeyedHash(key: bytes) else {
@@ -20,32 +20,11 @@ extension GossipOptions {
             }
             return GossipKey(hash: hash, salt: fingerprint(of: bytes))
         }
-        var settings = GossipSettings(
-            node: node.name, label: configured.label, mode: mode, hash: keys[0].hash, salt: keys[0].salt)
-        settings.keys = keys
-        let peers = cluster.gossipPeers(of: node.name)
-        settings.peers = peers.map(\.name)
-        settings.acceptsUnlistedPeers = configured.discovery != nil
-        settings.software = String(softwareVersion.prefix(WireLimits.softwareBytes))
-        settings.period = configured.period
-        settings.heartbeat = cluster.timings.heartbeat
-        settings.scan = cluster.timings.scan
-        settings.expiry = cluster.timings.expiry
-        settings.closeGrace = configured.closeGrace
-        settings.unreachableAfter = configured.unreachableAfter
-        settings.witnesses = configured.witnesses
-        settings.massShare = configured.outageShare
-        settings.appliesUnregister = mode == .replicate && configured.applyUnregister
-        settings.replicatesKeyValues = mode == .replicate && configured.replicate.contains(.kv)
-        settings.replicatesPermissions = mode == .replicate && configured.replicate.contains(.perm)
-        self.init(
-            settings: settings, listen: node.gossip, peers: peers.map(\.gossip),
+        self = setup.gossipOptions(
+            listen: node.gossip, peers: cluster.gossipPeers(of: node.name).map { ($0.name, $0.gossip) }, keys: keys,
             seed: SystemRandomNumberGenerator().drawn())
-        discovery = configured.discovery
-        gatesUnknownTopics = configured.gateUnknownTopics
-        let allowed = configured.allow
-        if !allowed.isEmpty || configured.allowsNobody { admits = { host in allowed.contains { $0.contains(host) } } }
-        security = try Self.security(credentials, insecure: configured.insecure)
+        settings.software = String(softwareVersion.prefix(WireLimits.softwareBytes))
+        if let credentials { security = try Self.security(credentials) }
         switch credentials {
         case .certificates(let files): certificates = files
         case .preSharedKeys(let keys): keyring = keys
@@ -99,9 +78,8 @@ extension GossipOptions {
         }
     }
 
-    private static func security(_ credentials: Credentials?, insecure: Bool) throws -> Security {
-        guard let credentials else { return .plaintext(beyondLoopback: insecure) }
-        return .tls(
+    private static func security(_ credentials: Credentials) throws -> Security {
+        .tls(
             server: try usable { () throws(SecureTransportError) in
                 try TLSContext(side: .server, credentials: credentials)
             },

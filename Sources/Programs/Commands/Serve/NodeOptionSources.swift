@@ -8,46 +8,28 @@ import Remoting
 
 // A node's options from Hearsay's settings. NamesrvSettings.swift has those from RocketMQ's own properties.
 
+extension NodeSetup {
+    /// The settings of one node of the cluster.
+    init(_ cluster: ClusterConfiguration, node: NodeConfiguration) {
+        self.init(name: node.name)
+        (timings, limits, gossip, probes) = (cluster.timings, cluster.limits, cluster.gossip, cluster.probes)
+        gossip.mode = node.gossipMode
+        views = cluster.views.map { $0.view(at: node) }
+    }
+}
+
 extension NodeOptions {
-    /// Those options of a node of a cluster.yaml that RocketMQ's own file has keys for.
-    init(_ cluster: ClusterConfiguration, node: NodeConfiguration, file: String) throws {
-        var properties = NamesrvProperties()
-        properties.kvConfigPath = "\(node.dataDirectory)/kvConfig.json"
+    /// The options of a node of a cluster.yaml, except for gossip, HTTP and access rules.
+    init(_ setup: NodeSetup, _ cluster: ClusterConfiguration, node: NodeConfiguration, file: String) throws {
         var text = PropertiesText()
         for property in cluster.nameServerProperties { text[property.name] = property.value }
-        properties.load(text)
-        // What the file says under its own keys is also what 319 reports.
-        properties.bindAddress = node.listen.host
-        properties.listenPort = Int32(node.listen.port)
-        properties.scanNotActiveBrokerInterval = cluster.timings.scan.wholeMilliseconds
-        properties.serverChannelMaxIdleTimeSeconds = Int32(cluster.limits.idleConnection.wholeMilliseconds / 1000)
+        self = setup.options(listen: node.listen, kvConfigPath: "\(node.dataDirectory)/kvConfig.json", properties: text)
         let keys = NamesrvProperties.settingNames.compactMap { name in
             NameServerProperty.key(of: name).map { (name, $0) }
         }
         properties.origin = SettingsOrigin(file: file, keys: Dictionary(uniqueKeysWithValues: keys))
-        self.init(properties: properties)
-        listen = node.listen
-        scanInterval = cluster.timings.scan
-        stream.idleTimeout = cluster.limits.idleConnection
         tls = try RemotingTLSOptions(cluster.tls)
         try tls?.checkAgainst(JavaOptions.fromEnvironment, file: file)
-    }
-
-    /// Sets the name, the limits, the views and the probes, which only Hearsay has keys for.
-    mutating func apply(_ cluster: ClusterConfiguration, node: NodeConfiguration) {
-        name = node.name
-        frameLimit = cluster.limits.frameBytes
-        limits.brokerTimeout = cluster.timings.expiry
-        limits.topics = cluster.limits.topics
-        limits.brokers = cluster.limits.brokers
-        limits.routeCacheBytes = cluster.limits.routeCacheBytes
-        stream.connectionLimit = cluster.limits.connections
-        stream.unsentLimit = cluster.limits.unsentBytes
-        gatesAfterRestart = cluster.gossip.gatesAfterRestart
-        views = cluster.views.map { $0.view(at: node) }
-        probes.isEnabled = cluster.probes.enabled
-        probes.advertisedNetworks = cluster.probes.advertisedNetworks
-        probes.drainAfter = cluster.probes.drainAfter
     }
 
     /// Listens there instead; the address list for clients says so, too.

@@ -146,8 +146,6 @@ struct ServeCommand: ParsableCommand {
             loop.onWarning = { logger.warning($0) }
             for notice in configuration.notices { logger.warning(notice, metadata: ["event": "settings"]) }
             try options.lockStore(isOwn: configuration.hasOwnStore, logger)
-            options.history = HistoryOptions(besides: options.properties.kvConfigPath)
-            options.remembersBrokers = !options.removesAsStock
             let server = try NameServerNode(platform: routed(loop, routes), options: options, logger: logger)
             CrashReport.watch(
                 code: server.requestUnderWay.pointer(to: \.code)!,

@@ -35,7 +35,8 @@ struct ServeConfiguration {
         let source = try source(of: command, running: running) {
             listen ?? Address(host: bind ?? $0.host, port: $0.port)
         }
-        var configuration = try ServeConfiguration(source, format: command.logFormat)
+        var configuration = try ServeConfiguration(
+            source, format: command.logFormat, removesAsStock: command.stockRemoval)
         if let listen { configuration.options.listen(at: listen) }
         if let listen, source.rocketMQ != nil { configuration.options.gossip?.listen.host = listen.host }
         if let bind { configuration.options.bind(to: bind) }
@@ -70,16 +71,19 @@ struct ServeConfiguration {
         return try NodeSource(clusterFile: path, node: name, overrides)
     }
 
-    /// The options of a node, without the flags that only `serve` has.
-    init(_ source: NodeSource, format: LogFormat? = nil) throws {
+    /// The options of a node, without most of the flags that only `serve` has.
+    init(_ source: NodeSource, format: LogFormat? = nil, removesAsStock: Bool = false) throws {
         let (cluster, node) = (source.settings.cluster, source.settings.node)
         self.source = source
         notices = source.notices
         level = cluster.log.level
         self.format = format ?? cluster.log.format
-        options = try source.rocketMQ?.options ?? NodeOptions(cluster, node: node, file: source.file ?? "")
-        options.apply(cluster, node: node)
-        options.gossip = try GossipOptions(cluster, node: node)
+        var setup = NodeSetup(cluster, node: node)
+        setup.removesAsStock = removesAsStock
+        options =
+            try source.rocketMQ.map { setup.completing($0.options) }
+            ?? NodeOptions(setup, cluster, node: node, file: source.file ?? "")
+        options.gossip = try GossipOptions(setup, cluster, node: node)
         options.gossip?.settings.scan = options.scanInterval
         if source.hasNodeList { options.gossip?.nodes = cluster.nodes.map { ($0.name, $0.listen) } }
         if source.rocketMQ != nil, source.settings.sources["nodes.gossip"] == nil {
@@ -102,11 +106,8 @@ struct ServeConfiguration {
         options.http?.server.hosts.add(hosts)
         try options.access.allowAdministration(from: command.allowAdmin)
         if command.noProbes { options.probes.isEnabled = false }
-        if command.stockRemoval {
-            if let mode = options.gossip?.settings.mode, mode >= .protect {
-                throw ConfigurationFailure("--stock-removal cannot be used in gossip mode \(mode.name)")
-            }
-            options.removesAsStock = true
+        if command.stockRemoval, let mode = options.gossip?.settings.mode, mode >= .protect {
+            throw ConfigurationFailure("--stock-removal cannot be used in gossip mode \(mode.name)")
         }
         if let lost = TLSProperties.setting(in: command.words.joined()) {
             throw ConfigurationFailure(

@@ -42,6 +42,11 @@ public struct GossipConfiguration: Hashable, Sendable {
         public var privateKey: String
         /// The certificates that peers' certificates must descend from.
         public var authority: String
+
+        /// The three paths.
+        package init(certificate: String, privateKey: String, authority: String) {
+            (self.certificate, self.privateKey, self.authority) = (certificate, privateKey, authority)
+        }
     }
 
     /// The mode of nodes that have none of their own. Default `off`.
@@ -89,12 +94,4 @@ public struct GossipConfiguration: Hashable, Sendable {
 
     /// The defaults above.
     public init() {}
-
-    enum Key: String, SectionKey {
-        case mode, portOffset, period, label
-        case preSharedKeys, certificate, privateKey, authority, insecure, allow
-        case discovery
-        case replicate, applyUnregister, witnesses, closeGrace, unreachableAfter, outageShare, gateUnknownTopics
-        static let section = "gossip"
-    }
 }
