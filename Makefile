@@ -1,7 +1,8 @@
 # make run          run the cluster of cluster.yaml on this host, with a live view
 # make build        build all programs into .build/release
 # make test         run all tests; ONLY=GossipCore selects a module or a filter, LIMIT=60 is the timeout per test in seconds
-# make check        run the linters and check imports
+# make check        run the linters, and check imports and the API
+# make api          compare the libraries' public API with api/; ARGS=--update records new declarations
 # make bench        measure how many brokers a node carries, then run the other benchmarks (ARGS="--help")
 # make experiments  run every shipped experiment in virtual time, and one on real processes; reports go to experiment-results/
 # make package      build a tarball, an .rpm and a Debian package into .build/package
@@ -24,7 +25,7 @@ RELEASE := env HEARSAY_COMMIT=$(COMMIT) swift build --build-system native -c rel
     -Xswiftc -gline-tables-only
 TEST = scripts/test $(if $(ONLY),--filter "$$ONLY") $(if $(LIMIT),--limit $(LIMIT))
 
-.PHONY: run build programs test check bench experiments package clean sanitize fuzz format lint install install-package
+.PHONY: run build programs test check api bench experiments package clean sanitize fuzz format lint install install-package
 
 run: install
 	@test -x .build/release/hearsay || echo "The first build takes about 5 minutes on two cores. Later ones compile only what changed."
@@ -43,8 +44,11 @@ test:
 	@scripts/install tests
 	@$(TEST)
 
-check: lint
+check: lint api
+
+api:
 	@scripts/test --build-only
+	@scripts/api $(ARGS)
 
 bench: install
 	@scripts/quiet "building hearsay" $(RELEASE) --product hearsay
