@@ -19,4 +19,6 @@ jobs:
       # `.ci/run` installs all else; git must be there before the checkout.
       - run: apt-get update && apt-get install -y --no-install-recommends make git
       - uses: actions/checkout@v5
+      # The checkout belongs to the runner's user, and the container's steps run as root.
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run

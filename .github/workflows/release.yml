@@ -1,10 +1,13 @@
 # A tag vVERSION builds the tarball, .deb and .rpm for amd64 and arm64, and an image for both. They are published in the repository
 # that the workflow runs in: the files with their checksums as a release, the image in its container registry.
+#
+# A manual run (workflow_dispatch) builds the same and publishes nothing, even if it is started on a tag.
 name: Release
 
 on:
   push:
     tags: ["v[0-9]*"]
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -26,6 +29,7 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: make package
       - name: Check that the tag is the program's version
+        if: github.ref_type == 'tag'
         run: test "$(.build/release/hearsay --version)" = "hearsay ${GITHUB_REF_NAME#v}"
       - run: cp -r .build/package packages
       - uses: actions/upload-artifact@v4
@@ -34,7 +38,26 @@ jobs:
           path: packages
           if-no-files-found: error
 
+  # What `publish` builds, in a job that has no permission to write.
+  trial-image:
+    if: github.event_name == 'workflow_dispatch'
+    needs: packages
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/download-artifact@v4
+        with:
+          pattern: packages-*
+          path: packages
+          merge-multiple: true
+      - uses: docker/setup-qemu-action@v3
+      - uses: docker/setup-buildx-action@v3
+      - name: Build the image without pushing it
+        run: docker buildx build --platform linux/amd64,linux/arm64 --file deploy/container/Containerfile packages
+
   publish:
+    if: github.event_name == 'push'
     needs: packages
     runs-on: ubuntu-24.04
     timeout-minutes: 30
