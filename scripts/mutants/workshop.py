@@ -8,11 +8,11 @@ import threading
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 TOOLCHAIN = pathlib.Path(shutil.which("swiftc")).resolve().parents[1]
-CORES = ["NameServerCore", "GossipCore"]
+CORES = ["NameServerCore", "GossipCore", "FailureDetector"]
 # Behind Package.swift: keeps what the named targets need.
 PRUNING = """
 package.targets.append(.executableTarget(name: "sweep", dependencies: ["Basics", "GossipCore", "Simulator"]))
-var needed = Set(%s + ["sweep"])
+var needed = Set(%s)
 for _ in package.targets {
     for target in package.targets where needed.contains(target.name) {
         for case .byNameItem(let name, _) in target.dependencies { needed.insert(name) }
@@ -24,12 +24,14 @@ package.products = []
 
 
 class Workshop:
-    def __init__(self, name, targets=(), manifest="", without=()):
-        """Copies what git knows and what is new, but for the folders `without`."""
+    def __init__(self, name, targets=("sweep",), manifest="", without=()):
+        """Copies what git knows and what is new, but for the folders `without`. Only `targets` and what they need are built."""
         self.folder = ROOT / f".build-{name}"
         self.tree = self.folder / "tree"
         self.products = self.tree / ".build/release"
-        listed = subprocess.check_output(["git", "ls-files", "-co", "--exclude-standard", "Sources", "Tests"], cwd=ROOT, text=True)
+        # The tests of FailureDetector play the transition table of its page.
+        paths = ["Sources", "Tests", "docs/failure-detection.md"]
+        listed = subprocess.check_output(["git", "ls-files", "-co", "--exclude-standard", *paths], cwd=ROOT, text=True)
         files = {name: (ROOT / name).read_bytes() for name in sorted(listed.splitlines()) if (ROOT / name).is_file()}
         files["Package.swift"] = ((ROOT / "Package.swift").read_text() + PRUNING % json.dumps(targets) + manifest).encode()
         files["Sources/sweep/main.swift"] = (ROOT / "scripts/mutants/Sweep.swift").read_bytes()
