@@ -27,7 +27,9 @@ extension GossipSettings {
     /// The same for brokers with the longest period that RocketMQ allows, which is half the timeout (65 s).
     var slowestBrokersReturn: Duration { max(brokersReturn, min(heartbeat * 13 / 6, expiry * 13 / 24)) }
     /// By when a broker has come that needed two attempts, as 4.9 does after it lost its connection (70 s).
-    var brokersReturnLate: Duration { heartbeat * 7 / 3 }
+    var brokersReturnLate: Duration { Self.longestWarmUp(heartbeat: heartbeat) }
+    /// The time after which a node ends its warm-up whatever it lacks, which is `brokersReturnLate`.
+    package static func longestWarmUp(heartbeat: Duration) -> Duration { heartbeat * 7 / 3 }
     /// How long a difference must last, beside two exchanges, before it is told (5 s): below that it may be a registration on its
     /// way to both nodes, or sent once more.
     var persistence: Duration { heartbeat / 6 }

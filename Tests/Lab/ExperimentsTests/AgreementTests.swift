@@ -4,6 +4,13 @@ import Testing
 
 @testable import Experiments
 
+extension ArmResult {
+    /// Whether the run reported a pause of the host. Such a run has other faults than the scenario's.
+    var wasOverloaded: Bool {
+        history.contains { if case .note(let text) = $0.kind { text.contains("was overloaded") } else { false } }
+    }
+}
+
 @Suite struct AgreementTests {
     /// Live, simulated, whether they agree; nil is never.
     @Test(
@@ -15,7 +22,7 @@ import Testing
         #expect(Agreement(figure: .routeGap, arm: .off, live: live, simulated: Distribution(simulated)).holds == holds)
     }
 
-    @Test(.enabled(if: NamespaceGround.obstacles.isEmpty, "\(NamespaceGround.obstacles.joined(separator: "; "))"))
+    @Test(.needsNamespaces)
     func twoShortScenariosAgree() throws {
         let directory = TemporaryDirectory()
         let faults = ["dark": "powerLoss: broker-a", "slow": "delay: broker-a <-> ns-2, by: 4s"]
@@ -26,10 +33,7 @@ import Testing
         let run = try experiment(["agree", "--directory", directory.path, "--runs", "8", "--output", directory.path])
         let live = try ["dark", "slow"].map { try ResultFiles.read("\(directory.path)/agree/off/\($0)").arms[0] }
         #expect(live[0].figures[.deadServed] ?? 0 > 0 && live[1].figures[.routeGap] ?? 0 > 0, "both faults were felt")
-        // A run that says that the machine stood still has other faults than the scenario's.
-        let isDisturbed = live.flatMap(\.history).contains {
-            if case .note(let text) = $0.kind { text.contains("was overloaded") } else { false }
-        }
+        let isDisturbed = live.contains(where: \.wasOverloaded)
         #expect(run.ending == .exit(0) || isDisturbed && run.ending == .exit(1), "\(run.process.outputLines)")
     }
 }

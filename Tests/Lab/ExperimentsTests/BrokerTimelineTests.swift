@@ -219,9 +219,7 @@ private final class Replay {
     }
 
     /// All of them side by side, each with a broker, a NameServer and a link of its own; it takes as long as the longest.
-    @Test(
-        "With real packets between network namespaces",
-        .enabled(if: NamespaceGround.obstacles.isEmpty, "\(NamespaceGround.obstacles.joined(separator: "; "))"))
+    @Test("With real packets between network namespaces", .needsNamespaces)
     func namespaces() throws {
         let timelines = BrokerTimeline.all
         var scenario = Experiments.Scenario.sample

@@ -28,7 +28,7 @@ import Testing
         #expect(silence.events == Self.expected && silence.longest >= .milliseconds(4_800))
     }
 
-    @Test(.enabled(if: NamespaceGround.obstacles.isEmpty, "needs root, ip and nft"))
+    @Test(.needsNamespaces)
     func inNamespaces() throws {
         let directory = TemporaryDirectory()
         let loop = try EventLoop()

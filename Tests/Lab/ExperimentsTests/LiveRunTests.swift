@@ -199,7 +199,7 @@ import Testing
     }
 
     /// The same faults on real packets: one-way cut, loss, a delay by proxy, power loss; and nothing is left of it.
-    @Test(.enabled(if: NamespaceGround.obstacles.isEmpty, "needs root, ip and nft"))
+    @Test(.needsNamespaces)
     func namespaces() async throws {
         let directory = TemporaryDirectory()
         let lossy = Link(from: .client(0), to: .broker(2))

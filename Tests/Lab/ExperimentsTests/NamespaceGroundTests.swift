@@ -7,7 +7,7 @@ import Testing
 @testable import Experiments
 
 /// What the packet filter and the kernels of the namespaces do.
-@Suite(.enabled(if: NamespaceGround.obstacles.isEmpty, "\(NamespaceGround.obstacles.joined(separator: "; "))"))
+@Suite(.needsNamespaces)
 struct NamespaceGroundTests {
     /// A machine whose power is back knows nothing of the connections that it had: no late goodbye ends them.
     @Test func powerLossLeavesNoGoodbyes() throws {

@@ -30,6 +30,9 @@ struct LiveCluster {
     /// Scenario time in the time that the processes live in.
     func real(_ duration: Duration) -> Duration { duration / scenario.timeScale }
 
+    /// The gossip period of the nodes, in real time.
+    var gossipPeriod: Duration { max(real(scenario.timings.gossipPeriod), Self.leastGossipPeriod) }
+
     /// Sentences for the history: where to look while it runs, and what of the scenario a live node cannot do.
     var notes: [String] {
         let places = zip(scenario.nodes, nodes).map { "\($0.name) at \($1)" }.joined(separator: ", ")
@@ -83,8 +86,7 @@ struct LiveCluster {
     private func milliseconds(_ duration: Duration) -> String { "\(real(duration).wholeMilliseconds)ms" }
 
     private var gossipLines: [String] {
-        let period = max(real(scenario.timings.gossipPeriod), Self.leastGossipPeriod)
-        var lines = ["gossip:", "  mode: \(arm.gossipMode)", "  period: \(period.wholeMilliseconds)ms"]
+        var lines = ["gossip:", "  mode: \(arm.gossipMode)", "  period: \(gossipPeriod.wholeMilliseconds)ms"]
         let isGraceGiven = scenario.gossipSettings.contains { $0.key == "closeGrace" }
         if !isGraceGiven { lines.append("  closeGrace: \(milliseconds(.seconds(1)))") }
         if isInsecure { lines.append("  insecure: true") }

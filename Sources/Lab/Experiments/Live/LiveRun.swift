@@ -47,8 +47,9 @@ final class LiveRun {
     private var origin: Instant?
     /// What happened before it.
     private var early: [(at: Instant, kind: HistoryEvent.Kind)] = []
-    private var phase = Phase.nodes
-    private var deadline = Instant.distantFuture
+    private var phase = Phase.starting(.nodes)
+    /// When the current startup step began.
+    private var stepBegan = Instant.distantFuture
     private var isStopping = false
     private lazy var timer = loop.makeTimer { [weak self] in self?.advance() }
     private lazy var stalls = StallWatch(platform: loop) { [weak self] late in
@@ -57,17 +58,13 @@ final class LiveRun {
             .note("this machine was overloaded for \(lost) ms of real time; figures near this time are unreliable"))
     }
 
-    private enum Phase {
-        case nodes
-        case agreement
-        case routes
+    private enum Phase: Equatable {
+        case starting(StartupStep)
         case faults
     }
 
     /// Between two looks whether the cluster is ready.
     private static let lookInterval = Duration.milliseconds(50)
-    /// How long each step of getting ready may take: a Java NameServer on a busy machine needs some.
-    private static let patience = Duration.seconds(60)
     /// Between SIGTERM and SIGKILL at the end; nothing that happens then is of interest.
     private static let grace = Duration.milliseconds(500)
     /// Lateness of a step that is an ordinary timer's; also the time a packet filter takes to change.
@@ -107,7 +104,7 @@ final class LiveRun {
             try prepare()
             for text in cluster.notes { record(.note(text)) }
             for node in scenario.nodes.indices { try start(.node(node)) }
-            deadline = loop.now + Self.patience
+            stepBegan = loop.now
             startObserver()
             timer.start(at: loop.now)
         } catch {
@@ -188,35 +185,38 @@ final class LiveRun {
         } catch {
             return fail("\(error)")
         }
-        if phase == .faults { return followSchedule() }
-        if loop.now > deadline { return fail("timed out after \(Self.patience) waiting until \(waitedFor)") }
+        guard case .starting(let step) = phase else { return followSchedule() }
+        let timeout = step.timeout(in: cluster)
+        if loop.now - stepBegan > timeout {
+            return fail("timed out after \(timeout.components.seconds) s waiting until \(goal(of: step))")
+        }
         timer.start(at: loop.now + Self.lookInterval)
     }
 
     private func getReady() throws(PlatformError) {
-        let step = phase
+        let before = phase
         switch phase {
-        case .nodes where observer?.isAnswered == true:
+        case .starting(.nodes) where observer?.isAnswered == true:
             for broker in scenario.replicas.indices { try start(.broker(broker)) }
-            phase = .agreement
-        case .agreement where observer?.agrees(on: scenario.replicas.indices) == true:
+            phase = .starting(.agreement)
+        case .starting(.agreement) where observer?.agrees(on: scenario.replicas.indices) == true:
             startClients()
             stalls.start()
-            phase = .routes
-        case .routes where clients.allSatisfy(\.hasRoute):
+            phase = .starting(.routes)
+        case .starting(.routes) where clients.allSatisfy(\.hasRoute):
             beginTime()
             phase = .faults
         default: break
         }
-        if phase != step { deadline = loop.now + Self.patience }
+        if phase != before { stepBegan = loop.now }
     }
 
-    private var waitedFor: String {
+    private func goal(of step: StartupStep) -> String {
         let what =
-            switch phase {
+            switch step {
             case .nodes: "all nodes answer"
             case .agreement: "all nodes list all brokers" + (arm.gossips ? " and agree" : "")
-            case .routes, .faults: "all clients have a route"
+            case .routes: "all clients have a route"
             }
         return "\(what); outputs are in \(cluster.directory)"
     }
