@@ -12,7 +12,8 @@ import Testing
 
     /// Frames that never end take no more than a share of the memory that the node may have: in a container of half a
     /// gigabyte, anybody who can connect could end it otherwise.
-    @Test(.enabled(if: !isSanitized)) func unfinishedFramesUnderALimitOfMemory() throws {
+    @Test(.enabled(if: !isSanitized, "a sanitizer needs more address space than the limit"))
+    func unfinishedFramesUnderALimitOfMemory() throws {
         let stage = try HostileStage(resources: "ulimit -v 600000")
         let begun = bigEndian(Int32(16_777_212)) + bigEndian(Int32(100)) + [UInt8](repeating: 32, count: 8 << 20)
         var connections: [RawConnection] = []

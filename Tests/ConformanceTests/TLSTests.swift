@@ -6,7 +6,7 @@ import Testing
 import class Foundation.FileManager
 import struct Foundation.URL
 
-@Suite struct TLSTests {
+@Suite(.needs(.python)) struct TLSTests {
     private let listTopics = RawRequest(206)
 
     /// What one connection with TLS is answered; nil = it was closed.
@@ -16,8 +16,8 @@ import struct Foundation.URL
         let script = URL(fileURLWithPath: #filePath).deletingLastPathComponent().path + "/tls_client.py"
         let request = listTopics.frame(opaque: opaque)
         let client = try NodeProcess(
-            "/usr/bin/env",
-            arguments: ["python3", script, "\(node.port)", "--prefix", hex(Array(prefix.utf8))] + arguments
+            OptionalTool.python.path(),
+            arguments: [script, "\(node.port)", "--prefix", hex(Array(prefix.utf8))] + arguments
                 + [hex(request)])
         #expect(try client.waitForExit() == .exit(0), "\(client.errorText)")
         let line = try #require(client.outputLines.first)

@@ -5,25 +5,21 @@ import Testing
 
 import class Foundation.FileManager
 
-@Suite(.ownThread) struct ComparisonTests {
-    private static let hasPython = FileManager.default.isExecutableFile(atPath: "/usr/bin/python3")
-
+@Suite(.ownThread, .needs(.python)) struct ComparisonTests {
     private func comparison(_ arguments: String...) throws -> (NodeProcess.Ending, String) {
         let process = try NodeProcess(
-            "/usr/bin/python3", arguments: [Repository.path("scripts/comparison")] + arguments)
+            OptionalTool.python.path(), arguments: [Repository.path("scripts/comparison")] + arguments)
         let ending = try process.waitForExit(within: .seconds(60))
         return (ending, process.outputLines.joined(separator: "\n") + process.errorText)
     }
 
-    @Test(.enabled("python3 is not installed") { hasPython })
-    func thePageIsMadeOfTheFiles() throws {
+    @Test func thePageIsMadeOfTheFiles() throws {
         let (ending, text) = try comparison("--check")
         #expect(ending == .exit(0), "\(text)")
     }
 
     /// Another day, other servers, work that no table names yet, turns that failed.
-    @Test(.enabled("python3 is not installed") { hasPython })
-    func newFilesAreTaken() throws {
+    @Test func newFilesAreTaken() throws {
         let directory = TemporaryDirectory()
         let (source, docs) = (directory.file("peers"), directory.file("docs"))
         try FileManager.default.copyItem(atPath: Repository.path("bench/results/peers"), toPath: source)

@@ -47,7 +47,9 @@ import Testing
             arguments: [
                 "-c",
                 "exec '\(hearsay)' run --config '\(cluster.file)' --no-brokers >'\(terminal.path)' <'\(terminal.path)'",
-            ])
+            ],
+            // `swift test` sets NO_COLOR when its own output is not a terminal.
+            environment: ["NO_COLOR": ""])
         try waitUntilCalm(cluster)
         func shows(_ texts: String...) -> Bool {
             poll(within: .seconds(30)) { texts.allSatisfy(terminal.text.contains) }

@@ -44,7 +44,7 @@ import Testing
         try run(git + ["tag", "1.0.0"])
     }
 
-    @Test func theProgramsOfThePageWork() throws {
+    @Test(.needs(.git)) func theProgramsOfThePageWork() throws {
         let page = try #require(text(of: Repository.path("docs/libraries.md")))
         let code = page.matches(of: /```swift\n([\s\S]+?)```/).map { $0.1 }
         try #require(code.count == 3)

@@ -8,12 +8,11 @@ extension NodeProcess {
     /// Starts probed_broker.py, which registers at the node with this port.
     static func probedBroker(_ name: String, at port: UInt16, _ options: [String] = []) throws -> NodeProcess {
         let script = Repository.path("Tests/EndToEndTests/probed_broker.py")
-        return try NodeProcess(
-            Repository.path(".build-python/bin/python3"), arguments: [script, "\(port)", name] + options)
+        return try NodeProcess(OptionalTool.python.path(), arguments: [script, "\(port)", name] + options)
     }
 }
 
-@Suite(.ownThread) struct ProbeTests {
+@Suite(.ownThread, .needs(.python)) struct ProbeTests {
     private let directory = TemporaryDirectory()
     private let ports: [PortReservation]
 

@@ -227,7 +227,13 @@ private final class Stage {
         try #require(try poll(within: .seconds(90), every: .milliseconds(250), until: condition), "\(what)")
     }
 
-    @Test(arguments: ClusterFinding.Kind.allCases) func aProblemBeginsAndEnds(_ kind: ClusterFinding.Kind) throws {
+    @Test(arguments: ClusterFinding.Kind.allCases.filter { $0 != .autoDrained })
+    func aProblemBeginsAndEnds(_ kind: ClusterFinding.Kind) throws { try play(kind) }
+
+    /// Its broker is a Python script.
+    @Test(.needs(.python)) func anAutomaticDrainBeginsAndEnds() throws { try play(.autoDrained) }
+
+    private func play(_ kind: ClusterFinding.Kind) throws {
         let story = Self.story(of: kind)
         let events = story.events ?? ("problemBegan \(kind.rawValue)", "problemEnded \(kind.rawValue)")
         let stage = try Stage(nodes: story.nodes)

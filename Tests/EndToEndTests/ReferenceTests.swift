@@ -3,29 +3,23 @@
 import TestSupport
 import Testing
 
-import class Foundation.FileManager
-
-@Suite(.ownThread) struct ReferenceTests {
-    private static let hasPython = FileManager.default.isExecutableFile(atPath: "/usr/bin/python3")
-
+@Suite(.ownThread, .needs(.python)) struct ReferenceTests {
     /// Runs `scripts/reference --check`, and returns its exit status and its output.
     private func check(docs: String) throws -> (NodeProcess.Ending, String) {
         let arguments = [
             Repository.path("scripts/reference"), ProductsDirectory.executable("hearsay"), "--check", "--docs", docs,
         ]
-        let process = try NodeProcess("/usr/bin/python3", arguments: arguments)
+        let process = try NodeProcess(OptionalTool.python.path(), arguments: arguments)
         let ending = try process.waitForExit(within: .seconds(600))
         return (ending, process.outputLines.joined(separator: "\n") + process.errorText)
     }
 
-    @Test(.enabled("python3 is not installed") { hasPython })
-    func thePagesAreCurrent() throws {
+    @Test func thePagesAreCurrent() throws {
         let (ending, output) = try check(docs: Repository.path("docs"))
         #expect(ending == .exit(0), "\(output)")
     }
 
-    @Test(.enabled("python3 is not installed") { hasPython })
-    func anOutdatedPageIsReportedWithTheUpdateCommand() throws {
+    @Test func anOutdatedPageIsReportedWithTheUpdateCommand() throws {
         let directory = TemporaryDirectory()
         try directory.write("# Alerts\n", to: "alerts.md")
         let (ending, output) = try check(docs: directory.path)

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// scripts/test on a small package whose tests end in every possible way.
-@Suite struct TestScriptTests {
+@Suite(.needs(.python)) struct TestScriptTests {
     private static let package = [
         "Package.swift": """
         // swift-tools-version: 6.3

@@ -128,11 +128,14 @@ private func bytes(_ digits: String) -> [UInt8] {
 
 @Suite struct CertificateTests {
     /// RocketMQ's guide to TLS uses the first scheme. Java reads all of them, and keys of 1,024 bits too.
-    @Test(arguments: [
-        ("PBE-SHA1-RC4-128", 2_048), ("PBE-SHA1-RC4-40", 1_024), ("PBE-SHA1-RC2-128", 1_024),
-        ("PBE-SHA1-RC2-40", 1_024),
-        ("PBE-MD5-DES", 1_024), ("PBE-SHA1-DES", 1_024), ("PBE-SHA1-3DES", 1_024),
-    ]) func readsKeysAsJavaDoes(scheme: String, bits: Int) throws {
+    @Test(
+        .needs(.openssl),
+        arguments: [
+            ("PBE-SHA1-RC4-128", 2_048), ("PBE-SHA1-RC4-40", 1_024), ("PBE-SHA1-RC2-128", 1_024),
+            ("PBE-SHA1-RC2-40", 1_024),
+            ("PBE-MD5-DES", 1_024), ("PBE-SHA1-DES", 1_024), ("PBE-SHA1-3DES", 1_024),
+        ]) func readsKeysAsJavaDoes(scheme: String, bits: Int) throws
+    {
         let script = """
             openssl req -x509 -newkey rsa:\(bits) -nodes -keyout plain.key -out node.pem -subj /CN=node &&
             openssl pkcs8 -topk8 -v1 \(scheme) -provider legacy -provider default -in plain.key -out node.key -passout pass:123456
