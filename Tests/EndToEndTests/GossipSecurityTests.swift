@@ -4,8 +4,6 @@ import Glibc
 import TestSupport
 import Testing
 
-import class Foundation.FileManager
-
 @Suite(.ownThread) struct GossipSecurityTests {
     /// A secret of its own for every number.
     private static func key(_ number: Int) -> String { String(repeating: "0\(number)c4", count: 16) }
@@ -125,9 +123,20 @@ import class Foundation.FileManager
         for watch in watches { #expect(watch.answers.allSatisfy { !$0.isRoute || $0.leads(to: "broker-a") }) }
     }
 
-    /// The procedure of docs/operations.md. ns-3 has the broker only through its peers all the while: leased in protect, and
-    /// learned in replicate.
     @Test(arguments: ["protect", "replicate"]) func keysAreRotatedByReload(mode: String) throws {
+        try rotateKeys(mode: mode, thenStarting: ProductsDirectory.executable("hearsay"))
+    }
+
+    @Test(.needsReleases, arguments: Release.all, ["protect", "replicate"])
+    func anEarlierReleaseJoinsAfterAKeyRotation(release: Release, mode: String) throws {
+        let released = try ReleasedProgram(release)
+        defer { withExtendedLifetime(released) {} }
+        try rotateKeys(mode: mode, thenStarting: released.path)
+    }
+
+    /// The procedure of docs/operations.md. ns-3 has the broker only through its peers all the while: leased in protect, and
+    /// learned in replicate. Afterwards ns-3 restarts as `program`.
+    private func rotateKeys(mode: String, thenStarting program: String) throws {
         var plan = GossipCluster.Plan(modes: [mode, mode, mode], groups: ["broker-a"])
         plan.gossip = ["preSharedKeys: [gossip.key]"]
         let cluster = try GossipCluster(plan)
@@ -159,12 +168,10 @@ import class Foundation.FileManager
         for watch in watches { #expect(watch.answers == [.brokers(["broker-a"])], "\(third.log)") }
         for node in cluster.nodes { #expect(node.logCount("now uses key") == 1, "\(node.log)") }
 
-        // A node that starts with the new key alone fits in, also one of the last release.
-        let released = try ReleasedProgram()
-        defer { withExtendedLifetime(released) {} }
+        // A node that starts with the new key alone fits in.
         cluster.link("broker-a:0", "ns-3").heal()
         try third.terminate()
-        third.program = released?.path ?? third.program
+        third.program = program
         try third.start()
         try cluster.settle()
     }
@@ -181,8 +188,7 @@ import class Foundation.FileManager
         }
     }
 
-    @Test(.enabled(if: FileManager.default.isExecutableFile(atPath: "/usr/bin/openssl")))
-    func certificates() throws {
+    @Test(.needs(.openssl)) func certificates() throws {
         let plan = Self.plan
         let cluster = try GossipCluster(plan)
         try Self.issue(in: cluster.directory, authority: "ours", nodes: ["ns-1", "ns-2", "ns-3"])
@@ -249,7 +255,8 @@ import class Foundation.FileManager
     private static func issue(in directory: TemporaryDirectory, authority: String, nodes: [String]) throws {
         func openssl(_ arguments: String) throws {
             let process = try NodeProcess(
-                "/usr/bin/openssl", arguments: arguments.split(separator: " ").map(String.init), directory: directory)
+                OptionalTool.openssl.path(), arguments: arguments.split(separator: " ").map(String.init),
+                directory: directory)
             guard try process.waitForExit() == .exit(0) else { throw TestSupportError(process.errorText) }
         }
         let make = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2"

@@ -1,49 +1,80 @@
 import Foundation
 import TestSupport
+import Testing
 
-/// A released `hearsay`: the one that `HEARSAY_OLD` names, or one that stands packed beside the repository
-/// (`../shared/compat/hearsay-*.tar.xz`).
-final class ReleasedProgram {
-    let path: String
-    private let directory: TemporaryDirectory?
+/// An earlier release of `hearsay` that the upgrade tests run against.
+enum Release: Hashable, CustomTestStringConvertible {
+    /// The path of a program, from `HEARSAY_OLD`.
+    case program(String)
+    /// The path of a `hearsay-NAME-ARCHITECTURE.tar.xz` that contains `hearsay-NAME/bin/hearsay`.
+    case archive(String)
 
-    /// Whether there is one for this machine.
-    static var isAtHand: Bool { given != nil || archive != nil }
-
-    private static let given = ProcessInfo.processInfo.environment["HEARSAY_OLD"]
-
-    private static let archive: String? = {
-        let shelf = URL(fileURLWithPath: Repository.root).deletingLastPathComponent()
-            .appendingPathComponent("shared/compat")
-        let names = (try? FileManager.default.contentsOfDirectory(atPath: shelf.path)) ?? []
-        let fitting = names.filter {
-            $0.hasPrefix("hearsay-") && !$0.hasPrefix("hearsay-bench-") && $0.hasSuffix("-\(machine).tar.xz")
-        }
-        return fitting.max().map { shelf.appendingPathComponent($0).path }
-    }()
+    /// The program that `HEARSAY_OLD` names, or else every archive in `../shared/compat`.
+    static let all = find(
+        given: ProcessInfo.processInfo.environment["HEARSAY_OLD"],
+        in: (Repository.root as NSString).deletingLastPathComponent + "/shared/compat")
 
     #if arch(x86_64)
-    private static let machine = "x86_64"
+    static let archiveSuffix = "-x86_64.tar.xz"
     #else
-    private static let machine = "aarch64"
+    static let archiveSuffix = "-aarch64.tar.xz"
     #endif
 
-    /// Unpacks it, for as long as this object lives; nil where there is none.
-    init?() throws {
-        if let given = Self.given {
-            (path, directory) = (given, nil)
-            return
+    /// The given program, or else the archives in a directory, sorted by name. This build is never among them.
+    static func find(given: String?, in directory: String) -> [Release] {
+        if let given, !given.isEmpty {
+            let program = URL(fileURLWithPath: given).path
+            let built = ProductsDirectory.executable("hearsay")
+            let isBuilt = FileManager.default.contentsEqual(atPath: resolved(program), andPath: resolved(built))
+            return isBuilt ? [] : [.program(program)]
         }
-        guard let archive = Self.archive else { return nil }
-        let directory = TemporaryDirectory()
-        let tar = try Process.run(
-            URL(fileURLWithPath: "/usr/bin/env"),
-            arguments: ["tar", "-xJf", archive, "-C", directory.path, "--strip-components=1"])
-        tar.waitUntilExit()
-        self.directory = directory
-        path = directory.file("bin/hearsay")
-        guard tar.terminationStatus == 0, FileManager.default.isExecutableFile(atPath: path) else {
-            throw CocoaError(.fileReadCorruptFile)
+        let names = (try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? []
+        return names.filter {
+            $0.hasPrefix("hearsay-") && !$0.hasPrefix("hearsay-bench-") && $0.hasSuffix(archiveSuffix)
+        }
+        .sorted().map { .archive("\(directory)/\($0)") }
+    }
+
+    private static func resolved(_ path: String) -> String { (path as NSString).resolvingSymlinksInPath }
+
+    var testDescription: String {
+        switch self {
+        case .program(let path): path
+        case .archive(let path): String((path as NSString).lastPathComponent.dropLast(Self.archiveSuffix.count))
+        }
+    }
+}
+
+extension Trait where Self == ConditionTrait {
+    /// Skips the test, with the reason, where there is no earlier release or it cannot be unpacked.
+    static var needsReleases: Self {
+        if case .archive? = Release.all.first { return .needs(.xz) }
+        return .enabled(
+            if: !Release.all.isEmpty,
+            """
+            there is no earlier release: put hearsay-NAME\(Release.archiveSuffix) into ../shared/compat, or set HEARSAY_OLD \
+            to a program other than this build
+            """)
+    }
+}
+
+/// The program of a release, unpacked for as long as this object lives.
+final class ReleasedProgram {
+    let path: String
+    private let directory = TemporaryDirectory()
+
+    init(_ release: Release) throws {
+        switch release {
+        case .program(let program): path = program
+        case .archive(let archive):
+            path = directory.file("bin/hearsay")
+            let tar = try NodeProcess(
+                "/usr/bin/env",
+                arguments: ["tar", "-xJf", archive, "--strip-components=1", "--wildcards", "*/bin/hearsay"],
+                directory: directory)
+            guard try tar.waitForExit(within: .seconds(120)) == .exit(0) else {
+                throw TestSupportError("cannot unpack \(archive): \(tar.errorText)")
+            }
         }
     }
 }

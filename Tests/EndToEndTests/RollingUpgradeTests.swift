@@ -1,6 +1,6 @@
 // An upgrade without anybody noticing: three nodes are replaced one after the other under client load.
 //
-// From a released program to this build and back, where one is at hand (ReleasedProgram.swift); else to the same build.
+// From every earlier release to this build, and back (ReleasedProgram.swift).
 
 import TestSupport
 import Testing
@@ -9,25 +9,25 @@ import class Foundation.NSLock
 import class Foundation.ProcessInfo
 import class Foundation.Thread
 
-@Suite(.ownThread, .cppClient) struct RollingUpgradeTests {
+@Suite(.ownThread, .needsReleases, .cppClient) struct RollingUpgradeTests {
     enum Way: CaseIterable {
         /// To this build.
         case forth
         /// To the released one, as whoever regrets an upgrade.
         case back
-
-        static let possible: [Way] = ReleasedProgram.isAtHand ? allCases : [.forth]
     }
+
+    private static let plans = ["off", "protect"].flatMap { mode in Way.allCases.map { (mode, $0) } }
 
     /// Without gossip a new node knows nothing before the brokers' next registrations: RocketMQ's own setting keeps it from
     /// answering so long. In protect its peers fill it.
-    @Test(arguments: ["off", "protect"], Way.possible)
-    func nobodyNoticesThatAllNodesAreReplaced(_ mode: String, _ way: Way) throws {
+    @Test(arguments: Release.all, plans)
+    func nobodyNoticesThatAllNodesAreReplaced(_ release: Release, _ plan: (mode: String, way: Way)) throws {
+        let (mode, way) = plan
         let built = ProductsDirectory.executable("hearsay")
-        let released = try ReleasedProgram()
+        let released = try ReleasedProgram(release)
         defer { withExtendedLifetime(released) {} }
-        let other = released?.path ?? built
-        let (old, new) = way == .back ? (built, other) : (other, built)
+        let (old, new) = way == .back ? (built, released.path) : (released.path, built)
         let cluster = try GossipCluster(
             GossipCluster.Plan(
                 modes: [mode, mode, mode],
