@@ -6,7 +6,7 @@ struct Checkout {
     let directory = TemporaryDirectory()
 
     init(_ files: [String: String]) throws {
-        for name in ["scripts", ".ruff.toml"] {
+        for name in ["scripts", ".ruff.toml", ".eslintrc.json"] {
             try FileManager.default.copyItem(atPath: Repository.path(name), toPath: directory.file(name))
         }
         for (path, text) in files {
