@@ -23,6 +23,8 @@ public final class Hearsay {
     private var claims: [String: [Claim]] = [:]
     /// Groups whose permissions an operator has set at some node.
     var administered: Set<String> = []
+    /// Groups that an operator has drained at some node. Gossip copies the marks.
+    var drained: Set<String> = []
     /// When a broker last said goodbye to some node.
     var goodbyes: [String: [BrokerPlace: Instant]] = [:]
     /// What the replicas of each group ever said of it.

@@ -87,6 +87,11 @@ public struct KeyValueModel {
 
     // MARK: Answers
 
+    /// Whether requests to this node may have left the key with a value.
+    func mayHave(_ key: String, in name: String) -> Bool {
+        namespaces[name]?.values[key]?.all.contains { $0 != nil } == true
+    }
+
     /// Whether a key may have this value; nil is none.
     mutating func allows(_ value: String?, at key: String, in name: String) -> Bool {
         if let shared { return shared.allows(value, at: key, in: name) }

@@ -91,10 +91,19 @@ extension NameServerModel {
             guard let answer else { return }
             return try expect(answer, to: request, code: ResponseCode.systemError, remark: "namespace or key is null")
         }
+        noteDrain(request)
         // 2.24: refused when it cannot be stored. Then nothing has changed, but that is for later answers to show.
         if let answer, answer.code == ResponseCode.systemError { return }
         if let answer { try expect(answer, to: request) }
         keyValues.finish(request)
+    }
+
+    /// From now on the node may send this drain mark to its peers.
+    func noteDrain(_ request: RemotingCommand) {
+        guard request.code == RequestCode.putKVConfig, request["namespace"] == DrainMark.namespace,
+            let name = request["key"]
+        else { return }
+        rules?.hearsay.drained.insert(name)
     }
 
     // MARK: 318

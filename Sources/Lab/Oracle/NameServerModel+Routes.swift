@@ -12,13 +12,21 @@ struct RoutePart: Hashable {
     var mapping: TopicQueueMappingInfo?
 
     var isEmpty: Bool { data == nil && queues == nil && mapping == nil }
+
+    /// The same with the write bit, which a drain clears.
+    var undrained: RoutePart {
+        var part = self
+        part.queues?.perm |= PermissionBits.write
+        return part
+    }
 }
 
 extension BrokerGroup {
     /// What belongs into a topic's route.
-    func route(of topic: String, _ settings: AnswerSettings) -> RoutePart {
+    func route(of topic: String, _ settings: AnswerSettings, isDrained: Bool = false) -> RoutePart {
         var part = RoutePart(mapping: mappings[topic])
-        guard let queues = topics[topic], var data else { return part }
+        guard var queues = topics[topic], var data else { return part }
+        if isDrained { queues.perm &= ~PermissionBits.write }
         part.queues = queues
         for address in data.brokerAddrs.values {
             // Under the group's cluster: the list of a replica that registered under another one does not show.
@@ -117,8 +125,9 @@ extension NameServerModel {
         for name in names.union(parts.keys).sorted() {
             var said = parts[name] ?? RoutePart()
             for address in shared { said.filterServers[address] = nil }
-            func shown(_ group: BrokerGroup) -> RoutePart {
-                var part = group.route(of: topic, settings)
+            let mayBeDrained = mayBeDrained(name)
+            func shown(_ group: BrokerGroup, isDrained: Bool = false) -> RoutePart {
+                var part = group.route(of: topic, settings, isDrained: isDrained)
                 if let mapping = said.mapping, group.repeatedMappings[topic]?.contains(mapping) == true {
                     part.mapping = mapping
                 }
@@ -126,9 +135,10 @@ extension NameServerModel {
                 return zone?.apply(to: part) ?? part
             }
             let isRight = mayShow(name) {
-                shown($0) == said
+                shown($0) == said || mayBeDrained && shown($0, isDrained: true) == said
             } byHearsay: {
                 zone != nil && said.queues == nil || $1.allows(said, of: name, topic, instead: $0, at: now)
+                    || mayBeDrained && $1.allows(said.undrained, of: name, topic, instead: $0, at: now)
             }
             let possible = withGroup(name) { groups in groups.all }
             if !isRight { throw Complaint("route of \(topic): \(difference(name, said, shown(possible[0])))") }
@@ -141,6 +151,22 @@ extension NameServerModel {
         guard route.orderTopicConf == order,
             !settings.orderMessageEnable || keyValues.allows(order, at: topic, in: KeyValueModel.orderNamespace)
         else { throw Complaint("route of \(topic): orderTopicConf is \(route.orderTopicConf ?? "missing")") }
+    }
+
+    /// Whether an operator or its silence may have drained a broker (routing.md). Which of several drained brokers keeps the write
+    /// bit is a rule about the whole route, and the simulator checks that separately.
+    private mutating func mayBeDrained(_ name: String) -> Bool {
+        if keyValues.mayHave(name, in: DrainMark.namespace) || rules?.hearsay.drained.contains(name) == true {
+            return true
+        }
+        guard let drainAfter else { return false }
+        let (now, pauses, rules) = (now, pauses, rules)
+        return withGroup(name) { groups in
+            groups.all.contains { group in
+                group.live.values.contains { now - $0.sentAt(pauses) >= drainAfter }
+                    || rules.map { $0.mayLearn && $0.hearsay.hasOthers(than: group, named: name, at: now) } == true
+            }
+        }
     }
 
     /// The route, broker by broker; none may be named twice.

@@ -21,6 +21,8 @@ public struct NameServerModel {
 
     /// Whether the node waits for the brokers that it had before its restart. It then refuses what it would deny, and TBW102.
     package var awaitsBrokers = false
+    /// `probes.drainAfter`; nil if silent brokers are not drained.
+    package var drainAfter: Duration?
 
     /// What gossip may change in its answers; nil = nothing.
     public var rules: HearsayRules?
@@ -91,6 +93,12 @@ public struct NameServerModel {
         }
     }
 
+    /// The node has reloaded its configuration, which undoes what requests changed of its settings.
+    package mutating func reload(_ new: AnswerSettings) {
+        settings = new
+        for connection in settingsBefore.keys { settingsBefore[connection] = new }
+    }
+
     /// Requests that change nothing.
     private mutating func read(_ request: RemotingCommand, _ answer: RemotingCommand) throws(Complaint) {
         switch request.code {
@@ -122,7 +130,9 @@ public struct NameServerModel {
     mutating func suspend(_ request: RemotingCommand, on connection: UInt64, at now: Instant, _ wallTime: WallTime) {
         (self.now, self.wallTime) = (now, wallTime)
         switch request.code {
-        case RequestCode.putKVConfig, RequestCode.deleteKVConfig: keyValues.begin(request)
+        case RequestCode.putKVConfig, RequestCode.deleteKVConfig:
+            keyValues.begin(request)
+            noteDrain(request)
         case RequestCode.updateNameServerConfig:
             // 5.4: in force while it is being stored.
             settingsBefore[connection] = settings

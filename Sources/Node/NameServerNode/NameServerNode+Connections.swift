@@ -9,7 +9,7 @@ extension NameServerNode: ListenerHandler {
     public func accept(_ stream: any ByteStream) -> (any StreamHandler)? { accept(stream, viewPort: 0) }
 
     /// - Parameter viewPort: the port of the address view that it came through; 0 for the main port.
-    func accept(_ stream: any ByteStream, viewPort: UInt16) -> any StreamHandler {
+    package func accept(_ stream: any ByteStream, viewPort: UInt16) -> any StreamHandler {
         let connection = ClientConnection(node: self, stream: stream, viewPort: viewPort)
         connectionCounts.accepted += 1
         connections[stream.id] = connection

@@ -13,7 +13,8 @@ struct SimulateCommand: ParsableCommand {
         discussion: """
             Runs are deterministic: the same seed gives the same run on any machine. Faults are injected for --duration. Then \
             all faults end, and the cluster must recover. Exits with 0 if every invariant held, with 1 if one was violated, and \
-            with 2 for wrong usage. A failed run prints the command that reproduces it.
+            with 2 for wrong usage. A failed run prints the command that reproduces it. Known failures of the comparison with \
+            Apache's rule are listed, and count as violations only with --strict.
 
               hearsay simulate --seed 7 --trace
               hearsay simulate --seeds 1000 --nodes 5 --duration 10m
@@ -46,6 +47,7 @@ struct SimulateCommand: ParsableCommand {
     @Option(parsing: .list, help: "Inject only these faults of the schedule: their numbers, separated by commas.")
     var only: String?
 
+    @Flag(help: "Treat a known failure as a violation.") var strict = false
     @Flag(help: "Print every delivered message.") var trace = false
     @Flag(help: "After a failure, do not search for a smaller failing schedule.") var noShrinking = false
     @Flag(help: "Print JSON, one object per seed.") var json = false
@@ -66,7 +68,7 @@ struct SimulateCommand: ParsableCommand {
         guard degree.map({ $0 >= 2 && $0.isMultiple(of: 2) && $0 <= 64 }) ?? true else {
             throw ValidationError("--degree must be an even number, 2 to 64")
         }
-        guard scenario == nil || (seeds == nil && only == nil && !trace) else {
+        guard scenario == nil || (seeds == nil && only == nil && !trace && !strict) else {
             throw ValidationError("--scenario can be combined only with --mode, --seed, --long and --json")
         }
         _ = try faultNumbers()
@@ -87,18 +89,17 @@ struct SimulateCommand: ParsableCommand {
         (cluster.nodes, cluster.clients, cluster.mode) = (nodes, clients, playedMode)
         if let brokers { cluster.brokers = brokers }
         cluster.hasOwnTimeouts = ownTimeouts
-        // Without gossip a node is what its shadow would be.
-        cluster.hasShadows = playedMode != .off
         if let degree {
             (cluster.degree, cluster.nameServersPerBroker, cluster.hasShadows) = (degree, min(nodes, 5), false)
         }
         let (duration, numbers, isDrawn) = (duration.duration, try faultNumbers(), brokers == nil && degree == nil)
-        return { [cluster] seed in
+        return { [cluster, strict] seed in
             var cluster = cluster
             cluster.seed = seed
             if isDrawn { cluster.drawWorld() }
             var options = SimulationOptions(cluster: cluster)
             (options.duration, options.only) = (duration, numbers)
+            if strict { options.fatalFailures = Set(KnownFailure.allCases) }
             return options
         }
     }
@@ -140,6 +141,7 @@ struct SimulateCommand: ParsableCommand {
         let start = clock.now
         var shown = start
         var failed: [UInt64] = []
+        var known: [KnownFailure: [UInt64]] = [:]
         var (events, simulated) = (0, Int64(0))
         let (options, watchdog) = (try simulations(), Watchdog())
         let odds =
@@ -159,6 +161,7 @@ struct SimulateCommand: ParsableCommand {
             let seed = seedOf(number)
             events += result.events
             simulated += result.time
+            for failure in result.knownFailures.keys { known[failure, default: []].append(seed) }
             if json { printJSON(Summary(seed: seed, result, reproduction(seed, result))) }
             if let violation = result.violation {
                 failed.append(seed)
@@ -173,6 +176,11 @@ struct SimulateCommand: ParsableCommand {
             }
         }
         if !json {
+            for failure in KnownFailure.allCases {
+                guard let seeds = known[failure] else { continue }
+                printLine(
+                    "known failure \(failure.rawValue): \(seeds.count) of \(runs) seeds, first in seed \(seeds[0])")
+            }
             let hours = oneDecimal(Double(simulated) / 3.6e12)
             printLine(
                 "\(odd ? "\(runs) odd of " : "")\(count) seeds from \(first), \(failed.count) failed; \(hours) simulated hours, \(events) events in "
@@ -188,7 +196,12 @@ struct SimulateCommand: ParsableCommand {
         printLine(
             "brokers added \(result.additions), removed \(result.removals); clients: \(result.tally.routes) routes, "
                 + "\(result.tally.topicNotExist) times no such topic, \(result.tally.noNameServer) times no NameServer")
-        guard let violation = result.violation else { return printLine("all checks held") }
+        for failure in KnownFailure.allCases {
+            if let first = result.knownFailures[failure] { printLine("known failure \(failure.rawValue): \(first)") }
+        }
+        guard let violation = result.violation else {
+            return printLine(result.knownFailures.isEmpty ? "all checks held" : "all other checks held")
+        }
         if !trace { for line in result.lines { printLine("  \(line)") } }
         printLine("FAILED: \(violation)")
         printLine(reproduction(seed, result))
@@ -210,7 +223,7 @@ struct SimulateCommand: ParsableCommand {
         return
             "hearsay simulate --seed \(seed) --nodes \(nodes)\(brokers.map { " --brokers \($0)" } ?? "") --clients \(clients) --duration "
             + "\(duration.defaultValueDescription) --mode \(playedMode.name)"
-            + (ownTimeouts ? " --own-timeouts" : "")
+            + (ownTimeouts ? " --own-timeouts" : "") + (strict ? " --strict" : "")
             + (degree.map { " --degree \($0)" } ?? "")
             + (chosen.map { " --only \($0)" } ?? "")
     }
@@ -220,6 +233,8 @@ struct SimulateCommand: ParsableCommand {
         var ok: Bool
         var violation: String?
         var invariant: Int?
+        var knownFailures: [String]
+        var differences: [String]
         var reproduction: String
         var faults: [String]
         var events: Int
@@ -234,6 +249,8 @@ struct SimulateCommand: ParsableCommand {
             ok = result.violation == nil
             violation = result.violation?.description
             invariant = result.violation?.number
+            knownFailures = result.knownFailures.keys.map(\.rawValue).sorted()
+            differences = result.differences.map(\.rawValue).sorted()
             self.reproduction = reproduction
             faults = result.schedule.map(\.description)
             events = result.events

@@ -18,7 +18,6 @@ import Testing
         #expect(runs[0].lines == runs[1].lines && runs[0].lines.count == 1)
         var cluster = ClusterOptions(seed: 5)
         cluster.drawWorld()
-        cluster.hasShadows = false
         var options = SimulationOptions(cluster: cluster)
         options.duration = .seconds(300)
         options.traceLines = 40

@@ -22,6 +22,8 @@ struct SweptSeedTests {
         var cluster = ClusterOptions(seed: seed)
         (cluster.nodes, cluster.clients, cluster.mode) = (3, 2, mode)
         cluster.drawWorld()
+        // These runs were found without them.
+        cluster.traits.subtract(Simulator.Trait.routing)
         var options = SimulationOptions(cluster: cluster)
         (options.duration, options.only) = (.seconds(1_200), faults)
         #expect(Simulation(options).run().violation == nil)

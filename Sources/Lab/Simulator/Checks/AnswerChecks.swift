@@ -103,13 +103,22 @@ final class AnswerChecks: Invariant {
             grace: cluster.options.hasExactShadows ? nil : grace)
     }
 
+    /// The node has reloaded its configuration.
+    func reloaded(_ node: SimulatedNode, _ properties: NamesrvProperties) {
+        guard let life = lives[node.index], life.number == node.starts else { return }
+        endTurn(node.index)
+        var settings = AnswerSettings()
+        settings.take(Array(properties.text.utf8))
+        life.oracle.model.reload(settings)
+    }
+
     /// A node may remove a broker that has ended although its registration connection is still open.
     private func noteDeaths(at node: SimulatedNode) {
         guard let life = lives[node.index], life.number == node.starts, cluster.options.mode >= .protect,
             let deaths = node.node?.inspectTables({ $0.counters.closedConnections }), deaths != life.deaths
         else { return }
         life.deaths = deaths
-        for broker in cluster.brokers
+        for broker in cluster.allBrokers
         where broker.endedAt != nil && cluster.truth.views[node.index][broker.index].token == nil {
             prepare(node.index).model.mayHaveEnded(broker.replica, at: node.host.now)
         }
@@ -149,7 +158,7 @@ final class AnswerChecks: Invariant {
         var model = NameServerModel(
             settings: settings, keyValues: keyValues, tables: tables, startedAt: node.startedByItsClock)
         let notices = Notices()
-        model.notices = notices
+        (model.notices, model.drainAfter) = (notices, cluster.options.drainAfter)
         server.onNotice = { [host = node.host] in notices.add($1, to: $0, at: host.now) }
         model.patience = { [unowned self, unowned node] in patience(for: $0, at: node) }
         if cluster.options.mode >= .protect { model.rules = HearsayRules(hearsay) }
@@ -192,7 +201,9 @@ final class AnswerChecks: Invariant {
 
     /// Whether the node reports that it waits for its brokers, and may still do so: only after a restart, and not beyond the warm-up.
     private func awaitsBrokers(_ node: SimulatedNode) -> Bool {
-        guard node.starts > 1, node.node?.inspectTables({ $0.awaitsBrokers }) == true else { return false }
+        guard !node.rememberedBrokers.isEmpty, node.node?.inspectTables({ $0.awaitsBrokers }) == true else {
+            return false
+        }
         // A node that stops cancels its timers, and one that was paused reads its sockets first.
         return node.host.now - node.startedByItsClock <= cluster.options.timeout * 13 / 24 || node.isStopping
             || cluster.hasJustResumed(node.host)
@@ -241,7 +252,8 @@ extension Fault {
     /// Whether after it the end of a connection still says that a broker has ended.
     fileprivate var isPlain: Bool {
         switch self {
-        case .kill, .stop, .command, .topics, .dropTopic, .fullDisk, .wallStep, .nomad: true
+        case .kill, .stop, .command, .topics, .dropTopic, .fullDisk, .wallStep, .nomad, .readOnly, .election, .reload:
+            true
         default: false
         }
     }

@@ -30,6 +30,8 @@ final class DifferencesAreTold: Invariant {
             cluster.nodes.allSatisfy({ ($0.host.now - $0.startedByItsClock).wholeNanoseconds > filling + Self.patience }
             )
         else { return nil }
+        // The watch may see a lost link up to a second late.
+        guard cluster.nodes.allSatisfy(\.isConnectedToAllPeers) else { return nil }
         nextLook = watch.time + Self.pause
         let heard = cluster.nodes.map(\.heardRegistrations)
         for node in cluster.nodes {
@@ -121,6 +123,10 @@ final class DifferencesAreTold: Invariant {
 }
 
 extension SimulatedNode {
+    fileprivate var isConnectedToAllPeers: Bool {
+        node?.inspectGossip { $0.figures(now: host.now).peers.allSatisfy(\.isConnected) } == true
+    }
+
     /// What it shows to operators.
     var reportedDivergences: [Divergence] {
         let status = node?.inspectTables { tables in node?.inspectGossip { $0.status(tables: tables, now: host.now) } }

@@ -104,7 +104,8 @@ final class OutageChecks: Invariant {
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         guard node == nil, cluster.options.mode >= .protect else { return nil }
         for node in cluster.nodes {
-            let count = node.runs ? node.node?.inspectTables { Self.count($0, now: node.host.now) } : nil
+            let suspect = min(.seconds(10), cluster.options.drainAfter ?? .seconds(10))
+            let count = node.runs ? node.node?.inspectTables { Self.count($0, suspect, now: node.host.now) } : nil
             let isUnfounded = count.map { $0.isOutage && $0.silent * 2 <= $0.all } == true
             if unfounded.note(node.index, isUnfounded, at: cluster.world.time) > Self.ending {
                 return "\(node.host.name) sees an outage although most hosts answer"
@@ -118,7 +119,7 @@ final class OutageChecks: Invariant {
 
     /// Hosts on which every broker is silent at this node, those on which every one is excluded, and all.
     private static func count(
-        _ tables: borrowing NameServer, now: Instant
+        _ tables: borrowing NameServer, _ suspect: Duration, now: Instant
     ) -> (silent: Int, excluded: Int, all: Int, isOutage: Bool) {
         guard tables.detector.isOutage || tables.detector.excludedCount > 0 else { return (0, 0, 0, false) }
         let replicas = tables.firstHandTokens.compactMap { tables.summary(of: $0) } + tables.learned.map(\.summary)
@@ -127,7 +128,7 @@ final class OutageChecks: Invariant {
             guard let report = tables.brokerID(of: replica).flatMap({ tables.detector.report($0) }) else { continue }
             let host = hosts[Address(replica.address)?.host] ?? (true, true)
             hosts[Address(replica.address)?.host] = (
-                host.isSilent && report.ownSign + .seconds(10) <= now, host.isExcluded && report.excludedAt != nil
+                host.isSilent && report.ownSign + suspect <= now, host.isExcluded && report.excludedAt != nil
             )
         }
         return (

@@ -220,7 +220,7 @@ final class GossipWatch {
 
     private func hearings(_ server: NameServerNode, _ node: Int) -> [Hearing?] {
         server.inspectTables { tables in
-            truth.views[node].map { $0.token.flatMap { tables.hearing(of: $0) } }
+            truth.views[node].prefix(hashes.count).map { $0.token.flatMap { tables.hearing(of: $0) } }
         }
     }
 
@@ -255,7 +255,7 @@ final class GossipWatch {
     }
 
     private func noteHearings(_ node: Int, _ look: Look) {
-        for (broker, view) in truth.views[node].enumerated() {
+        for (broker, view) in truth.views[node].prefix(hashes.count).enumerated() {
             if look.hearings[broker] != nil, departures[node] > 0 {
                 goodbyes[node][broker] = nil
                 floors[node][broker] = nil

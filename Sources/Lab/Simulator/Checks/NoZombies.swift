@@ -10,7 +10,7 @@ final class NoZombies: Invariant {
     let name = "no zombies"
 
     /// A second, and what a clock 500 ppm slow measures too little of.
-    private static func slack(_ limit: Int64) -> Int64 { 1_000_000_000 + limit / 1_000 }
+    fileprivate static func slack(_ limit: Int64) -> Int64 { 1_000_000_000 + limit / 1_000 }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         guard let node else {
@@ -24,34 +24,36 @@ final class NoZombies: Invariant {
         let time = cluster.world.time
         guard node.runs, !cluster.hasJustResumed(node.host) else { return nil }
         for (index, view) in cluster.truth.views[node.index].enumerated() where view.isServed {
-            let timeout = cluster.brokers[index].timeout
+            let timeout = cluster.allBrokers[index].timeout
             if let heard = view.heardAt, time - heard <= timeout.wholeNanoseconds { continue }
             let limit = (node.startedWith?.removesAsStock == true ? timeout + cluster.options.scan : timeout)
                 .wholeNanoseconds
             let allowed = limit + NoZombies.slack(limit)
             guard let heard = cluster.truth.lastHeard[index].map({ max($0, view.heardAt ?? 0) }) else {
-                return "\(node.host.name) serves \(cluster.brokers[index].replica.label), which never sent a heartbeat"
+                return
+                    "\(node.host.name) serves \(cluster.allBrokers[index].replica.label), which never sent a heartbeat"
             }
             if time - heard <= allowed { continue }
             let age = time - heard - cluster.truth.pausedTime(of: node.host, since: heard)
-            if age > allowed, !isProvisional(cluster.brokers[index], cluster, node) {
+            if age > allowed, !cluster.isProvisional(cluster.allBrokers[index], at: node) {
                 return
-                    "\(node.host.name) serves \(cluster.brokers[index].replica.label), whose last heartbeat at any node was "
+                    "\(node.host.name) serves \(cluster.allBrokers[index].replica.label), whose last heartbeat at any node was "
                     + "\(seconds(time - heard)) ago"
             }
         }
         return nil
     }
-
-    /// What a warming node took over from a witness that stood still before they met: until every broker had two chances to come.
-    private func isProvisional(_ broker: SimulatedBroker, _ cluster: Cluster, _ node: SimulatedNode) -> Bool {
-        let limit = (cluster.options.heartbeat * 7 / 3).wholeNanoseconds
-        guard cluster.world.time - node.startedAt <= limit + NoZombies.slack(limit) else { return false }
-        return node.node?.inspectTables { $0.learned(broker.replica)?.isProvisional } == true
-    }
 }
 
 extension Cluster {
+    /// Whether the node has the broker only from its handover, and may still serve it: until every broker had two chances to register.
+    func isProvisional(_ broker: SimulatedBroker, at node: SimulatedNode) -> Bool {
+        let limit = (options.heartbeat * 7 / 3).wholeNanoseconds
+        guard world.time - node.startedAt <= limit + NoZombies.slack(limit) else { return false }
+        return node.node?.inspectTables { tables in broker.roles.contains { tables.learned($0)?.isProvisional == true }
+        } == true
+    }
+
     /// Whether the host's last pause ended within the second in which a node judges no broker.
     func hasJustResumed(_ host: Host) -> Bool {
         truth.resumedAt[host.index] > 0 && world.time - truth.resumedAt[host.index] < 1_100_000_000

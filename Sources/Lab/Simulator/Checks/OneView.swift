@@ -64,10 +64,12 @@ final class OneView: Invariant {
         guard let answer, answer.code != ResponseCode.systemError else { return nil }
         let route = answer.code == ResponseCode.success ? (try? TopicRouteData.decode(answer.body)) ?? nil : nil
         let queues = route?.queueDatas.first { $0.brokerName == name }
+        // A drain clears the write bit in answers only.
+        let ignored = node.isDrained(name) ? PermissionBits.write : 0
         let wrong =
             replicas(of: route, all) ?? lists(topic, route, all, asker)
             ?? all.brokerAddrTable[name].flatMap { group in
-                asLearned(queues, of: topic, group, learned, node)
+                asLearned(queues, of: topic, group, learned, node, ignoring: ignored)
                     ?? broker.flatMap { topic == $0.ownTopic ? asOwn(queues, of: $0, group, node) : nil }
             }
         return wrong.map { "route of \(topic): \($0)" }
@@ -131,7 +133,7 @@ final class OneView: Invariant {
     /// A group that the node does not hear at all has the topics of its learned master.
     private func asLearned(
         _ queues: QueueData?, of topic: String, _ group: BrokerData,
-        _ learned: [(replica: ReplicaIdentity, content: Registered)], _ node: SimulatedNode
+        _ learned: [(replica: ReplicaIdentity, content: Registered)], _ node: SimulatedNode, ignoring bits: Int32
     ) -> String? {
         guard let master = learned.first(where: { $0.replica.id == 0 })?.content,
             !node.heardVersions.keys.contains(where: { $0.name == group.brokerName }),
@@ -140,10 +142,12 @@ final class OneView: Invariant {
         if group.zoneName != master.fields.zone { return "\(group.brokerName) is not in the zone that was learned" }
         let shown = queues.map {
             ImageTopic(
-                readQueues: $0.readQueueNums, writeQueues: $0.writeQueueNums, permission: $0.perm,
+                readQueues: $0.readQueueNums, writeQueues: $0.writeQueueNums, permission: $0.perm | bits,
                 systemFlag: $0.topicSysFlag)
         }
-        return shown == master.topics[topic] ? nil : "\(group.brokerName) is not as it was learned"
+        var registered = master.topics[topic]
+        registered?.permission |= bits
+        return shown == registered ? nil : "\(group.brokerName) is not as it was learned"
     }
 
     /// The own topic of a broker that stays who it is: there with its master, and read-only while a slave acts.
@@ -156,7 +160,12 @@ final class OneView: Invariant {
             let mayBeDeleted = cluster.options.traits.contains(.deleteTopicWithBrokerRegistration)
             return hasMaster && isRegistered && !mayBeDeleted ? "lacks \(group.brokerName)" : nil
         }
-        if cluster.administrator.hasSetPermissions(of: group.brokerName) { return nil }
+        // Invariant 39 judges the write bit of these.
+        if cluster.administrator.hasSetPermissions(of: group.brokerName) || master.wasReadOnly
+            || node.isDrained(group.brokerName)
+        {
+            return nil
+        }
         let isWritable = queues.perm & PermissionBits.write != 0
         return isWritable == (hasMaster || group.enableActingMaster != true)
             ? nil : "\(group) has the permission \(queues.perm)"

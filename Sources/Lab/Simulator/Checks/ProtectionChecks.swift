@@ -117,10 +117,13 @@ final class WarmUpChecks: Invariant {
     private let watch: GossipWatch
     /// By node: whether any ready node has sent it the end of a snapshot in this life.
     private var filled: [(life: Int, isFilled: Bool)]
+    /// By node: the brokers from before its restart that have not had topics there in this life.
+    private var missing: [(life: Int, names: [String])]
 
     init(_ watch: GossipWatch) {
         self.watch = watch
         filled = watch.cluster.nodes.map { _ in (0, false) }
+        missing = watch.cluster.nodes.map { _ in (0, []) }
     }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
@@ -137,6 +140,7 @@ final class WarmUpChecks: Invariant {
             return nil
         }
         guard watch.isFresh[node.index], let look = watch.looks[node.index] else { return nil }
+        noteReturns(at: node)
         let last = watch.before[node.index]?.state ?? .warming
         guard last != look.state else { return nil }
         (number, name) = (11, "readiness")
@@ -152,8 +156,18 @@ final class WarmUpChecks: Invariant {
             cluster.options.mode == .observe
             && watch.peers[node.index].contains { $0.isWitness && $0.digest?.root == look.root }
         if isFilled { return lacking(cluster, node) }
-        if isEqual { return nil }
+        if isEqual || hasBrokersBack(node) { return nil }
         return "\(node.host.name) is ready \(seconds(uptime)) after its start, filled by nobody"
+    }
+
+    /// Whether the node remembers brokers from before its restart, and has had each of them since.
+    private func hasBrokersBack(_ node: SimulatedNode) -> Bool {
+        !node.rememberedBrokers.isEmpty && missing[node.index] == (node.starts, [])
+    }
+
+    private func noteReturns(at node: SimulatedNode) {
+        if missing[node.index].life != node.starts { missing[node.index] = (node.starts, node.rememberedBrokers) }
+        node.node?.inspectTables { tables in missing[node.index].names.removeAll { tables.hasTopics(ofBroker: $0) } }
     }
 
     /// A broker that all peers have served since before the node's start, and have heard of late, was handed over.
@@ -170,7 +184,9 @@ final class WarmUpChecks: Invariant {
                 $0.broker == broker.index && $0.node != node.index
                     && $0.time > node.startedAt - broker.timeout.wholeNanoseconds
             }
-            if isHeard, isSettled {
+            // It may have been excluded right after the handover. Invariant 29 judges that.
+            let isHandedOver = node.node?.inspectTables { $0.learned(broker.replica) != nil } == true
+            if isHeard, isSettled, !isHandedOver {
                 return "\(node.host.name) is ready without \(broker.replica.label), which all its peers serve"
             }
         }

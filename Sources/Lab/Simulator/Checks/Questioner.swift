@@ -8,7 +8,7 @@ import Remoting
 /// does not notice.
 final class Questioner: ByteStream {
     /// Far above what a platform counts up to.
-    let id: UInt64 = 1 << 62
+    let id: UInt64
     let remoteAddress: Address
     let localAddress: Address?
     let unsentBytes = 0
@@ -18,10 +18,16 @@ final class Questioner: ByteStream {
     private var answer: [UInt8] = []
     private var opaque: Int32 = 0
 
-    init(of node: NameServerNode, on host: Host) {
+    /// Connects to a node.
+    ///
+    /// - Parameters:
+    ///   - number: differs between the questioners of one node.
+    ///   - viewPort: the port of an address view; 0 for the main port.
+    init(of node: NameServerNode, on host: Host, number: UInt64 = 0, viewPort: UInt16 = 0) {
+        id = 1 << 62 + number
         remoteAddress = Address(host: host.ip, port: 1)
-        localAddress = Address(host: host.ip, port: 9_876)
-        handler = node.accept(self)
+        localAddress = Address(host: host.ip, port: viewPort == 0 ? 9_876 : viewPort)
+        handler = node.accept(self, viewPort: viewPort)
         handler?.streamOpened(self)
     }
 

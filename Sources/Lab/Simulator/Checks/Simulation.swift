@@ -23,6 +23,8 @@ public struct SimulationOptions {
     public var onLine: ((String) -> Void)?
     /// Adds invariants of the caller's own, for tests.
     public var extraInvariants: ((Cluster) -> [any Invariant])?
+    /// The known failures that count as violations. Default none: the result only reports them.
+    package var fatalFailures: Set<KnownFailure> = []
 
     /// The defaults around a cluster.
     public init(cluster: ClusterOptions) {
@@ -49,6 +51,10 @@ public struct SimulationResult: Sendable {
     public var additions: Int, removals: Int
     /// What clients were told, summed up; the gap is the longest one.
     public var tally: SimulatedClient.Tally
+    /// The intended differences from Apache's rule that the run has shown.
+    package var differences: Set<IntendedDifference>
+    /// The known failures that it has shown, each with its first occurrence.
+    package var knownFailures: [KnownFailure: Violation]
 }
 
 /// One run: a cluster, a drawn schedule of faults, the checks.
@@ -67,6 +73,7 @@ public final class Simulation {
     /// Those of them that look at a node after whatever touched it, after its gossip did something, and after its tables changed.
     private let afterAnything: [any Invariant], afterGossip: [any Invariant], afterChange: [any Invariant]
     private let watch: GossipWatch?
+    private let comparison: NoWorseThanApache
     private var violation: Violation?
     private var nextLook: Int64 = 0
     /// Events that had happened at the last look.
@@ -99,10 +106,12 @@ public final class Simulation {
             } ?? []
         let ofTables: [any Invariant] =
             watch.map { [OneAddress($0), DepartureChecks($0), NoFalseEviction($0), NotExcludedEarly($0)] } ?? []
-        let shadows: any Invariant = options.cluster.hasExactShadows ? SameAsStock(cluster) : NoWorseThanApache(cluster)
+        comparison = NoWorseThanApache(cluster, fatal: options.fatalFailures)
+        let shadows: any Invariant = options.cluster.hasExactShadows ? SameAsStock(cluster) : comparison
         afterChange = [NoZombies(), shadows] + ofTables
         var slow = Self.slowInvariants(cluster, watch)
         if let answers, options.cluster.mode >= .protect { slow.append(OneView(cluster, answers)) }
+        if !options.cluster.traits.isDisjoint(with: [.views, .drains]) { slow.append(RoutingRules(cluster)) }
         slow += Self.oddInvariants(cluster, watch, answers)
         invariants = [afterChange, afterGossip, slow, afterAnything].flatMap { $0 }
         options.script?(self)
@@ -151,7 +160,8 @@ public final class Simulation {
         let result = SimulationResult(
             violation: violation, schedule: schedule, traceHash: world.trace.hash, events: world.events,
             time: world.time, lines: world.trace.lines, additions: cluster.truth.changes.count { $0.isServed },
-            removals: cluster.truth.changes.count { !$0.isServed }, tally: tally())
+            removals: cluster.truth.changes.count { !$0.isServed }, tally: tally(),
+            differences: comparison.differences, knownFailures: comparison.failures)
         world.tearDown()
         return result
     }

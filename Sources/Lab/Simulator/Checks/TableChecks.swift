@@ -75,11 +75,18 @@ final class WritesUntouched: Invariant {
         if let last = cluster.administrator.deeds.last, watch.time - last.time < 100_000_000 { return nil }
         for node in cluster.nodes where node.host.pause == nil {
             guard let server = node.node, let shadow = node.shadow, !replicates(node).keyValues else { continue }
-            let own = server.inspectTables { $0.keyValueDigest(hash: SimulatedNode.hash) }
-            let stock = shadow.inspectTables { $0.keyValueDigest(hash: SimulatedNode.hash) }
+            let digests = [server, shadow].map { $0.inspectTables { $0.keyValueDigest(hash: SimulatedNode.hash) } }
+            if digests[0] == digests[1] { continue }
+            var (own, stock) = (node.keyValues, shadow.inspectTables { $0.keyValueTable.filter { !$0.value.isEmpty } })
+            if copiesMarks { (own[DrainMark.namespace], stock[DrainMark.namespace]) = (nil, nil) }
             if own != stock { return "\(node.host.name)'s key-values are not those that were written" }
         }
         return nil
+    }
+
+    /// Whether nodes have drain marks to copy. They do that without being asked.
+    private var copiesMarks: Bool {
+        watch.cluster.options.mode >= .protect && watch.cluster.options.traits.contains(.drains)
     }
 
     private func replicates(_ node: SimulatedNode) -> (keyValues: Bool, permissions: Bool) {
@@ -95,7 +102,7 @@ final class WritesUntouched: Invariant {
         let (life, operations, byKey) = stamps[node.index]
         if life == look.life, operations == look.counters.operations { return nil }
         let flags = replicates(node)
-        if !flags.keyValues, !flags.permissions, look.counters.operations > 0 {
+        if !flags.keyValues, !flags.permissions, !copiesMarks, look.counters.operations > 0 {
             return "\(node.host.name) has taken over a write that it was not to"
         }
         let now = node.node?.inspectGossip { $0.inspectedStamps } ?? [:]

@@ -4,7 +4,7 @@ import NameServerCore
 import NameServerNode
 import Remoting
 
-/// 24, of what `replicate:` names: a write that a node has acknowledged, and that is surely the latest, is in force at all of them once they
+/// 24, of drain marks and what `replicate:` names: a write that a node has acknowledged, and that is surely the latest, is in force at all of them once they
 /// have compared for 10 s.
 final class WritesArrive: Invariant {
     let number = 24
@@ -68,7 +68,7 @@ final class WritesArrive: Invariant {
     }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
-        guard node == nil, cluster.options.mode == .replicate, watch.calm.duration > Self.patience else { return nil }
+        guard node == nil, cluster.options.mode >= .protect, watch.calm.duration > Self.patience else { return nil }
         let deeds = cluster.administrator.deeds
         while judged < deeds.count, watch.time - deeds[judged].time > Self.patience {
             defer { judged += 1 }
@@ -107,9 +107,12 @@ final class WritesArrive: Invariant {
 
     private func lacks(_ node: SimulatedNode, _ deed: Operator.Deed, _ then: Circumstances) -> Bool {
         guard let settings = node.node?.inspectGossip({ $0.settings }) else { return false }
+        func isCopied(_ key: String) -> Bool {
+            settings.replicatesKeyValues || OperatorCommand.place(of: key).namespace == DrainMark.namespace
+        }
         switch deed.command {
-        case .putKeyValue(let key, let value): return settings.replicatesKeyValues && node.value(of: key) != value
-        case .deleteKeyValue(let key): return settings.replicatesKeyValues && node.value(of: key) != nil
+        case .putKeyValue(let key, let value): return isCopied(key) && node.value(of: key) != value
+        case .deleteKeyValue(let key): return isCopied(key) && node.value(of: key) != nil
         case .wipeWritePermission(let broker), .addWritePermission(let broker):
             // It belongs to one registration, and travels between nodes that have heard the same.
             guard settings.replicatesPermissions, watch.calm.duration > watch.time - deed.time,

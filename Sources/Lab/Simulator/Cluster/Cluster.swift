@@ -12,6 +12,8 @@ public final class Cluster {
     public private(set) var nodes: [SimulatedNode] = []
     /// The brokers.
     public private(set) var brokers: [SimulatedBroker] = []
+    /// `brokers`, and after them those of the group with elections. The checks of gossip follow only the former.
+    private(set) var allBrokers: [SimulatedBroker] = []
     /// Those that change who they are.
     private(set) var nomads: [Nomad] = []
     /// The clients.
@@ -43,19 +45,7 @@ public final class Cluster {
         world.names[SimulatedNode.commonName] = nodes.map(\.host)
         let nameServers = nodes.map(\.address)
         for index in 0..<options.brokers {
-            let host = makeHost("b-\(index + 1)", "10.1.\(index / 250).\(index % 250 + 1)", &random)
-            let group = index % 3 == 2 ? index - 1 : index
-            var identity = BrokerIdentity(
-                name: "broker-\(group + 1)", brokerID: index % 3 == 2 ? 1 : 0,
-                address: Address(host: host.ip, port: 10_911), heartbeatTimeout: options.pace(of: index).timeout)
-            identity.release = options.has(.oldBrokers, group) ? .v4 : options.release
-            if identity.release == .v5, options.has(.actingMasters, group) { identity.enableActingMaster = true }
-            if options.has(.zones, group) { identity.zone = "zone-\(group % 2)" }
-            let heard = options.nameServersPerBroker.map { nameServers.shuffled(using: &random).prefix($0) }
-            brokers.append(
-                SimulatedBroker(
-                    index: index, host: host, identity: identity, nameServers: heard.map(Array.init) ?? nameServers,
-                    options: options, seed: random.next()))
+            brokers.append(makeBroker(index, &random))
         }
         for index in 0..<options.clients {
             let host = makeHost("client-\(index + 1)", "10.2.\(index / 250).\(index % 250 + 1)", &random)
@@ -71,7 +61,30 @@ public final class Cluster {
             nomads.append(Nomad(index, on: host, nameServers: nameServers, options: options, seed: random.next()))
         }
         addOddities(&random)
+        allBrokers = brokers + options.electedBrokers.map { makeBroker($0, &random) }
         truth = Truth(self)
+    }
+
+    private func makeBroker(_ index: Int, _ random: inout SeededGenerator) -> SimulatedBroker {
+        let host = makeHost("b-\(index + 1)", ClusterOptions.ip(ofBroker: index), &random)
+        let all = nodes.map(\.address)
+        let nameServers = options.nameServersPerBroker.map { Array(all.shuffled(using: &random).prefix($0)) } ?? all
+        return SimulatedBroker(
+            index: index, host: host, identity: options.identity(ofBroker: index), nameServers: nameServers,
+            options: options, seed: random.next())
+    }
+
+    /// The two brokers of the group with elections; empty without one.
+    var electedBrokers: ArraySlice<SimulatedBroker> { allBrokers[options.electedBrokers] }
+
+    /// Makes the slave of the group with elections its master, if it runs.
+    func elect() {
+        guard let slave = electedBrokers.first(where: { $0.brokerID != 0 }), slave.isUp, slave.host.pause == nil else {
+            return
+        }
+        // A controller counts its terms in `stateVersion`. DLedger changes no DataVersion.
+        let hasController = slave.identity.release == .v5 && options.has(.roleSwitches, 0)
+        for broker in electedBrokers { broker.changeRole(to: broker === slave ? 0 : 1, beginsTerm: hasController) }
     }
 
     private func addOddities(_ random: inout SeededGenerator) {
@@ -94,7 +107,7 @@ public final class Cluster {
     public func start() {
         var random = SeededGenerator(seed: options.seed ^ 0x5354_4152_5400)
         for node in nodes { node.start() }
-        for broker in brokers {
+        for broker in allBrokers {
             world.at(Int64.random(in: 0..<3_000_000_000, using: &random)) { broker.start() }
         }
         for client in clients { client.start() }
@@ -104,7 +117,7 @@ public final class Cluster {
     public subscript(machine: Machine) -> SimulatedMachine {
         switch machine {
         case .node(let index): nodes[index]
-        case .broker(let index): brokers[index]
+        case .broker(let index): allBrokers[index]
         case .client(let index): clients[index]
         }
     }

@@ -81,6 +81,7 @@ public struct ClusterOptions: Sendable {
         (setup.gossip.mode, setup.gossip.label) = (isShadow ? .off : GossipConfiguration.Mode(mode), "simulated")
         setup.removesAsStock = isShadow && !hasExactShadows
         applyTraits(to: &setup)
+        setup.views = views(afterReloads: node.reloads)
         let names = setup.gossip.discovery == nil ? peers.map { SimulatedNode.name($0) } : []
         var options = node.options(setup, properties: drawnProperties, peers: names.map { ($0, $0) })
         applyTraits(to: &options)
@@ -98,6 +99,25 @@ public struct ClusterOptions: Sendable {
     public var longestTimeout: Duration {
         hasOwnTimeouts ? max(timeout, BrokerPace.drawn.compactMap(\.timeout).max() ?? .zero) : timeout
     }
+
+    /// The host address of a broker, by its number.
+    static func ip(ofBroker index: Int) -> String { "10.1.\(index / 250).\(index % 250 + 1)" }
+
+    /// Who a broker is at its first start, by its number. Those of the group with elections follow all others.
+    func identity(ofBroker index: Int) -> BrokerIdentity {
+        let isSlave = index < brokers ? index % 3 == 2 : index > brokers
+        let group = isSlave ? index - 1 : index
+        var identity = BrokerIdentity(
+            name: "broker-\(group + 1)", brokerID: isSlave ? 1 : 0,
+            address: Address(host: Self.ip(ofBroker: index), port: 10_911), heartbeatTimeout: pace(of: index).timeout)
+        identity.release = has(.oldBrokers, group) ? .v4 : release
+        if identity.release == .v5, has(.actingMasters, group) { identity.enableActingMaster = true }
+        if has(.zones, group) { identity.zone = "zone-\(group % 2)" }
+        return identity
+    }
+
+    /// The numbers of the two brokers of the group with elections; empty without one.
+    var electedBrokers: Range<Int> { brokers..<brokers + (traits.contains(.roleSwitches) ? 2 : 0) }
 
     /// How a broker registers.
     func pace(of broker: Int) -> BrokerPace {

@@ -29,10 +29,19 @@ public final class SimulatedBroker: SimulatedMachine {
 
     /// Whether nodes can reach its listen port.
     let listens: Bool
+    /// Whether it sends request 904 between its registrations.
+    var sendsLightHeartbeats: Bool { timings.heartbeatPeriod != nil }
+    /// `replica`, and in a group with elections also the same under its other id.
+    let roles: [ReplicaIdentity]
+    /// The id that it registers now.
+    private(set) var brokerID: Int64
+    /// Whether it has ever been read-only.
+    private(set) var wasReadOnly = false
 
     private let nameServers: [Address]
     private let timings: RegistrationTimings
     private var topicNumber = 0
+    private var isReadOnly = false
     /// Under which name it starts, if not its own.
     private var guise: BrokerIdentity?
 
@@ -45,6 +54,10 @@ public final class SimulatedBroker: SimulatedMachine {
         listens = options.brokersListen && !options.has(.closedPorts, index)
         replica = ReplicaIdentity(
             cluster: identity.cluster, name: identity.name, id: identity.brokerID, address: "\(identity.address)")
+        brokerID = identity.brokerID
+        var other = replica
+        other.id = 1 - replica.id
+        roles = options.electedBrokers.contains(index) ? [replica, other] : [replica]
         let period = options.pace(of: index).heartbeat
         let isLight = identity.release == .v5 && options.has(.lightHeartbeats, index) && period < options.heartbeat
         timings = RegistrationTimings(
@@ -75,6 +88,8 @@ public final class SimulatedBroker: SimulatedMachine {
             let responder = ProbeResponder(nodes: nameServers)
             _ = try? platform.listen(at: identity.address, options: StreamOptions(), handler: responder)
         }
+        var identity = identity
+        identity.brokerID = brokerID
         let agent = RegistrationAgent(
             platform: platform, identity: guise ?? identity, nameServers: nameServers, timings: timings,
             seed: random.next()
@@ -119,7 +134,30 @@ public final class SimulatedBroker: SimulatedMachine {
         topicNumber += 1
         var topic = SimulatedBroker.topic(name)
         topic.writeQueueNums = Int32(1 + topicNumber % 8)
+        if isReadOnly { topic.perm &= ~PermissionBits.write }
         if topics.put(topic, wallTime: host.wallTime) { agent?.topicsChanged([name]) }
+    }
+
+    /// Clears or restores the write bit of all its topics and registers them, as a change of `brokerPermission` does.
+    func setReadOnly(_ isReadOnly: Bool) {
+        guard isReadOnly != self.isReadOnly else { return }
+        (self.isReadOnly, wasReadOnly) = (isReadOnly, true)
+        for var topic in topics.all where topic.perm & PermissionBits.read != 0 {
+            topic.perm = isReadOnly ? topic.perm & ~PermissionBits.write : topic.perm | PermissionBits.write
+            _ = topics.put(topic, wallTime: host.wallTime)
+        }
+        agent?.topicsChanged(topics.all.map(\.topicName))
+    }
+
+    /// Registers under another id from now on.
+    ///
+    /// - Parameter beginsTerm: whether `stateVersion` rises.
+    func changeRole(to id: Int64, beginsTerm: Bool) {
+        brokerID = id
+        var version = topics.dataVersion
+        if beginsTerm { version.stateVersion += 1 }
+        _ = topics.replace(with: topics.all, dataVersion: version)
+        agent?.changeRole(to: id)
     }
 
     /// Drops the topic that it created last, or else one of its first ones.

@@ -1,6 +1,7 @@
 import AccessControl
 import Basics
 import ClusterSettings
+import FailureDetector
 import GossipCore
 import NameServerCore
 import NameServerNode
@@ -32,8 +33,12 @@ public final class SimulatedNode: SimulatedMachine {
 
     /// What is wrong with that.
     var mistake: Mistake?
-    /// What the running process was told.
+    /// The options of the running process, from its start or its last reload.
     private(set) var startedWith: NodeOptions?
+    /// The broker names in its list of brokers when the running process started.
+    private(set) var rememberedBrokers: [String] = []
+    /// How often its configuration was edited and reloaded, over all its lives.
+    private(set) var reloads = 0
     /// Whether it does anything.
     var runs: Bool { isUp && host.pause == nil }
 
@@ -54,6 +59,7 @@ public final class SimulatedNode: SimulatedMachine {
     public override func launch(on platform: SimulatedPlatform, seed: UInt64) {
         starts += 1
         (startedAt, startedByItsClock) = (host.world.time, host.now)
+        rememberedBrokers = readBrokerList()
         platform.owner = owner
         platform.failsFileWrites = isDiskFull
         host.world.touch(owner)
@@ -65,21 +71,49 @@ public final class SimulatedNode: SimulatedMachine {
             platform.mirroredPorts = [address.port]
         }
         node = makeNode(on: platform)
+        let shadowFollowsApache = shadow?.inspectTables { $0.detector.policy == .apache } == true
+        platform.shadow?.keepsConnections = shadowFollowsApache && startedWith?.removesAsStock == false
+    }
+
+    private func readBrokerList() -> [String] {
+        struct List: Decodable { var brokers: [String] }
+        let list = host.files["kvConfig.json.brokers"]?.withUnsafeBytes { try? JSONReader.decode(List.self, from: $0) }
+        return list?.brokers ?? []
     }
 
     /// For those who look after each event; -1 when nobody does.
     private var owner: Int { host.world.afterEvent == nil ? -1 : index }
 
-    private func makeNode(on platform: SimulatedPlatform) -> NameServerNode {
-        var options = makeOptions(self, platform.isShadow)
-        if !platform.isShadow {
-            adjust?(&options)
-            if var gossip = options.gossip, let mistake {
-                mistake.apply(to: &gossip, ofNode: index)
-                options.gossip = gossip
-            }
+    /// SIGHUP after an edit of the configuration, for the node and its shadow. Does nothing unless the node runs.
+    func reload() {
+        guard runs else { return }
+        reloads += 1
+        do throws(PlatformError) {
+            try shadow?.reconfigure(currentOptions(isShadow: true), level: .info)
+            let options = currentOptions(isShadow: false)
+            try node?.reconfigure(options, level: .info)
             startedWith = options
+            host.world.answerChecks?.reloaded(self, options.properties)
+        } catch {
+            preconditionFailure("\(host.name) does not reload: \(error)")
         }
+        host.world.touch(owner)
+    }
+
+    private func currentOptions(isShadow: Bool) -> NodeOptions {
+        var options = makeOptions(self, isShadow)
+        if isShadow { return options }
+        adjust?(&options)
+        if var gossip = options.gossip, let mistake {
+            mistake.apply(to: &gossip, ofNode: index)
+            options.gossip = gossip
+        }
+        return options
+    }
+
+    private func makeNode(on platform: SimulatedPlatform) -> NameServerNode {
+        let options = currentOptions(isShadow: platform.isShadow)
+        if !platform.isShadow { startedWith = options }
         do throws(PlatformError) {
             let node = try NameServerNode(
                 platform: platform, options: options, logger: host.world.logger(for: host, platform.isShadow))

@@ -43,6 +43,29 @@ public enum Trait: String, CaseIterable, Sendable {
     /// Nodes do not dial brokers.
     case noProbes
 
+    // Of routing (Faults/RoutingChanges.swift).
+    /// Nodes have address views.
+    case views
+    /// Operators drain and undrain brokers.
+    case drains
+    /// Nodes drain silent brokers.
+    case drainAfter
+    /// Masters become read-only and writable again, as with `brokerPermission`.
+    case readOnlyBrokers
+    /// One more group elects its master.
+    case roleSwitches
+    /// Nodes reload their configuration, with other views each time.
+    case reloads
+    /// All nodes restart in turn within seconds, and then a broker fails.
+    case rollingRestarts
+    /// Brokers pause for a little longer than their timeouts.
+    case nearMisses
+
+    /// These are drawn last and have a schedule of their own, so a run without them is the same in all other respects.
+    package static let routing: [Trait] = [
+        .views, .drains, .drainAfter, .readOnlyBrokers, .roleSwitches, .reloads, .rollingRestarts, .nearMisses,
+    ]
+
     /// Only one world in six has any of these, and then each with even chances.
     private static let odd: Set<Trait> = [
         .drills, .crowds, .olderNode, .strangers, .mistakes, .tampering, .storedSettings, .refusals, .accounts,
@@ -63,7 +86,7 @@ public enum Trait: String, CaseIterable, Sendable {
         switch self {
         case .returnOrderTopicConfigToBroker, .enableAllTopicList, .enableTopicList, .needWaitForService, .discovery: 10
         case .calm, .twoWitnesses, .deleteTopicWithBrokerRegistration, .tightLimits, .manyTopics, .ownTimeouts,
-            .lightHeartbeats, .closedPorts, .noProbes:
+            .lightHeartbeats, .closedPorts, .noProbes, .drainAfter, .rollingRestarts, .nearMisses:
             4
         default: 2
         }
@@ -74,12 +97,14 @@ extension ClusterOptions {
     /// Lets the seed decide how many brokers there are, 3 to 60 and mostly few, and which traits the world has.
     public mutating func drawWorld() {
         var random = SeededGenerator(seed: seed ^ 0x57_4F52_4C44)
-        traits = Set(Trait.allCases.filter { !$0.isOdd && random.below($0.rarity) == 0 })
+        traits = Set(Trait.allCases.filter { !$0.isOdd && !Trait.routing.contains($0) && random.below($0.rarity) == 0 })
         // Each piece of a table would delete the others.
         if traits.contains(.deleteTopicWithBrokerRegistration) { traits.remove(.split) }
         brokers = 3 + random.below(random.below(30) == 0 ? 58 : 4)
         nomads = 1 + random.below(4)
         if random.below(6) == 0 { traits.formUnion(Trait.allCases.filter { $0.isOdd && random.below(2) == 0 }) }
+        traits.formUnion(Trait.routing.filter { random.below($0.rarity) == 0 })
+        if traits.contains(.noProbes) { traits.remove(.drainAfter) }
         hasOwnTimeouts = hasOwnTimeouts || traits.contains(.ownTimeouts)
     }
 
@@ -97,6 +122,9 @@ extension ClusterOptions {
         return random.below(2) == 0
     }
 
+    /// `probes.drainAfter`: below or above the 10 s after which a broker is suspect.
+    var drainAfter: Duration? { traits.contains(.drainAfter) ? .seconds(has(.drainAfter, 0) ? 8 : 20) : nil }
+
     var drawnProperties: PropertiesText {
         var text = PropertiesText()
         for (trait, value) in Trait.properties where traits.contains(trait) { text[trait.rawValue] = "\(value)" }
@@ -105,7 +133,7 @@ extension ClusterOptions {
 
     /// Applies the traits that are settings of a cluster.yaml.
     func applyTraits(to setup: inout NodeSetup) {
-        setup.probes.enabled = !traits.contains(.noProbes)
+        (setup.probes.enabled, setup.probes.drainAfter) = (!traits.contains(.noProbes), drainAfter)
         if traits.contains(.tightLimits) { setup.limits.routeCacheBytes = 4 << 10 }
         if traits.contains(.discovery) {
             setup.gossip.discovery = Address(host: SimulatedNode.commonName, port: SimulatedNode.gossipPort)
@@ -134,6 +162,11 @@ extension ClusterOptions {
 extension SeededGenerator {
     /// From 0 to one less than the bound.
     mutating func below(_ bound: Int) -> Int { bound <= 1 ? 0 : Int(next() % UInt64(bound)) }
+
+    /// A time between so many seconds.
+    mutating func nanoseconds(_ least: Int, _ most: Int) -> Int64 {
+        Int64(least * 1_000_000_000 + below((most - least) * 1_000_000_000))
+    }
 
     /// One of them.
     mutating func pick<Element>(_ all: [Element]) -> Element { all[below(all.count)] }

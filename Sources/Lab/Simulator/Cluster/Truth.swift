@@ -65,8 +65,8 @@ public final class Truth {
         self.cluster = cluster
         world = cluster.world
         let nodes = cluster.nodes.count
-        views = Array(repeating: Array(repeating: View(), count: cluster.brokers.count), count: nodes)
-        lastHeard = Array(repeating: nil, count: cluster.brokers.count)
+        views = Array(repeating: Array(repeating: View(), count: cluster.allBrokers.count), count: nodes)
+        lastHeard = Array(repeating: nil, count: cluster.allBrokers.count)
         starts = Array(repeating: 0, count: nodes)
         requests = Array(repeating: 0, count: nodes)
         ticks = Array(repeating: 0, count: nodes)
@@ -105,7 +105,7 @@ public final class Truth {
         if count == requests[index], tick == ticks[index], shadowTick == shadowTicks[index] { return }
         if requests[index] < 0 || tick != ticks[index] || shadowTick != shadowTicks[index] {
             changed.append(index)
-            for broker in cluster.brokers { look(at: broker, in: server, of: node) }
+            for broker in cluster.allBrokers { look(at: broker, in: server, of: node) }
         }
         (requests[index], ticks[index], shadowTicks[index]) = (count, tick, shadowTick)
         refreshed.append(index)
@@ -126,13 +126,13 @@ public final class Truth {
     }
 
     private func look(at broker: SimulatedBroker, in server: NameServerNode, of node: SimulatedNode) {
-        let (token, isServed) = server.inspectTables { ($0.token(of: broker.replica), $0.serves(broker.replica)) }
+        let (token, isServed) = server.inspectTables { ($0.token(of: broker), $0.serves(broker)) }
         let time = world.time
         var view = views[node.index][broker.index]
         view.token = token
         if isServed != view.isServed { note(node.index, broker.index, isServed) }
         view.isServed = isServed
-        let isShadowed = node.shadow?.inspectTables { $0.serves(broker.replica) } ?? false
+        let isShadowed = node.shadow?.inspectTables { $0.serves(broker) } ?? false
         if view.isServedByShadow || isShadowed { view.lastServedByShadow = time }
         view.isServedByShadow = isShadowed
         views[node.index][broker.index] = view
@@ -146,7 +146,7 @@ public final class Truth {
             else { continue }
             views[index][broker].lastHeard = heard
             views[index][broker].heardAt = time
-            let sent = readsBacklog(node.host) ? min(time, cluster.brokers[broker].downSince ?? time) : time
+            let sent = readsBacklog(node.host) ? min(time, cluster.allBrokers[broker].downSince ?? time) : time
             lastHeard[broker] = max(lastHeard[broker] ?? sent, sent)
         }
     }
@@ -186,4 +186,15 @@ public final class Truth {
             sum + max(0, min(range.upperBound, world.time) - max(range.lowerBound, moment))
         }
     }
+}
+
+extension NameServer {
+    /// The broker's first-hand entry, under whichever id.
+    fileprivate func token(of broker: SimulatedBroker) -> ReplicaToken? {
+        for role in broker.roles { if let token = token(of: role) { return token } }
+        return nil
+    }
+
+    /// Whether answers name the broker, under whichever id.
+    fileprivate func serves(_ broker: SimulatedBroker) -> Bool { broker.roles.contains { serves($0) } }
 }

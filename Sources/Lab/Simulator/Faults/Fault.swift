@@ -67,6 +67,12 @@ public enum Fault: Hashable, Sendable {
     case restart(node: Int, after: Int64)
     /// Something that few clusters ever meet.
     case oddity(Oddity, node: Int)
+    /// A broker registers all its topics without the write permission, for a while.
+    case readOnly(broker: Int, for: Int64)
+    /// In the group with elections, the slave becomes the master and the master a slave.
+    case election
+    /// SIGHUP: a node reloads its edited configuration.
+    case reload(node: Int)
 }
 
 /// A fault with its time and its number in the schedule.
@@ -121,6 +127,9 @@ extension Fault: CustomStringConvertible {
         case .topics(let broker, let creates): "b-\(broker + 1) \(creates ? "creates" : "changes") a topic"
         case .restart(let node, let after): "ns-\(node + 1) stops\(Fault.back(after))"
         case .oddity(let oddity, let node): "ns-\(node + 1): \(oddity)"
+        case .readOnly(let broker, let time): "b-\(broker + 1) is read-only for \(seconds(time))"
+        case .election: "the group with elections changes its master"
+        case .reload(let node): "ns-\(node + 1) reloads its configuration"
         case .nomad(let nomad, let act): "nomad-\(nomad + 1): \(act)"
         case .dropTopic(let broker): "b-\(broker + 1) drops a topic"
         case .fullDisk(let node, let time): "ns-\(node + 1)'s disk is full for \(seconds(time))"

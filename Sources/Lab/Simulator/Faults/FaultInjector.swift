@@ -38,6 +38,7 @@ public final class FaultInjector {
         for broker in cluster.brokers { broker.start() }
         for client in cluster.clients { client.start() }
         for nomad in cluster.nomads { nomad.kill() }
+        for broker in cluster.electedBrokers { broker.kill() }
     }
 
     /// Calls `end` after a while, or when everything heals.
@@ -82,6 +83,11 @@ public final class FaultInjector {
         case .nomad(let nomad, let act): cluster.nomads[nomad].perform(act)
         case .oddity(let oddity, let node): apply(oddity, to: cluster.nodes[node])
         case .dropTopic(let broker): cluster.brokers[broker].dropTopic()
+        case .readOnly(let broker, let time):
+            cluster.brokers[broker].setReadOnly(true)
+            last(time) { [unowned self] in cluster.brokers[broker].setReadOnly(false) }
+        case .election: cluster.elect()
+        case .reload(let node): cluster.nodes[node].reload()
         case .fullDisk(let node, let time):
             let platforms = [cluster.nodes[node].platform, cluster.nodes[node].platform?.shadow]
             for platform in platforms { platform?.failsFileWrites = true }
@@ -177,7 +183,7 @@ public final class FaultInjector {
             }
         }
         let machines =
-            cluster.nodes.indices.map { Machine.node($0) } + cluster.brokers.indices.map { Machine.broker($0) }
+            cluster.nodes.indices.map { Machine.node($0) } + cluster.allBrokers.indices.map { Machine.broker($0) }
         var pairs: [(Host, Host)] = []
         for first in machines {
             for second in machines {

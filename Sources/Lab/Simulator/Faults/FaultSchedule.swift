@@ -43,10 +43,15 @@ public struct FaultSchedule {
         }
         faults += DailyLife.drawn(options, until: end) + Incidents.drawn(options, until: end)
         faults += Oddities.drawn(options, until: end)
-        let sorted = faults.enumerated().sorted { ($0.element.time, $0.offset) < ($1.element.time, $1.offset) }
-        return sorted.enumerated().map { number, item in
-            ScheduledFault(number: number + 1, time: item.element.time, fault: item.element.fault)
-        }
+        // Routing changes are numbered last, so that the other faults have the same numbers with and without them.
+        let all = Self.inOrder(faults) + Self.inOrder(RoutingChanges.drawn(options, until: end))
+        return all.enumerated()
+            .map { ScheduledFault(number: $0.offset + 1, time: $0.element.time, fault: $0.element.fault) }
+            .sorted { ($0.time, $0.number) < ($1.time, $1.number) }
+    }
+
+    private static func inOrder(_ faults: [(time: Int64, fault: Fault)]) -> [(time: Int64, fault: Fault)] {
+        faults.enumerated().sorted { ($0.element.time, $0.offset) < ($1.element.time, $1.offset) }.map(\.element)
     }
 
     private mutating func draw(_ kind: Kind) -> Fault {

@@ -159,6 +159,6 @@ struct Incidents {
 
     /// Nanoseconds, between so many seconds.
     private mutating func span(_ least: Int, _ most: Int) -> Int64 {
-        Int64(least * 1_000_000_000 + random.below((most - least) * 1_000_000_000))
+        random.nanoseconds(least, most)
     }
 }

@@ -25,6 +25,8 @@ public final class SimulatedPlatform: Platform {
     public var mirroredPorts: Set<UInt16> = []
     /// Whether this is a shadow: it accepts no connections and its own go nowhere.
     public var isShadow = false
+    /// Whether this shadow keeps a connection that its node closes. Apache's NameServer would still have it, and the broker with it.
+    var keepsConnections = false
 
     /// The host's files, as this process sees them.
     public private(set) lazy var files: any FileStore = SimulatedFiles(self)

@@ -259,6 +259,7 @@ final class SimulatedStream: EventTarget, ByteStream {
     /// The shadow usually hangs up at the same instant; where it does not, the broker does as soon as it sees our end.
     /// One that waits for us to read on would wait for ever.
     private func endMirror(_ mirror: SimulatedStream) {
+        if mirror.platform.keepsConnections, closeReason == .local, mirror.unreadByOriginal == nil { return }
         let roundTrip = 2 * (outgoing?.link.conditions.latency ?? 0) + 1_000_000
         world.at(world.time + roundTrip) { [closeReason] in
             if mirror.isSocketClosed { return }

@@ -84,6 +84,14 @@ public final class RegistrationAgent {
     /// Topics were created or changed; their table has a new DataVersion already.
     public func topicsChanged(_ names: [String]) { take(.topicsChanged(names)) }
 
+    /// Registers all topics at once under another broker id, over the same connections, as after an election.
+    package func changeRole(to brokerID: Int64) {
+        var identity = requests.identity
+        identity.brokerID = brokerID
+        requests = RegistrationRequests(identity: identity)
+        topicsChanged(topics().all.map(\.topicName))
+    }
+
     /// Unregisters from all NameServers and then calls back, after `RegistrationTimings.unregisterTimeout` at the latest.
     public func stop(_ completion: @escaping () -> Void) {
         onStopped = completion

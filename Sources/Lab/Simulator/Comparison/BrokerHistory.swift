@@ -1,0 +1,66 @@
+import Basics
+import BrokerAgent
+import Remoting
+
+/// What the brokers really offer to clients, and since when. A group has the topics of its master.
+final class BrokerHistory {
+    /// TBW102 and every other topic that a master has had, without RocketMQ's other system topics. Sorted.
+    private(set) var topics: [String] = []
+
+    private struct Group {
+        var master: SimulatedBroker
+        var version: DataVersion
+        var topics: [String: TopicConfig] = [:]
+        /// True time when each topic was last changed or dropped.
+        var changedAt: [String: Int64] = [:]
+    }
+
+    private unowned let cluster: Cluster
+    private var groups: [String: Group] = [:]
+
+    init(_ cluster: Cluster) { self.cluster = cluster }
+
+    /// Notes the changes since the last call. They are dated now, which is up to a second late.
+    func update() {
+        for master in cluster.allBrokers where master.brokerID == 0 {
+            let (old, table) = (groups[master.replica.name], master.topics)
+            if old?.master === master, old?.version == table.dataVersion { continue }
+            var group = Group(master: master, version: table.dataVersion)
+            for topic in table.all where topic.topicName == TopicTable.defaultTopic || !table.isSystem(topic.topicName)
+            {
+                group.topics[topic.topicName] = topic
+            }
+            for name in Set(group.topics.keys).union(old?.changedAt.keys.map { $0 } ?? []) {
+                let isSame = old?.master === master && old?.topics[name] == group.topics[name]
+                group.changedAt[name] = isSame ? old?.changedAt[name] : cluster.world.time
+            }
+            groups[master.replica.name] = group
+            topics = Set(topics).union(group.topics.keys).sorted()
+        }
+    }
+
+    /// The master of the broker's group.
+    func master(of broker: SimulatedBroker) -> SimulatedBroker { groups[broker.replica.name]?.master ?? broker }
+
+    /// Whether the broker's group has the topic.
+    func has(_ topic: String, _ broker: SimulatedBroker) -> Bool { groups[broker.replica.name]?.topics[topic] != nil }
+
+    /// True time when the group's master or its queues of the topic last changed.
+    func changedAt(_ topic: String, at broker: SimulatedBroker) -> Int64 {
+        groups[broker.replica.name]?.changedAt[topic] ?? 0
+    }
+
+    /// Whether the broker answers clients. Only its isolation cuts it off from them, and from the operator's host with them.
+    func answersClients(_ broker: SimulatedBroker) -> Bool {
+        broker.isUp && broker.host.pause == nil && cluster.world.isSound(broker.host, cluster.administrator.host)
+    }
+
+    /// How many queues of the topic a client can use at the broker.
+    func workingQueues(_ topic: String, at broker: SimulatedBroker, _ use: QueueUse) -> Int32 {
+        guard answersClients(broker), let config = groups[broker.replica.name]?.topics[topic] else { return 0 }
+        return switch use {
+        case .send: broker.brokerID == 0 && config.perm & PermissionBits.write != 0 ? config.writeQueueNums : 0
+        case .read: config.perm & PermissionBits.read != 0 ? config.readQueueNums : 0
+        }
+    }
+}

@@ -1,0 +1,184 @@
+import Basics
+import BrokerAgent
+import FailureDetector
+import GossipCore
+import NameServerCore
+import NameServerNode
+import Remoting
+
+/// Why a client is worse off than under Apache's rule.
+struct Cause {
+    /// The row that allows it for a while; nil if none does.
+    var row: IntendedDifference?
+    /// True time at which the row's bound began. It is the present while the row's condition holds.
+    var since: Int64 = 0
+    /// What it is when no row allows it any longer; nil for a violation.
+    var failure: KnownFailure?
+}
+
+/// Finds the cause of what one node offers of one broker.
+///
+/// It reads the node's state only to choose the row. The row's condition and its bound come from what really happened.
+struct Diagnosis {
+    let cluster: Cluster
+    let history: BrokerHistory
+    let node: SimulatedNode
+    let server: NameServerNode
+    let broker: SimulatedBroker
+
+    private var now: Int64 { cluster.world.time }
+    private var view: Truth.View { cluster.truth.views[node.index][broker.index] }
+    private var detectorID: BrokerID? {
+        server.inspectTables { tables in broker.roles.compactMap { tables.brokerID(of: $0) }.first }
+    }
+
+    /// The cause of a difference that harms a client.
+    func cause(of difference: RouteDifference) -> Cause {
+        if difference.isRefused, let cause = causeOfRefusal(difference.topic) { return cause }
+        if !history.answersClients(broker) { return causeOfServingFailed() }
+        if !view.isServed, difference.own < difference.apache { return causeOfAbsence(difference) }
+        if difference.use == .send, difference.own == 0, let cause = causeOfDrain(difference) { return cause }
+        let master = Diagnosis(
+            cluster: cluster, history: history, node: node, server: server, broker: history.master(of: broker))
+        return master.causeOfOtherQueues(difference)
+    }
+
+    /// Since when the node has run and has been able to reach the broker's host; nil while it cannot.
+    private var reachesSince: Int64? {
+        guard broker.host.isOn, broker.host.pause == nil, let sound = cluster.world.soundSince(node.host, broker.host)
+        else { return nil }
+        let resumedAt = cluster.truth.resumedAt
+        return max(sound, resumedAt[node.host.index], resumedAt[broker.host.index], broker.host.poweredAt)
+    }
+
+    /// A true time, later by the node's pauses since then.
+    private func withPauses(_ time: Int64) -> Int64 { time + cluster.truth.pausedTime(of: node.host, since: time) }
+
+    // MARK: The node refuses
+
+    /// Nil if the node refuses only because it lacks the topic. Then the question is why it does.
+    private func causeOfRefusal(_ topic: String) -> Cause? {
+        let (isFilling, awaitsBrokers) = server.inspectTables { ($0.isFilling, $0.awaitsBrokers) }
+        if isFilling { return Cause(row: .handover, since: withPauses(node.startedAt)) }
+        guard topic == TopicTable.defaultTopic else { return nil }
+        if awaitsBrokers, !node.rememberedBrokers.isEmpty {
+            return Cause(row: .awaitedBrokers, since: withPauses(node.startedAt))
+        }
+        let gates = node.startedWith?.gossip?.gatesUnknownTopics == true
+        return gates && server.inspectGossip({ $0.state }) != .ready
+            ? Cause(row: .gateUnknownTopics, since: now) : Cause()
+    }
+
+    // MARK: The node serves a broker that has failed
+
+    /// Why the node serves a broker that does not answer clients.
+    func causeOfServingFailed() -> Cause {
+        if broker.platform == nil, !view.isServedByShadow, let killed = broker.endedAt, let reaches = reachesSince {
+            let dropped = view.lastServedByShadow ?? 0
+            if dropped >= killed, dropped > node.startedAt {
+                let hasReturned = view.token == nil && broker.roles.count > 1
+                let failure: KnownFailure? = hasReturned ? .killedBrokerReturnsUnderFormerID : nil
+                return Cause(row: .closeGrace, since: max(dropped, reaches), failure: failure)
+            }
+            // Apache's rule had dropped the living broker, or lost it in a restart. Only a probe can notice the kill.
+            if broker.listens, node.startedWith?.probes.isEnabled == true {
+                let probed = max(reaches, node.startedAt) + IntendedDifference.recovery.wholeNanoseconds
+                let failure: KnownFailure? = view.token == nil ? .killedAfterRollingRestartStays : nil
+                return Cause(row: .closeGrace, since: max(killed, probed), failure: failure)
+            }
+        }
+        if cluster.hasJustResumed(node.host) || cluster.isProvisional(broker, at: node) {
+            return Cause(row: .keptBrokerFails, since: now)
+        }
+        let heard = max(cluster.truth.lastHeard[broker.index] ?? 0, view.heardAt ?? 0)
+        return Cause(row: .keptBrokerFails, since: withPauses(heard))
+    }
+
+    // MARK: The node lacks a broker that works
+
+    private func causeOfAbsence(_ difference: RouteDifference) -> Cause {
+        if let id = detectorID {
+            guard server.inspectTables({ $0.detector.isExcluded(id) }) else { return Cause() }
+            let cause = Cause(row: .unreachable, since: max(reachesSince ?? now, broker.startedAt))
+            let takesLast = difference.use == .send && !difference.isWritable
+            return takesLast ? Cause(failure: .exclusionLeavesNoWritableBroker) : cause
+        }
+        guard let heard = view.heardAt else { return Cause() }
+        if heard < broker.startedAt || hasAppliedUnregistration {
+            return Cause(row: .restartedBroker, since: max(reachesSince ?? now, broker.startedAt))
+        }
+        let timeout = broker.timeout.wholeNanoseconds
+        // A heartbeat that was read after a pause is as old as the pause.
+        let waited = cluster.truth.pausedTime(of: node.host, since: heard - timeout)
+        guard now - heard + waited >= timeout / 1_000 * 999 else { return Cause() }
+        return Cause(
+            row: .exactTimeout, since: withPauses(heard) + timeout,
+            failure: broker.sendsLightHeartbeats ? .shortPauseCostsAFullPeriod : nil)
+    }
+
+    /// Whether a peer's report of the former process's unregistration may have removed the broker.
+    private var hasAppliedUnregistration: Bool {
+        server.inspectGossip {
+            $0.settings.appliesUnregister && $0.inspectTombstone(of: SimulatedNode.hash.replica(broker.replica)) != nil
+        } == true
+    }
+
+    // MARK: The node serves the broker with other queues
+
+    /// Nil if the broker is not drained.
+    private func causeOfDrain(_ difference: RouteDifference) -> Cause? {
+        if let mark = server.drainMarks[broker.replica.name], mark.isForced || difference.isWritable {
+            return Cause(row: .drain, since: now)
+        }
+        guard let drainAfter = cluster.options.drainAfter, difference.isWritable, let id = detectorID,
+            let lastSign = server.inspectTables({ $0.detector.isDrained(id) ? $0.detector.report(id)?.lastSign : nil }),
+            node.host.now - lastSign >= drainAfter
+        else { return nil }
+        return Cause(row: .automaticDrain, since: max(reachesSince ?? now, broker.startedAt))
+    }
+
+    /// Why the group of this master has other queues than it really has.
+    private func causeOfOtherQueues(_ difference: RouteDifference) -> Cause {
+        if !history.has(difference.topic, broker) { return Cause(row: .droppedTopic, since: now) }
+        let failure: KnownFailure? = hasOutdatedEntry ? .keptBrokerHasStaleTopics : nil
+        let change = history.changedAt(difference.topic, at: broker)
+        if let command = lastCommand(behind: difference) {
+            // It lasts until the broker changes the topic, which the node may miss like any other change.
+            return Cause(row: .operatorCommand, since: command >= change ? now : withPauses(change), failure: failure)
+        }
+        if detectorID?.isLearned == true, hasFirstHandSlave { return Cause(failure: .slaveMakesReadOnlyMasterWritable) }
+        return Cause(row: .missedChange, since: withPauses(change), failure: failure)
+    }
+
+    /// Whether the node has not received the master's present registration.
+    private var hasOutdatedEntry: Bool {
+        var master = broker.replica
+        master.id = 0
+        let version = server.inspectTables { tables in
+            tables.token(of: master).flatMap { tables.summary(of: $0)?.version }
+        }
+        let present = broker.topics.dataVersion
+        return version?.counter != present.counter || version?.stateVersion != present.stateVersion
+    }
+
+    private var hasFirstHandSlave: Bool {
+        cluster.allBrokers.contains {
+            $0 !== broker && $0.replica.name == broker.replica.name
+                && cluster.truth.views[node.index][$0.index].heardAt != nil
+        }
+    }
+
+    /// True time of the last command, at any node, that can have given the group these queues.
+    private func lastCommand(behind difference: RouteDifference) -> Int64? {
+        let (name, topic) = (broker.replica.name, difference.topic)
+        return cluster.administrator.deeds.last {
+            switch $0.command {
+            case .wipeWritePermission(name): difference.use == .send && difference.own == 0
+            case .addWritePermission(name): difference.use == .send && difference.own > 0
+            case .deleteTopic(topic), .deleteTopicOfCluster(topic, _): difference.own == 0
+            case .registerTopic(topic, name, let queues): difference.own == queues
+            default: false
+            }
+        }?.time
+    }
+}

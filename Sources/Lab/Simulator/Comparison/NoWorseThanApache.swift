@@ -1,0 +1,111 @@
+import Basics
+import BrokerAgent
+import NameServerNode
+
+/// 39: compares what clients can do with the routes of each node and of its shadow, which follows Apache's rule.
+///
+/// A client is worse off if the node's route lacks a working queue that the shadow's has, or has a failing queue that the shadow's
+/// lacks. That is allowed only by an `IntendedDifference` and within its bound.
+final class NoWorseThanApache: Invariant {
+    let number = 39
+    let name = "no worse than Apache's rule"
+    /// The intended differences that the run has shown.
+    private(set) var differences: Set<IntendedDifference> = []
+    /// The first occurrence of each known failure.
+    private(set) var failures: [KnownFailure: Violation] = [:]
+
+    private unowned let cluster: Cluster
+    private let history: BrokerHistory
+    private let fatal: Set<KnownFailure>
+    /// By node.
+    private var comparisons: [(life: Int, routes: RouteComparison)?]
+    private var seenChanges = 0
+
+    /// Prepares the comparison.
+    ///
+    /// - Parameter fatal: the known failures that end the run, as any violation does.
+    init(_ cluster: Cluster, fatal: Set<KnownFailure>) {
+        (self.cluster, self.fatal) = (cluster, fatal)
+        history = BrokerHistory(cluster)
+        comparisons = cluster.nodes.map { _ in nil }
+    }
+
+    func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
+        guard cluster.options.hasShadows else { return nil }
+        if node != nil { return checkRemovals() }
+        history.update()
+        return cluster.nodes.lazy.compactMap(compare).first
+    }
+
+    /// A killed broker's bound is as short as the time between two comparisons, so it is also checked when the broker leaves.
+    private func checkRemovals() -> String? {
+        let changes = cluster.truth.changes[seenChanges...]
+        seenChanges = changes.endIndex
+        for change in changes where !change.isServed {
+            let (node, broker) = (cluster.nodes[change.node], cluster.allBrokers[change.broker])
+            guard node.runs, let cause = diagnosis(node, broker)?.causeOfServingFailed(), cause.row == .closeGrace,
+                let text = judge(cause, broker, "\(node.host.name) has served the killed \(broker.replica.label)")
+            else { continue }
+            return text
+        }
+        return nil
+    }
+
+    private func compare(_ node: SimulatedNode) -> String? {
+        guard node.runs, let server = node.node, let shadow = node.shadow else { return nil }
+        if comparisons[node.index]?.life != node.starts {
+            comparisons[node.index] = (node.starts, RouteComparison(server, shadow, on: node.host, cluster))
+        }
+        for difference in comparisons[node.index]?.routes.differences(at: node, topics: history.topics) ?? [] {
+            let (topic, broker) = (difference.topic, difference.broker)
+            guard isMeant(broker, for: difference.place, at: node) else { continue }
+            let working = history.workingQueues(topic, at: broker, difference.use)
+            guard difference.own < min(difference.apache, working) || difference.own > max(difference.apache, working),
+                let cause = diagnosis(node, broker)?.cause(of: difference)
+            else { continue }
+            let text = judge(
+                cause, broker,
+                "\(node.host.name) lets clients \(difference.place) \(difference.use) \(topic) on \(difference.own) queues of "
+                    + "\(broker.host.name) (\(broker.replica.name)); Apache's rule offers \(difference.apache), and \(working) work"
+            )
+            if let text { return text }
+        }
+        return nil
+    }
+
+    /// Whether such clients are to use the broker. They get other groups only while those have no master.
+    private func isMeant(_ broker: SimulatedBroker, for place: ClientPlace, at node: SimulatedNode) -> Bool {
+        switch place {
+        case .inside: true
+        case .zone(let zone): broker.identity.zone == zone
+        case .outside:
+            cluster.allBrokers.allSatisfy { other in
+                other.replica.name != broker.replica.name || other.roles.allSatisfy { $0.id != 0 }
+                    || cluster.options.isInView(broker: other.index, afterReloads: node.reloads)
+            }
+        }
+    }
+
+    private func diagnosis(_ node: SimulatedNode, _ broker: SimulatedBroker) -> Diagnosis? {
+        node.node.map { Diagnosis(cluster: cluster, history: history, node: node, server: $0, broker: broker) }
+    }
+
+    /// The violation, if the cause is neither within a bound nor a known failure.
+    private func judge(_ cause: Cause, _ broker: SimulatedBroker, _ situation: @autoclosure () -> String) -> String? {
+        let age = cluster.world.time - cause.since
+        // The slack covers a round trip, and clocks that run 500 ppm slow.
+        if let row = cause.row,
+            age <= row.bound(cluster.options, timeout: broker.timeout).wholeNanoseconds / 1_000 * 1_001 + 10_000_000
+        {
+            differences.insert(row)
+            return nil
+        }
+        if let failure = cause.failure, failures[failure] != nil { return nil }
+        let reason = cause.row.map { "\($0) has lasted \(seconds(age))" } ?? "no intended difference applies"
+        let text = "\(situation()): \(reason)"
+        guard let failure = cause.failure else { return text }
+        if fatal.contains(failure) { return "\(text) (known failure \(failure.rawValue))" }
+        failures[failure] = Violation(number: number, name: name, time: cluster.world.time, text: text)
+        return nil
+    }
+}

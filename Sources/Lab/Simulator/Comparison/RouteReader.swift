@@ -1,0 +1,84 @@
+import Basics
+import NameServerCore
+import NameServerNode
+import Remoting
+
+/// From where a client asks for routes.
+enum ClientPlace: Hashable, CustomStringConvertible {
+    case inside, outside
+    case zone(String)
+
+    /// The places that a cluster with these traits has clients at.
+    static func all(_ traits: Set<Trait>) -> [ClientPlace] {
+        [.inside] + (traits.contains(.views) ? [.outside] : []) + (traits.contains(.zones) ? [.zone("zone-0")] : [])
+    }
+
+    /// For messages.
+    var description: String {
+        switch self {
+        case .inside: "at the main port"
+        case .outside: "behind the view"
+        case .zone(let name): "in \(name)"
+        }
+    }
+}
+
+/// Looks routes up at one life of a node or a shadow, through the same code as a client's request.
+final class RouteReader {
+    let server: NameServerNode
+    private let main: Questioner
+    private let view: Questioner?
+
+    /// Connects to the main port, and to the view if the cluster has one.
+    ///
+    /// - Parameter number: differs between the readers of one node, from 1.
+    init(_ server: NameServerNode, on host: Host, _ options: ClusterOptions, number: UInt64) {
+        self.server = server
+        main = Questioner(of: server, on: host, number: 2 * number)
+        view =
+            options.traits.contains(.views)
+            ? Questioner(of: server, on: host, number: 2 * number + 1, viewPort: Gateway.viewPort) : nil
+    }
+
+    /// The answer to request 105.
+    func lookUp(_ topic: String, from place: ClientPlace) -> RemotingCommand {
+        var request = RemotingCommand(request: RequestCode.getRouteInfoByTopic, fields: ["topic": topic])
+        if case .zone(let name) = place { (request["__ZONE_MODE"], request["__ZONE_NAME"]) = ("true", name) }
+        guard let answer = (place == .outside ? view : main)?.ask(request) else {
+            preconditionFailure("a lookup of \(topic) \(place) is not answered at once")
+        }
+        return answer
+    }
+}
+
+extension RemotingCommand {
+    /// The route in an answer to request 105; empty if the node refused or knows none.
+    var route: TopicRouteData {
+        (code == ResponseCode.success ? try? TopicRouteData.decode(body) : nil) ?? TopicRouteData()
+    }
+}
+
+extension TopicRouteData {
+    /// The groups that a producer sends to: those with a master, the write bit and a write queue.
+    var writableGroups: [String] {
+        let masters = Set(brokerDatas.filter { $0.brokerAddrs[0] != nil }.map(\.brokerName))
+        return queueDatas.filter {
+            $0.perm & PermissionBits.write != 0 && $0.writeQueueNums > 0 && masters.contains($0.brokerName)
+        }.map(\.brokerName)
+    }
+}
+
+extension NameServerNode {
+    /// The drain marks that the node has, by broker name.
+    var drainMarks: [String: DrainMark] {
+        inspectTables { $0.drainedCount == 0 ? [:] : $0.keyValueTable[DrainMark.namespace] ?? [:] }
+            .mapValues(DrainMark.init(value:))
+    }
+}
+
+extension SimulatedNode {
+    /// Whether the node has drained the group, by a mark or because its master is silent.
+    func isDrained(_ name: String) -> Bool {
+        node?.drainMarks[name] != nil || node?.inspectTables { $0.autoDrainedBrokers.contains(name) } == true
+    }
+}

@@ -1,0 +1,93 @@
+import Basics
+import GossipCore
+import NameServerCore
+import NameServerNode
+import Simulator
+import TestSupport
+import Testing
+
+/// Invariant 39: what clients can do with a node's routes, beside Apache's rule.
+struct ApacheComparisonTests {
+    /// The run of `hearsay simulate --seed N --mode MODE`.
+    private func options(_ mode: GossipMode, seed: UInt64) -> SimulationOptions {
+        var cluster = ClusterOptions(seed: seed)
+        cluster.mode = mode
+        cluster.drawWorld()
+        return SimulationOptions(cluster: cluster)
+    }
+
+    private static let seeds: [KnownFailure: (mode: GossipMode, seed: UInt64)] = [
+        .keptBrokerHasStaleTopics: (.protect, 17), .exclusionLeavesNoWritableBroker: (.protect, 6),
+        .killedAfterRollingRestartStays: (.protect, 173), .killedBrokerReturnsUnderFormerID: (.replicate, 153),
+        .slaveMakesReadOnlyMasterWritable: (.protect, 32), .shortPauseCostsAFullPeriod: (.off, 23),
+    ]
+
+    /// When this fails because the node was fixed, delete the case of `KnownFailure`.
+    @Test(arguments: KnownFailure.allCases)
+    func aSeedFinds(failure: KnownFailure) throws {
+        let (mode, seed) = try #require(Self.seeds[failure])
+        var options = options(mode, seed: seed)
+        options.fatalFailures = [failure]
+        let violation = try #require(Simulation(options).run().violation)
+        #expect(violation.number == 39 && violation.text.hasSuffix("(known failure \(failure.rawValue))"))
+    }
+
+    @Test func aKnownFailureIsReportedAndTheRunGoesOn() {
+        let result = Simulation(options(.protect, seed: 17)).run()
+        #expect(result.violation == nil && result.knownFailures[.keptBrokerHasStaleTopics] != nil)
+    }
+
+    /// A row that no run needs would only hide faults.
+    @Test func everyIntendedDifferenceOccurs() {
+        let results = [17, 99, 173, 831].map { Simulation(options(.protect, seed: $0)).run() }
+        #expect(results.compactMap(\.violation) == [])
+        #expect(Set(IntendedDifference.allCases).subtracting(results.flatMap(\.differences)) == [])
+    }
+
+    /// The cells of the table below a heading of docs/failure-detection.md.
+    private func table(below heading: String) throws -> [[String]] {
+        let page = try #require(text(of: Repository.path("docs/failure-detection.md")))
+        let section = page.split(separator: "\n").drop { $0 != heading }.dropFirst().prefix { !$0.hasPrefix("#") }
+        return section.filter { $0.hasPrefix("| `") }.map { $0.split(separator: "|").map(String.init) }
+    }
+
+    @Test func theManualHasEachRowWithItsBound() throws {
+        let rows = try table(below: "## Differences from Apache's rule")
+        #expect(rows.map { $0[0] } == IntendedDifference.allCases.map { " `\($0.rawValue)` " })
+        for (row, difference) in zip(rows, IntendedDifference.allCases) {
+            let bound = difference.bound(ClusterOptions(seed: 1), timeout: .seconds(999)).components.seconds
+            let beginning = bound == 0 ? " when " : bound == 999 ? " T after " : " \(bound) s after "
+            #expect(row[2].hasPrefix(beginning), "\(difference)")
+        }
+        #expect(
+            try table(below: "### Known failures").map { $0[0] } == KnownFailure.allCases.map { " `\($0.rawValue)` " })
+    }
+
+    /// A setting that makes the nodes, but not their shadows, worse in a way that the list of brokers does not show.
+    struct Plant: Sendable, CustomTestStringConvertible {
+        var testDescription: String
+        var fault: Fault
+        var complaint: String
+        var adjust: @Sendable (inout NodeOptions) -> Void
+    }
+
+    @Test(arguments: [
+        // A registration of one changed topic deletes all others.
+        Plant(
+            testDescription: "loses topics", fault: .topics(broker: 0, creates: true),
+            complaint: "no intended difference applies"
+        ) { $0.properties.deleteTopicWithBrokerRegistration = true },
+        Plant(testDescription: "refuses lookups", fault: .kill(.node(0), restartAfter: 0), complaint: "TBW102") {
+            $0.properties.needWaitForService = true
+        },
+    ])
+    func findsAWorseNode(plant: Plant) throws {
+        var cluster = ClusterOptions(seed: 1)
+        cluster.adjustNode = { options, isShadow in if !isShadow { plant.adjust(&options) } }
+        var options = SimulationOptions(cluster: cluster)
+        (options.stopAt, options.checksAnswers) = (.seconds(200), false)
+        options.script = { $0.at(150, plant.fault) }
+        let violation = try #require(Simulation(options).run().violation)
+        #expect(violation.number == 39 && violation.text.contains(plant.complaint), "\(violation)")
+    }
+}
