@@ -157,7 +157,7 @@ struct ScheduleScript {
         #expect(script.play(.topicsChanged(["A"]), at: 102) == ["topics 0#2 A"], "topics are, and it may know us still")
     }
 
-    @Test("light heartbeats go to registered NameServers only")
+    @Test("light heartbeats begin with the first registration, and pause while there is no connection")
     func heartbeats() {
         var script = ScheduleScript(timings: RegistrationTimings(release: .v4, heartbeatPeriod: .seconds(1)))
         _ = script.play(.started, at: 0)
@@ -168,6 +168,8 @@ struct ScheduleScript {
         #expect(script.due == 6_500)
         _ = script.play(.connectionClosed(server: 0, reason: "x"), at: 6_000)
         #expect(script.play(.tick, at: 6_500).contains("heartbeat 0") == false)
+        _ = script.play(.connectionOpened(server: 0), at: 7_000)
+        #expect(script.play(.tick, at: 7_500) == ["heartbeat 0"])
     }
 
     @Test("late answers of an attempt that is over change nothing")

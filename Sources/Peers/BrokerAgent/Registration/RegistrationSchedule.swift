@@ -270,7 +270,8 @@ public struct RegistrationSchedule: Sendable {
         }
         for index in servers.indices {
             if let due = servers[index].nextHeartbeat, due <= now, let period = timings.heartbeatPeriod {
-                directives.append(.heartbeat(server: index))
+                // As in RocketMQ, any open connection gets one, also before the broker has registered over it.
+                if servers[index].isOpen { directives.append(.heartbeat(server: index)) }
                 servers[index].nextHeartbeat = due + period > now ? due + period : now + period
             }
         }
@@ -323,7 +324,6 @@ public struct RegistrationSchedule: Sendable {
         let wasIncremental = servers[index].inFlightKind != .full
         servers[index].inFlightKind = .full
         servers[index].knowsUs = false
-        servers[index].nextHeartbeat = nil
         servers[index].pendingTopics.removeAll()
         servers[index].state.lastError = failure
         if case .refused = failure, wasIncremental {
