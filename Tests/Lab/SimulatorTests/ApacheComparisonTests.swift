@@ -19,7 +19,7 @@ struct ApacheComparisonTests {
     private static let seeds: [KnownFailure: (mode: GossipMode, seed: UInt64)] = [
         .keptBrokerHasStaleTopics: (.protect, 17), .exclusionLeavesNoWritableBroker: (.protect, 6),
         .killedAfterRollingRestartStays: (.protect, 173), .killedBrokerReturnsUnderFormerID: (.replicate, 153),
-        .slaveMakesReadOnlyMasterWritable: (.protect, 32), .shortPauseCostsAFullPeriod: (.off, 23),
+        .slaveMakesReadOnlyMasterWritable: (.protect, 32), .shortPauseCostsAFullPeriod: (.off, 652),
     ]
 
     /// When this fails because the node was fixed, delete the case of `KnownFailure`.
@@ -75,7 +75,7 @@ struct ApacheComparisonTests {
         // A registration of one changed topic deletes all others.
         Plant(
             testDescription: "loses topics", fault: .topics(broker: 0, creates: true),
-            complaint: "no intended difference applies"
+            complaint: "send TBW102 on 0 queues of b-1"
         ) { $0.properties.deleteTopicWithBrokerRegistration = true },
         Plant(testDescription: "refuses lookups", fault: .kill(.node(0), restartAfter: 0), complaint: "TBW102") {
             $0.properties.needWaitForService = true

@@ -52,17 +52,19 @@ struct MutantTests {
             // Where all compare with all, 33 finds it first.
             case .divergenceForEver: (cluster.nodes, cluster.degree, cluster.nameServersPerBroker) = (4, 2, 4)
             // A broker that cannot be probed is never excluded, so its own timeout must end it.
-            case .provisionalForEver, .learnedForEver: cluster.brokersListen = false
+            case .provisionalForEver: cluster.brokersListen = false
             // Without probes, modes off and observe answer byte for byte alike.
             case .observeHolds: cluster.traits = [.noProbes]
             // The shadow would show it first (39).
-            case .forgetFloor: (cluster.brokersListen, cluster.hasShadows) = (false, false)
+            case .forgetFloor, .learnedForEver: (cluster.brokersListen, cluster.hasShadows) = (false, false)
+            // A node that remembers its brokers would be ready because they are back.
+            case .handoverNeverEnds: cluster.adjustNode = { options, _ in options.remembersBrokers = false }
             case .zoneUntold: cluster.traits = [.zones]
             case .smallestUntold: cluster.traits = [.notifyMinBrokerIdChanged]
             case .gateStaysOpen: (cluster.traits, cluster.nomads) = ([.gateUnknownTopics], 1)
             case .oneWitness, .learnedOnOneWord:
                 cluster.adjustNode = { options, _ in options.gossip?.settings.witnesses = 2 }
-            case .usualTimeoutShown: (cluster.nomads, cluster.brokerTimeout) = (1, .seconds(150))
+            case .usualTimeoutShown: (cluster.nomads, cluster.hasOwnTimeouts) = (1, true)
             case .permissionsUnapplied:
                 cluster.adjustNode = { options, _ in options.gossip?.settings.replicatesPermissions = true }
             case .lastArrivalWins, .deletionsUndone:

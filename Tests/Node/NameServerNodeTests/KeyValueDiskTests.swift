@@ -110,9 +110,12 @@ import Testing
         disk.failsFileWrites = false
         // Nobody has to ask for anything.
         nodes.run(15)
+        #expect(nodes.content("kvConfig.json", of: 0) == #"{"configTable":{"N":{"k":"1","l":"3"}}}"#)
+        #expect(nodes.page("/metrics", of: 0).contains("\nhearsay_unsaved_key_values 0\n"))
+        // The history is written again within 30 s.
+        nodes.run(15)
         #expect(nodes.page("/metrics", of: 0).contains("\nhearsay_storage_failing 0\n"))
         #expect(!nodes.page("/readyz", of: 0).contains("storage"))
-        #expect(nodes.content("kvConfig.json", of: 0) == #"{"configTable":{"N":{"k":"1","l":"3"}}}"#)
         #expect(nodes.put("k", "4", at: 0) == 0)
     }
 

@@ -150,15 +150,18 @@ struct Diagnosis {
         return Cause(row: .missedChange, since: withPauses(change), failure: failure)
     }
 
-    /// Whether the node has not received the master's present registration.
+    /// Whether gossip keeps an entry of the group that is older than the master's present registration.
     private var hasOutdatedEntry: Bool {
+        guard cluster.options.mode >= .protect else { return false }
         var master = broker.replica
         master.id = 0
-        let version = server.inspectTables { tables in
-            tables.token(of: master).flatMap { tables.summary(of: $0)?.version }
+        let summary = server.inspectTables { tables in
+            tables.token(of: master).flatMap { tables.summary(of: $0) } ?? tables.learned(master)?.summary
         }
+        // Without the master, the node has the queues of a former master or of a slave.
+        guard let version = summary?.version else { return true }
         let present = broker.topics.dataVersion
-        return version?.counter != present.counter || version?.stateVersion != present.stateVersion
+        return version.counter != present.counter || version.stateVersion != present.stateVersion
     }
 
     private var hasFirstHandSlave: Bool {

@@ -58,13 +58,17 @@ struct RoutingChanges {
             add(.election)
         case .reloads: add(.reload(node: random.below(options.nodes)))
         case .rollingRestarts where !isCalm: restartInTurn()
-        case .nearMisses where !isCalm:
-            let broker = random.below(options.brokers)
-            let timeout = options.pace(of: broker).timeout ?? options.timeout
-            let length = timeout.wholeNanoseconds + random.nanoseconds(0, 5)
-            add(.pause(.broker(broker), .process, for: length, timersFirst: false, wallCatchesUp: true))
+        case .nearMisses where !isCalm: pauseBeyondTimeout()
         default: break
         }
+    }
+
+    /// Pauses one of the brokers with the shortest timeout. A longer pause would always end with a registration.
+    private mutating func pauseBeyondTimeout() {
+        let timeouts = (0..<options.brokers).map { options.pace(of: $0).timeout ?? options.timeout }
+        let broker = random.pick(timeouts.indices.filter { timeouts[$0] == timeouts.min() })
+        let length = timeouts[broker].wholeNanoseconds + random.nanoseconds(0, 3)
+        add(.pause(.broker(broker), .process, for: length, timersFirst: false, wallCatchesUp: true))
     }
 
     /// Afterwards every node has the brokers only from a handover, until they register again.
