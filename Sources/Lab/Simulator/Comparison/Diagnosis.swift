@@ -140,14 +140,15 @@ struct Diagnosis {
     /// Why the group of this master has other queues than it really has.
     private func causeOfOtherQueues(_ difference: RouteDifference) -> Cause {
         if !history.has(difference.topic, broker) { return Cause(row: .droppedTopic, since: now) }
-        let failure: KnownFailure? = hasOutdatedEntry ? .keptBrokerHasStaleTopics : nil
+        let isHiddenBySlave = detectorID?.isLearned == true && hasFirstHandSlave
+        let failure: KnownFailure? =
+            isHiddenBySlave ? .slaveMakesReadOnlyMasterWritable : hasOutdatedEntry ? .keptBrokerHasStaleTopics : nil
         let change = history.changedAt(difference.topic, at: broker)
         if let command = lastCommand(behind: difference) {
             // It lasts until the broker changes the topic, which the node may miss like any other change.
             return Cause(row: .operatorCommand, since: command >= change ? now : withPauses(change), failure: failure)
         }
-        if detectorID?.isLearned == true, hasFirstHandSlave { return Cause(failure: .slaveMakesReadOnlyMasterWritable) }
-        return Cause(row: .missedChange, since: withPauses(change), failure: failure)
+        return Cause(row: isHiddenBySlave ? nil : .missedChange, since: withPauses(change), failure: failure)
     }
 
     /// Whether gossip keeps an entry of the group that is older than the master's present registration.
