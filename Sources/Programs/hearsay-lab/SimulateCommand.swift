@@ -64,6 +64,10 @@ struct SimulateCommand: ParsableCommand {
         guard seeds ?? 1 >= 1 else { throw ValidationError("--seeds must be 1 or more") }
         guard (1...1_000).contains(jobs ?? 1) else { throw ValidationError("--jobs must be 1 to 1000") }
         guard seeds == nil || !trace else { throw ValidationError("--trace cannot be used with --seeds") }
+        guard !strict || degree == nil else {
+            throw ValidationError(
+                "--strict cannot be used with --degree, which disables the comparison with Apache's rule")
+        }
         guard !odd || seeds != nil else { throw ValidationError("--odd needs --seeds") }
         guard degree.map({ $0 >= 2 && $0.isMultiple(of: 2) && $0 <= 64 }) ?? true else {
             throw ValidationError("--degree must be an even number, 2 to 64")
@@ -130,7 +134,11 @@ struct SimulateCommand: ParsableCommand {
             if options.cluster.nomads > 0 { printLine("world: \(options.cluster.worldText)") }
         }
         let result = Watchdog().run(simulation)
-        if json { printJSON(Summary(seed: seed, result, reproduction(seed, result))) } else { report(seed, result) }
+        if json {
+            printJSON(Summary(seed: seed, result, reproduction(seed, result)))
+        } else {
+            report(options.cluster, result)
+        }
         guard result.violation != nil else { return }
         if !json, !noShrinking { shrink(options, seed, result) }
         throw ExitCode(1)
@@ -189,13 +197,19 @@ struct SimulateCommand: ParsableCommand {
         if !failed.isEmpty { throw ExitCode(1) }
     }
 
-    private func report(_ seed: UInt64, _ result: SimulationResult) {
+    private func report(_ cluster: ClusterOptions, _ result: SimulationResult) {
         printLine(
             "\(result.events) events in \(Duration.nanoseconds(result.time).wholeMilliseconds / 1_000) simulated s, trace "
                 + String(result.traceHash, radix: 16))
         printLine(
             "brokers added \(result.additions), removed \(result.removals); clients: \(result.tally.routes) routes, "
                 + "\(result.tally.topicNotExist) times no such topic, \(result.tally.noNameServer) times no NameServer")
+        let differences = result.differences.map(\.rawValue).sorted().joined(separator: ", ")
+        printLine(
+            cluster.comparesWithApache
+                ? "intended differences from Apache's rule: \(differences.isEmpty ? "none" : differences)"
+                : "not compared with Apache's rule, because the run has \(cluster.hasShadows ? "no probes" : "--degree")"
+        )
         for failure in KnownFailure.allCases {
             if let first = result.knownFailures[failure] { printLine("known failure \(failure.rawValue): \(first)") }
         }
@@ -204,7 +218,7 @@ struct SimulateCommand: ParsableCommand {
         }
         if !trace { for line in result.lines { printLine("  \(line)") } }
         printLine("FAILED: \(violation)")
-        printLine(reproduction(seed, result))
+        printLine(reproduction(cluster.seed, result))
     }
 
     private func shrink(_ options: SimulationOptions, _ seed: UInt64, _ result: SimulationResult) {

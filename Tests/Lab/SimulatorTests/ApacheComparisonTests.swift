@@ -75,7 +75,7 @@ struct ApacheComparisonTests {
         // A registration of one changed topic deletes all others.
         Plant(
             testDescription: "loses topics", fault: .topics(broker: 0, creates: true),
-            complaint: "send TBW102 on 0 queues of b-1"
+            complaint: "TBW102 at the main port has 0 writable queues of broker-1"
         ) { $0.properties.deleteTopicWithBrokerRegistration = true },
         Plant(testDescription: "refuses lookups", fault: .kill(.node(0), restartAfter: 0), complaint: "TBW102") {
             $0.properties.needWaitForService = true

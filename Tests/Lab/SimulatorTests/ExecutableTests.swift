@@ -49,7 +49,17 @@ import Testing
         #expect(sweep.lines.last?.hasPrefix("5 seeds from 1, 0 failed") == true, "\(sweep.lines)")
     }
 
-    @Test(arguments: [["--nodes", "0"], ["--seeds", "2", "--trace"], ["--only", "a"], ["--mode", "loud"]])
+    @Test(arguments: [false, true])
+    func aKnownFailureIsNamedAndFailsOnlyWithStrict(isStrict: Bool) throws {
+        let run = try simulate("--seed", "17", "--mode", "protect", "--json", isStrict ? "--strict" : "--no-shrinking")
+        #expect(run.ending == .exit(isStrict ? 1 : 0))
+        #expect(run.lines.first?.contains(#""knownFailures":["kept-broker-has-stale-topics"]"#) == true)
+    }
+
+    @Test(arguments: [
+        ["--nodes", "0"], ["--seeds", "2", "--trace"], ["--only", "a"], ["--mode", "loud"],
+        ["--strict", "--degree", "2"],
+    ])
     func refusesWrongUsage(arguments: [String]) throws {
         let process = try NodeProcess(
             ProductsDirectory.executable("hearsay"), arguments: ["simulate"] + arguments)

@@ -74,6 +74,9 @@ public struct ClusterOptions: Sendable {
     /// Whether nodes must answer exactly as their shadows do. With probes they cannot, because a shadow dials nobody.
     var hasExactShadows: Bool { mode <= .observe && traits.contains(.noProbes) }
 
+    /// Whether invariant 39 compares the nodes with Apache's rule.
+    package var comparesWithApache: Bool { hasShadows && !hasExactShadows }
+
     /// What a node is told at its start.
     func options(of node: SimulatedNode, peers: [Int], isShadow: Bool) -> NodeOptions {
         var setup = NodeSetup(name: node.host.name)

@@ -63,12 +63,7 @@ final class NoWorseThanApache: Invariant {
             guard difference.own < min(difference.apache, working) || difference.own > max(difference.apache, working),
                 let cause = diagnosis(node, broker)?.cause(of: difference)
             else { continue }
-            let text = judge(
-                cause, broker,
-                "\(node.host.name) lets clients \(difference.place) \(difference.use) \(topic) on \(difference.own) queues of "
-                    + "\(broker.host.name) (\(broker.replica.name)); Apache's rule offers \(difference.apache), and \(working) work"
-            )
-            if let text { return text }
+            if let text = judge(cause, broker, difference.text(at: node, working: working)) { return text }
         }
         return nil
     }
@@ -92,20 +87,21 @@ final class NoWorseThanApache: Invariant {
 
     /// The violation, if the cause is neither within a bound nor a known failure.
     private func judge(_ cause: Cause, _ broker: SimulatedBroker, _ situation: @autoclosure () -> String) -> String? {
-        let age = cluster.world.time - cause.since
-        // The slack covers a round trip, and clocks that run 500 ppm slow.
-        if let row = cause.row,
-            age <= row.bound(cluster.options, timeout: broker.timeout).wholeNanoseconds / 1_000 * 1_001 + 10_000_000
-        {
-            differences.insert(row)
-            return nil
+        var reason = "no intended difference applies"
+        if let row = cause.row {
+            let age = cluster.world.time - cause.since
+            let bound = row.bound(cluster.options, timeout: broker.timeout).wholeNanoseconds
+            // The slack covers a round trip, and clocks that run 500 ppm slow.
+            if age <= bound + bound / 1_000 + 10_000_000 {
+                differences.insert(row)
+                return nil
+            }
+            reason = "\(row) allows this for \(seconds(bound)), and it has lasted \(seconds(age))"
         }
-        if let failure = cause.failure, failures[failure] != nil { return nil }
-        let reason = cause.row.map { "\($0) has lasted \(seconds(age))" } ?? "no intended difference applies"
-        let text = "\(situation()): \(reason)"
-        guard let failure = cause.failure else { return text }
-        if fatal.contains(failure) { return "\(text) (known failure \(failure.rawValue))" }
+        guard let failure = cause.failure else { return "\(situation()); \(reason)" }
+        guard failures[failure] == nil else { return nil }
+        let text = "\(situation()); \(reason)"
         failures[failure] = Violation(number: number, name: name, time: cluster.world.time, text: text)
-        return nil
+        return fatal.contains(failure) ? "\(text) (known failure \(failure.rawValue))" : nil
     }
 }

@@ -21,6 +21,12 @@ struct RouteDifference {
     var isRefused: Bool
     /// Whether the node's route lets a producer send to any broker.
     var isWritable: Bool
+
+    /// For a violation.
+    func text(at node: SimulatedNode, working: Int32) -> String {
+        "\(node.host.name)'s route of \(topic) \(place) has \(own) \(use == .send ? "writable" : "readable") queues of "
+            + "\(broker.replica.name) on \(broker.host.name), Apache's rule has \(apache), and \(working) really work"
+    }
 }
 
 /// Finds all differences between the routes of one life of a node and those of its shadow.
