@@ -34,7 +34,8 @@ final class NoWorseThanApache: Invariant {
         guard cluster.options.hasShadows else { return nil }
         if node != nil { return checkRemovals() }
         history.update()
-        return cluster.nodes.lazy.compactMap(compare).first
+        for node in cluster.nodes { if let text = compare(node) { return text } }
+        return nil
     }
 
     /// A killed broker's bound is as short as the time between two comparisons, so it is also checked when the broker leaves.
