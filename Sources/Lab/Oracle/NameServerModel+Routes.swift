@@ -63,11 +63,9 @@ struct ZoneFilter {
     }
 
     /// A group without a master may be read from any zone. Mappings are not filtered.
-    func apply(to part: RoutePart) -> RoutePart {
-        guard let data = part.data, data.brokerAddrs[0] != nil, data.zoneName?.lowercased() != zone.lowercased() else {
-            return part
-        }
-        return RoutePart(mapping: part.mapping)
+    func excludes(_ part: RoutePart) -> Bool {
+        guard let data = part.data else { return false }
+        return data.brokerAddrs[0] != nil && data.zoneName?.lowercased() != zone.lowercased()
     }
 }
 
@@ -132,7 +130,9 @@ extension NameServerModel {
                     part.mapping = mapping
                 }
                 for address in shared { part.filterServers[address] = nil }
-                return zone?.apply(to: part) ?? part
+                // The zone is applied before the drain, so a slave that acts only because of the drain is not filtered.
+                let isFiltered = zone?.excludes(group.route(of: topic, settings)) == true
+                return isFiltered ? RoutePart(mapping: part.mapping) : part
             }
             let isRight = mayShow(name) {
                 shown($0) == said || mayBeDrained && shown($0, isDrained: true) == said

@@ -28,4 +28,11 @@ struct SweptSeedTests {
         (options.duration, options.only) = (.seconds(1_200), faults)
         #expect(Simulation(options).run().violation == nil)
     }
+
+    /// A client in a zone asks for a drained group of another zone that has no master.
+    @Test func aZoneIsAppliedBeforeADrain() {
+        var cluster = ClusterOptions(seed: 2034)
+        cluster.drawWorld()
+        #expect(Simulation(SimulationOptions(cluster: cluster)).run().violation == nil)
+    }
 }
