@@ -44,12 +44,4 @@ extension NameServer {
         counters.errors += 1
         output.answer(arrival, code: ResponseCode.systemError, remark: remark, fields: fields)
     }
-
-    /// Records a state change and asks for its line in the log.
-    mutating func note(
-        _ kind: TableEvent.Kind, _ broker: ReplicaIdentity? = nil, _ text: String, _ arrival: Arrival,
-        _ directives: inout [Directive]
-    ) {
-        directives.append(.event(events.record(kind, broker, text, at: arrival.wallTime)))
-    }
 }

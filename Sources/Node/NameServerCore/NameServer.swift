@@ -39,8 +39,7 @@ public struct NameServer: ~Copyable {
     var events = EventLog()
     /// What is served without having been heard first-hand; usually nothing.
     var hearsay = LearnedTable()
-    /// Places that several replicas claim, or may claim; usually none.
-    var contested: [ReplicaPlace: ContestedPlace] = [:]
+    var contested = ContestedPlaces()
     /// Kept for the gossip layer; nil without it.
     var firstHand: FirstHandTracking?
     var readiness = Readiness()

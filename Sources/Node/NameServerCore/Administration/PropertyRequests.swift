@@ -49,7 +49,7 @@ extension NameServer {
             let keys = text.entries.map(\.key).joined(separator: ", ")
             let forgets = properties.origin?.file == nil && properties.configStorePath.isEmpty
             let end = forgets ? "they are lost when this node stops" : remark
-            note(
+            events.note(
                 .propertiesChanged, nil, "settings changed by request: \(keys)\(end.map { "; \($0)" } ?? "")", arrival,
                 &directives)
         }
@@ -92,7 +92,8 @@ extension NameServer {
         completeSteps(of: nil, &directives)
         properties.update(former)
         propertiesChanged()
-        note(.propertiesChanged, nil, "the settings change was rolled back: \(refusal)", write.arrival, &directives)
+        events.note(
+            .propertiesChanged, nil, "the settings change was rolled back: \(refusal)", write.arrival, &directives)
         fail("nothing changed: \(refusal)", write.arrival, &output)
     }
 

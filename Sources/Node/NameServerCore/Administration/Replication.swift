@@ -21,7 +21,7 @@ extension NameServer {
             if let value = write.value,
                 keyValues.byteCount(putting: value, at: key, in: namespace) > limits.keyValueBytes
             {
-                note(
+                events.note(
                     .refused, nil,
                     "configuration \(namespace)/\(key) of \(write.node) not replicated: the limit of \(limits.keyValueBytes) bytes "
                         + "is reached", arrival, &directives)
@@ -43,7 +43,7 @@ extension NameServer {
             }
         }
         if changed > Self.namedKeys {
-            note(
+            events.note(
                 .keyValueChanged, nil, "\(changed - Self.namedKeys) more configuration keys replicated", arrival,
                 &directives)
         }
@@ -73,7 +73,7 @@ extension NameServer {
         guard let firstHand else { return nil }
         let registration: (hash: UInt64, version: RegistrationVersion)
         let group = name.withBytes { ShownGroup(firstHand: tables.group(named: $0), learned: hearsay.group(named: $0)) }
-        if let live = group.firstHand.flatMap({ contributor(of: $0) }) {
+        if let live = group.firstHand.flatMap({ firstHand.topicSource(of: $0, tables) }) {
             let version = tables.live[live.index].dataVersion
             registration = (
                 firstHand.images[live.index].registrationHash,

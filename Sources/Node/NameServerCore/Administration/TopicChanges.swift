@@ -26,11 +26,11 @@ extension NameServer {
         for group in groups {
             tables.removeEntry(of: group, from: topic, at: tick)
             tables.groups[group.index].revisedAt = tick
-            administered(group, deleted: topic)
+            firstHand?.topicDeleted(topic, in: group, &tables)
         }
-        for group in groups { followDeletion(in: group, &directives) }
+        for group in groups { firstHand?.followDeletion(in: group, &tables, &directives) }
         if firstHand != nil { directives.append(.firstHand(.administered)) }
-        note(
+        events.note(
             .topicDeleted, nil, "topic \(text) deleted from \(groups.count) broker groups by request", arrival,
             &directives)
     }
@@ -84,11 +84,11 @@ extension NameServer {
             let (topic, change) = tables.put(entry, underName: name, at: tick)
             if change != .same { changed += 1 }
             tables.groups[entry.group.index].revisedAt = tick
-            administered(entry.group, put: topic)
+            firstHand?.topicPut(topic, in: entry.group, &tables)
         }
         if firstHand != nil { directives.append(.firstHand(.administered)) }
         guard changed > 0 else { return }
-        note(
+        events.note(
             .topicRegistered, nil,
             "topic \(String(decoding: name, as: UTF8.self)) added to \(changed) broker groups by request", arrival,
             &directives)

@@ -45,31 +45,18 @@ extension NameServer {
         guard firstHandGroup != nil || learnedGroup != nil else { return 0 }
         var count = learnedGroup.map { setLearnedPermission(of: $0, grants: grants) } ?? 0
         if let group = firstHandGroup {
-            let changed = changePermissions(of: group, at: tables.tick()) {
+            let changed = tables.changePermissions(of: group, at: tables.tick()) {
                 grants ? PermissionBits.read | PermissionBits.write : $0 & ~PermissionBits.write
             }
             count = max(count, changed)
             tables.groups[group.index].hasSetPermissions = true
-            administered(group)
+            firstHand?.markAdministered(group)
             if firstHand != nil { directives.append(.firstHand(.administered)) }
         }
-        note(
+        events.note(
             grants ? .writePermissionAdded : .writePermissionWiped, nil,
             "write permission \(grants ? "added" : "wiped") on \(count) topics of \(name) \(cause)", arrival,
             &directives)
         return count
-    }
-
-    /// Changes the permission of every queue entry of the group; says how many there are, changed or not.
-    @discardableResult
-    mutating func changePermissions(of group: GroupID, at tick: UInt64, _ change: (Int32) -> Int32) -> Int {
-        let topics = tables.topics(of: group)
-        for topic in topics {
-            guard var entry = tables.entry(of: group, in: topic) else { continue }
-            entry.permission = change(entry.permission)
-            tables.put(entry, in: topic, at: planted(.stalePermission) ? 0 : tick)
-        }
-        tables.groups[group.index].revisedAt = tick
-        return topics.count
     }
 }

@@ -12,21 +12,12 @@ extension NameServer {
 
     /// The first-hand entry of a replica, whether or not another has taken its place in the group; nil for none.
     public func token(of replica: ReplicaIdentity) -> ReplicaToken? {
-        live(of: replica).flatMap { tables.live[$0.index].brokerID == replica.id ? $0 : nil }
-    }
-
-    /// The live entry of the broker at that address, under whatever id.
-    func live(of replica: ReplicaIdentity) -> LiveID? {
-        replica.cluster.withBytes { cluster in
-            replica.name.withBytes { name in
-                replica.address.withBytes { tables.live(clusterName: cluster, addressText: $0, groupName: name) }
-            }
-        }
+        tables.live(of: replica).flatMap { tables.live[$0.index].brokerID == replica.id ? $0 : nil }
     }
 
     /// When and how the replica was last heard; nil when it has no first-hand entry.
     public func hearing(of replica: ReplicaToken) -> Hearing? {
-        guard let live = live(replica), let report = detector.report(.firstHand(live)) else { return nil }
+        guard let live = tables.inUse(replica), let report = detector.report(.firstHand(live)) else { return nil }
         let entry = tables.live[live.index]
         var hearing = Hearing(
             lastHeard: entry.lastHeard, registeredAt: entry.registeredAt, isConnected: entry.connection != 0,
@@ -41,22 +32,22 @@ extension NameServer {
     ///
     /// Takes a walk over the topics only if the group was changed by others since the replica registered.
     public func summary(of replica: ReplicaToken) -> RegistrationSummary? {
-        guard let live = live(replica), let image = firstHand?.images[live.index] else { return nil }
+        guard let live = tables.inUse(replica), let image = firstHand?.images[live.index] else { return nil }
         let entry = tables.live[live.index]
         return RegistrationSummary(
-            identity: identity(of: live), haAddress: entry.haAddress, zone: image.zone,
+            identity: tables.identity(of: live), haAddress: entry.haAddress, zone: image.zone,
             actingMaster: entry.actingMaster, timeoutMillis: entry.timeout / 1_000_000,
             version: RegistrationVersion(
                 stateVersion: entry.dataVersion.stateVersion, timestamp: entry.dataVersion.timestamp,
                 counter: entry.dataVersion.counter),
             registrationHash: image.registrationHash, topicCount: image.entries.count,
-            residueCount: residueCount(of: live))
+            residueCount: firstHand?.residueCount(of: live, tables) ?? 0)
     }
 
     /// At least the bytes that `encodeImages` writes for this replica alone; runs of several are not longer than the sum.
     /// 0 when it has no first-hand entry.
     public func imageSize(of replica: ReplicaToken) -> Int {
-        guard let live = live(replica), let image = firstHand?.images[live.index] else { return 0 }
+        guard let live = tables.inUse(replica), let image = firstHand?.images[live.index] else { return 0 }
         return image.encodedBytes
             + (image.mappings.isEmpty ? RegistrationImage.countBytes : ImageMapping.leastImageBytes)
     }
@@ -66,7 +57,7 @@ extension NameServer {
     public func encodeImages(of replicas: [ReplicaToken], into output: inout ByteWriter) {
         var encoder = ImageEncoder()
         for replica in replicas {
-            guard let live = live(replica), let image = firstHand?.images[live.index] else {
+            guard let live = tables.inUse(replica), let image = firstHand?.images[live.index] else {
                 encoder.beginReplica(topics: 0)
                 continue
             }
@@ -80,8 +71,66 @@ extension NameServer {
         encoder.finish(into: &output)
     }
 
-    /// The live entry of a token; nil when there is none.
-    func live(_ replica: ReplicaToken) -> LiveID? {
-        replica.index < tables.live.count && tables.live[replica.index].isInUse ? replica : nil
+    /// Starts to keep registration images and to append `.firstHand` directives. Call it once, before the first request.
+    ///
+    /// - Parameter hash: the cluster's; makes the registration hashes.
+    public mutating func trackFirstHand(hash: KeyedHash) {
+        precondition(firstHand == nil && tables.liveCount == 0, "tracking starts with \(tables.liveCount) entries")
+        let window = limits.brokerTimeout.wholeNanoseconds / 2 + Self.confirmationSlack.wholeNanoseconds
+        firstHand = FirstHandTracking(hash: hash, window: window)
+        tables.silence = SilenceOrder()
+        keyValues.keepDigest(hash)
+    }
+
+    /// Computes all registration hashes and the digest of the key-values again, with another key. Walks over all topics.
+    public mutating func rehash(with hash: KeyedHash) {
+        guard firstHand != nil else { return }
+        firstHand?.rehash(with: hash, tables)
+        hearsay.rehash(with: hash)
+        keyValues.keepDigest(hash)
+    }
+
+    /// With half the default timeout this is how long a topic stays in an image after the last registration that named
+    /// it: 65 s, two of the 30 s in which a broker sends all pieces of a split registration, plus slack. No broker's
+    /// period is above 60 s. It does not depend on what this node observed, so that nodes agree on images.
+    private static let confirmationSlack = Duration.seconds(5)
+
+    /// What images are hashed with; nil without tracking.
+    var imageHash: KeyedHash? { firstHand?.hash }
+
+    /// After this `expireImageTopics` has something to do; nil for never.
+    public var nextImageDeadline: Instant? { firstHand?.nextDeadline }
+
+    /// Drops from images what nothing has confirmed for long enough.
+    public mutating func expireImageTopics(now: Instant, _ directives: inout [Directive]) {
+        firstHand?.expireImageTopics(now: now, &tables, &directives)
+    }
+
+    /// The live entry has been removed.
+    mutating func endFirstHand(
+        _ live: LiveID, _ broker: ReplicaIdentity, _ group: GroupID, _ cause: FirstHandRemoval,
+        _ directives: inout [Directive]
+    ) {
+        guard firstHand != nil else { return }
+        firstHand?.remove(live, &tables)
+        endGivingWay(of: broker)
+        directives.append(.firstHand(.removed(live, broker, cause)))
+        firstHand?.settleAdministration(of: group, &tables, &directives)
+    }
+
+    /// A digest of all key-values, the same on two nodes exactly when they have the same ones (but for 1 in 2^64). A
+    /// namespace without keys does not count. Walks over all of them, unless the hash is that of `trackFirstHand`.
+    public func keyValueDigest(hash: KeyedHash) -> UInt64 {
+        if let kept = keyValues.digest, kept.hash == hash { return kept.value }
+        return keyValues.computedDigest(hash)
+    }
+
+    /// A digest of what administrators changed in the topics of the groups: which (group, topic) differs from the image of
+    /// the replica that registers the group's topics, and how. 0 without such changes, and without tracking.
+    ///
+    /// The write bit that a group without its master loses by itself does not count, nor does residue. Walks over the
+    /// topics of the groups that were changed so, usually none.
+    public func administrationDigest(hash: KeyedHash) -> UInt64 {
+        firstHand?.administrationDigest(hash: hash, tables) ?? 0
     }
 }

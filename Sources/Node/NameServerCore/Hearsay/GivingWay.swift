@@ -63,7 +63,7 @@ extension NameServer {
         }
         guard let tick else { return }
         (tables.groups[group.index].revisedAt, tables.groups[group.index].hasSetPermissions) = (tick, true)
-        administered(group)
+        firstHand?.markAdministered(group)
     }
 
     /// The replica is no longer heard either.

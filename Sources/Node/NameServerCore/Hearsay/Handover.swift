@@ -32,11 +32,11 @@ extension NameServer {
 
     private func served(_ replica: ReplicaToken) -> ServedRegistration? {
         // Of one that registers in pieces, what was learned is still the whole.
-        guard let live = live(replica), var summary = summary(of: replica), let hash = imageHash,
+        guard let live = tables.inUse(replica), var summary = summary(of: replica), let hash = imageHash,
             hearsay.entryGivingWay(to: summary.identity) == nil, !detector.isExcluded(.firstHand(live))
         else { return nil }
         var bytes = imageSize(of: replica)
-        forEachChangedTopic(of: live) { id, registered, served in
+        firstHand?.forEachChangedTopic(of: live, tables) { id, registered, served in
             let name = tables.topicNames.bytes(of: id)
             for case let topic? in [registered, served] {
                 summary.registrationHash ^= topic.hash(name: name, under: hash)
@@ -52,38 +52,6 @@ extension NameServer {
             number: UInt64(replica.number), token: replica, summary: summary, imageBytes: bytes, isUnderWay: isUnderWay)
     }
 
-    /// Calls back with each topic that is served otherwise than the replica registered it: added, changed or deleted by a request.
-    private func forEachChangedTopic(
-        of live: LiveID, _ body: (TopicID, _ registered: ImageTopic?, _ served: ImageTopic?) -> Void
-    ) {
-        let group = tables.live[live.index].group
-        guard let firstHand, let administered = firstHand.administered[group], tables.exists(group),
-            contributor(of: group) == live
-        else { return }
-        let image = firstHand.images[live.index]
-        for entry in image.entries {
-            guard let present = tables.entry(of: group, in: entry.topic) else {
-                body(entry.topic, entry.value, nil)
-                continue
-            }
-            var topic = entry.value
-            (topic.readQueues, topic.writeQueues) = (present.readQueues, present.writeQueues)
-            if tables.groups[group.index].hasSetPermissions { topic.permission = present.permission }
-            if topic != entry.value { body(entry.topic, entry.value, topic) }
-        }
-        guard image.entries.count + administered.added.count <= ImageLimits.topics else { return }
-        for id in administered.added.sorted() where image.position(of: id) == nil {
-            guard let entry = tables.entry(of: group, in: id),
-                ImageLimits.nameBytes.contains(tables.topicNames.bytes(of: id).count)
-            else { continue }
-            body(
-                id, nil,
-                ImageTopic(
-                    readQueues: entry.readQueues, writeQueues: entry.writeQueues, permission: entry.permission,
-                    systemFlag: entry.systemFlag))
-        }
-    }
-
     /// Appends the images of those with these numbers, in this order, as one run (`ImageCoding`). One that is not served any more
     /// has an empty image.
     public func encodeServedImages(of numbers: [UInt64], into output: inout ByteWriter) {
@@ -91,37 +59,13 @@ extension NameServer {
         for number in numbers {
             if number >= Self.firstLearned {
                 encodeLearnedImage(Int(clamping: number - Self.firstLearned), into: &encoder)
-            } else if let live = live(ReplicaToken(number: UInt32(number))) {
-                encodeWholeImage(of: live, into: &encoder)
+            } else if let live = tables.inUse(ReplicaToken(number: UInt32(number))) {
+                firstHand?.encodeWholeImage(of: live, tables, into: &encoder)
             } else {
                 encoder.beginReplica(topics: 0)
             }
         }
         encoder.finish(into: &output)
-    }
-
-    private func encodeWholeImage(of live: LiveID, into encoder: inout ImageEncoder) {
-        let image = firstHand?.images[live.index] ?? RegistrationImage()
-        var changed: [TopicID: ImageTopic] = [:]
-        var deleted: Set<TopicID> = []
-        var added: [(id: TopicID, topic: ImageTopic)] = []
-        forEachChangedTopic(of: live) { id, registered, served in
-            guard let served else {
-                deleted.insert(id)
-                return
-            }
-            if registered == nil { added.append((id, served)) } else { changed[id] = served }
-        }
-        encoder.beginReplica(topics: image.entries.count - deleted.count + added.count)
-        for entry in image.entries where deleted.isEmpty || !deleted.contains(entry.topic) {
-            encoder.add(
-                changed.isEmpty ? entry.value : changed[entry.topic] ?? entry.value, number: entry.topic.number,
-                name: tables.topicNames.bytes(of: entry.topic))
-        }
-        for (id, mapping) in image.mappings where !deleted.contains(id) { encoder.add(mapping, number: id.number) }
-        for (id, topic) in added {
-            encoder.add(topic, number: id.number, name: tables.topicNames.bytes(of: id))
-        }
     }
 
     private func encodeLearnedImage(_ index: Int, into encoder: inout ImageEncoder) {

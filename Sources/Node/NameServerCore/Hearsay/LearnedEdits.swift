@@ -51,7 +51,7 @@ extension NameServer {
         guard !groups.isEmpty else { return }
         removals.record(text, .init(cause: .deleted, at: arrival.wallTime))
         _ = tables.tick()
-        note(
+        events.note(
             .topicDeleted, nil, "topic \(text) deleted from \(groups.count) learned broker groups by request", arrival,
             &directives)
     }

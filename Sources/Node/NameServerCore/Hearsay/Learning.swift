@@ -50,7 +50,7 @@ extension NameServer {
         if let known { keep(known.edits, on: id) }
         watch(.learned(id), at: identity.address, arrival, &directives)
         if known?.learnedHash != summary.registrationHash {
-            note(
+            events.note(
                 .learned, identity,
                 "\(identity.label) learned from \(replica.way), \(summary.topicCount) topics", arrival, &directives)
         }
@@ -88,7 +88,7 @@ extension NameServer {
         }
         hearsay = LearnedTable()
         guard count > 0 else { return }
-        note(
+        events.note(
             .learnedDropped, nil, "\(count) learned brokers no longer served: \(cause)",
             Arrival(now: now, wallTime: wallTime), &directives)
     }
@@ -133,7 +133,7 @@ extension NameServer {
     }
 
     private func firstHandClaim(on identity: ReplicaIdentity) -> LearnOutcome? {
-        if live(of: identity) != nil { return .isFirstHand }
+        if tables.live(of: identity) != nil { return .isFirstHand }
         guard let group = identity.name.withBytes({ tables.group(named: $0) }) else { return nil }
         let address = identity.address.withBytes { tables.addressNames.lookup($0) }
         let isTaken = tables.groups[group.index].slots.contains { $0.brokerID == identity.id || $0.address == address }
@@ -234,7 +234,7 @@ extension NameServer {
         of replica: LearnedReplica, _ cause: String, _ arrival: Arrival, _ directives: inout [Directive]
     ) {
         let identity = replica.summary.identity
-        note(
+        events.note(
             .learnedDropped, identity,
             "\(identity.label), learned from \(replica.origin), is no longer served: \(cause)", arrival, &directives)
     }

@@ -128,11 +128,11 @@ extension NameServer {
     ) {
         guard namespace == DrainMark.namespace else {
             let text = "configuration \(namespace)/\(key) \(value == nil ? "deleted" : "set")\(cause)"
-            return note(.keyValueChanged, nil, text, arrival, &directives)
+            return events.note(.keyValueChanged, nil, text, arrival, &directives)
         }
         let verb = drains[key].map { $0.isForced ? "drained with --force" : "drained" } ?? "undrained"
-        let first = sortedLive(named: key).first.map { identity(of: LiveID(number: UInt32($0))) }
-        note(.keyValueChanged, first, "\(key) \(verb)\(cause)", arrival, &directives)
+        let first = tables.sortedLive(named: key).first.map { tables.identity(of: LiveID(number: UInt32($0))) }
+        events.note(.keyValueChanged, first, "\(key) \(verb)\(cause)", arrival, &directives)
     }
 
     // MARK: Requested or replicated

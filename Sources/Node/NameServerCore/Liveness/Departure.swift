@@ -47,8 +47,8 @@ extension NameServer {
         let live = cluster.flatMap { cluster in
             name.flatMap { tables.live(cluster: cluster, address: address, group: $0) }
         }
-        if let live, isLate(arrival, for: live) {
-            return note(
+        if let live, tables.isFromOlderConnection(arrival, for: live) {
+            return events.note(
                 .lateUnregister, broker,
                 "\(broker.name):\(broker.id) at \(broker.address) not unregistered: the request came over an old "
                     + "connection, and the broker has registered again since", arrival, &directives)
@@ -59,7 +59,7 @@ extension NameServer {
         if let name { tables.groupNames.retain(name) }
         if let cluster { tables.clusterNames.retain(cluster) }
         defer {
-            if let name, let cluster, hasLeft { unlistIfGone(name, from: cluster) }
+            if let name, let cluster, hasLeft { tables.unlistIfGone(name, from: cluster) }
             if let name { tables.groupNames.release(name) }
             if let cluster { tables.clusterNames.release(cluster) }
         }
@@ -67,14 +67,14 @@ extension NameServer {
             hasLeft = leave(name, address, listedIn: cluster, arrival, &directives) { $0.address == address }
         }
         if let live {
-            let registered = identity(of: live)
+            let registered = tables.identity(of: live)
             let group = tables.live[live.index].group
             removeLive(live, arrival, &directives)
             endFirstHand(live, registered, group, .unregistered, &directives)
             hasLeft = true
         }
         guard hasLeft else { return }
-        note(
+        events.note(
             .unregistered, broker, "\(broker.name):\(broker.id) at \(broker.address) unregistered at its own request",
             arrival, &directives)
     }
@@ -84,21 +84,10 @@ extension NameServer {
     public mutating func unregister(
         _ replica: ReplicaToken, saidTo node: String, now: Instant, wallTime: WallTime, directives: inout [Directive]
     ) {
-        guard let live = live(replica) else { return }
+        guard let live = tables.inUse(replica) else { return }
         remove(
             live, .unregistered, "it unregistered at \(node)", as: .conflict, Arrival(now: now, wallTime: wallTime),
             &directives)
-    }
-
-    /// Whether a request belongs to an older life of the replica: it came over the connection of an earlier registration,
-    /// and the replica has registered over a younger one.
-    private func isLate(_ arrival: Arrival, for live: LiveID) -> Bool {
-        let entry = tables.live[live.index]
-        guard arrival.connection != 0, !entry.others.isEmpty else { return false }
-        let carriedRegistration =
-            entry.connection == arrival.connection || entry.others.contains(arrival.connection)
-        let youngest = entry.others.reduce(entry.connection, max)
-        return carriedRegistration && arrival.connection < youngest
     }
 
     // MARK: Silence
@@ -119,7 +108,7 @@ extension NameServer {
 
     private mutating func removeDue(_ arrival: Arrival, _ directives: inout [Directive]) {
         detect(.timer, arrival, &directives)
-        expireImageTopics(now: arrival.now, &directives)
+        firstHand?.expireImageTopics(now: arrival.now, &tables, &directives)
         dropOutdatedLearned(arrival, &directives)
     }
 
@@ -139,7 +128,7 @@ extension NameServer {
         _ id: LiveID, _ kind: TableEvent.Kind, _ cause: String, as removal: FirstHandRemoval? = nil, _ arrival: Arrival,
         _ directives: inout [Directive]
     ) {
-        let broker = identity(of: id)
+        let broker = tables.identity(of: id)
         let entry = tables.live[id.index]
         tables.addressNames.retain(entry.address)
         tables.clusterNames.retain(entry.cluster)
@@ -151,25 +140,16 @@ extension NameServer {
                 $0.address == entry.address && $0.cluster == entry.cluster
             }
         }
-        unlistIfGone(entry.group, from: entry.cluster)
+        tables.unlistIfGone(entry.group, from: entry.cluster)
         tables.groupNames.release(entry.group)
         tables.clusterNames.release(entry.cluster)
         tables.addressNames.release(entry.address)
         endFirstHand(id, broker, entry.group, removal ?? FirstHandRemoval(kind), &directives)
         let standing = hadSlot ? "" : "; another broker had already replaced it in its group"
-        note(
+        events.note(
             kind, broker, "\(broker.name):\(broker.id) at \(broker.address) removed: \(cause)\(standing)", arrival,
             &directives)
         settleContests(arrival, &directives)
-    }
-
-    /// A cluster lists a broker name only while one of its own replicas has a place in that group. Another cluster may use the
-    /// same name.
-    private mutating func unlistIfGone(_ group: GroupID, from cluster: ClusterID) {
-        if tables.exists(group), tables.groups[group.index].slots.contains(where: { $0.cluster == cluster }) { return }
-        guard tables.isListed(group, in: cluster) else { return }
-        tables.unlist(group, from: cluster)
-        _ = tables.tick()
     }
 
     private mutating func removeLive(_ id: LiveID, _ arrival: Arrival, _ directives: inout [Directive]) {
@@ -189,7 +169,7 @@ extension NameServer {
         let smallest = tables.groups[group.index].smallestID
         guard tables.removeSlots(in: group, where: isGone) > 0 else { return false }
         let tick = tables.tick()
-        defer { if settleAdministration(of: group) { directives.append(.firstHand(.administered)) } }
+        defer { firstHand?.settleAdministration(of: group, &tables, &directives) }
         if tables.groups[group.index].slots.isEmpty {
             recordRemovals(of: group, at: arrival.wallTime)
             tables.removeGroup(group, from: cluster, at: tick)
@@ -198,13 +178,17 @@ extension NameServer {
         tables.groupChanged(group, at: tick)
         guard tables.groups[group.index].actsAsMaster else { return true }
         if tables.groups[group.index].slot(0) == nil {
-            changePermissions(of: group, at: tick) { $0 & ~PermissionBits.write }
+            tables.changePermissions(of: group, at: tick) { $0 & ~PermissionBits.write }
         }
         if tables.groups[group.index].smallestID != smallest, properties.notifyMinBrokerIdChanged {
-            notifySmallestID(
+            tables.notifySmallestID(
                 of: group, offline: tables.addressNames.text(of: address), haAddress: nil, &directives)
         }
         return true
+    }
+
+    mutating func settleContests(closed: UInt64? = nil, _ arrival: Arrival, _ directives: inout [Directive]) {
+        contested.settle(closed: closed, arrival, tables, &events, &directives)
     }
 }
 

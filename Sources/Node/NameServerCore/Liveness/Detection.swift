@@ -110,11 +110,11 @@ extension NameServer {
         _ kind: TableEvent.Kind, _ id: BrokerID, _ text: String, _ arrival: Arrival, _ directives: inout [Directive]
     ) {
         let broker = identity(of: id)
-        note(kind, broker, "\(broker.label) \(text)", arrival, &directives)
+        events.note(kind, broker, "\(broker.label) \(text)", arrival, &directives)
     }
 
     private func identity(of id: BrokerID) -> ReplicaIdentity {
-        id.isLearned ? hearsay[id.entry].identity : identity(of: id.entry)
+        id.isLearned ? hearsay[id.entry].identity : tables.identity(of: id.entry)
     }
 
     /// Why a broker is suspect or unreachable, in words.

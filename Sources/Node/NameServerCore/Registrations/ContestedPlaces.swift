@@ -11,7 +11,7 @@ import Remoting
 // Where B has the newer stateVersion, A's registrations are turned down instead; the second one shows that both run.
 
 /// A place in a broker group that more than one replica claims, or may claim.
-struct ContestedPlace {
+private struct ContestedPlace {
     struct Rival {
         var replica: ReplicaIdentity
         /// Who was turned down has no live entry: until when it counts without another try, and over which connection it
@@ -47,109 +47,6 @@ struct ContestedPlace {
     }
 }
 
-extension NameServer {
-    /// A registration was accepted and has its place.
-    ///
-    /// - Parameter former: who had the place before; nil for nobody, or the replica itself.
-    mutating func claim(
-        _ replica: ReplicaIdentity, from former: ReplicaSlot?, _ group: GroupID, _ arrival: Arrival,
-        _ directives: inout [Directive]
-    ) {
-        if former == nil, contested.isEmpty { return }
-        let place = ReplicaPlace(replica)
-        var contest = contested[place] ?? ContestedPlace(since: arrival.now)
-        if contest.remove(replica) { contest.returns += 1 }
-        if let former, let live = tables.live(cluster: former.cluster, address: former.address, group: group) {
-            contest.add(.init(replica: identity(of: live)))
-        }
-        contested[place] = contest
-        settleContests(arrival, &directives)
-    }
-
-    /// A registration was turned down, since another replica has the place with a newer stateVersion.
-    mutating func turnDown(_ request: RegistrationRequest, _ arrival: Arrival, _ directives: inout [Directive]) {
-        let replica = request.identity
-        var contest = contested[ReplicaPlace(replica)] ?? ContestedPlace(since: arrival.now)
-        _ = contest.remove(replica)
-        contest.returns += 1
-        // A broker with a timeout of its own registers no more often than others; light heartbeats have no entry to go to.
-        let patience = max(timeout(of: request), limits.brokerTimeout.wholeNanoseconds)
-        let until = arrival.now.advanced(byNanoseconds: patience)
-        contest.add(.init(replica: replica, turnedDown: (until, arrival.connection)))
-        contested[ReplicaPlace(replica)] = contest
-        settleContests(arrival, &directives)
-    }
-
-    /// Whether the log has named the replica as one of several that claim its place.
-    func isKnownRival(_ replica: ReplicaIdentity) -> Bool {
-        guard let contest = contested[ReplicaPlace(replica)], contest.told > 0 else { return false }
-        return contest.rivals.contains { $0.replica == replica }
-    }
-
-    /// Forgets rivals that have given way, and says which places are contested now and which are no more.
-    ///
-    /// - Parameter closed: a connection that has just ended.
-    mutating func settleContests(closed: UInt64? = nil, _ arrival: Arrival, _ directives: inout [Directive]) {
-        if contested.isEmpty { return }
-        for place in contested.keys.sorted() {
-            guard var contest = contested[place] else { continue }
-            contest.rivals.removeAll { !isClaiming($0, place, closed: closed, now: arrival.now) }
-            let holder = holder(of: place)
-            let claimants = contest.rivals.map(\.replica) + (holder.map { [$0] } ?? [])
-            guard claimants.count > 1 else {
-                contested[place] = nil
-                if contest.told > 0 { tellEnd(of: place, contest, stays: claimants.first, arrival, &directives) }
-                continue
-            }
-            if contest.isProven, claimants.count > contest.told {
-                contest.told = claimants.count
-                tell(place, claimants, contest, arrival, &directives)
-            }
-            contested[place] = contest
-        }
-    }
-
-    private func isClaiming(_ rival: ContestedPlace.Rival, _ place: ReplicaPlace, closed: UInt64?, now: Instant) -> Bool
-    {
-        if let live = live(of: rival.replica) { return tables.live[live.index].brokerID == place.id }
-        return rival.turnedDown.map { $0.until >= now && $0.connection != closed } ?? false
-    }
-
-    private func holder(of place: ReplicaPlace) -> ReplicaIdentity? {
-        guard let group = place.name.withBytes({ tables.group(named: $0) }),
-            let slot = tables.groups[group.index].slot(place.id)
-        else { return nil }
-        return ReplicaIdentity(
-            cluster: tables.clusterNames.text(of: slot.cluster), name: place.name, id: place.id,
-            address: tables.addressNames.text(of: slot.address))
-    }
-
-    private mutating func tell(
-        _ place: ReplicaPlace, _ claimants: [ReplicaIdentity], _ contest: ContestedPlace, _ arrival: Arrival,
-        _ directives: inout [Directive]
-    ) {
-        let isDecided = contest.rivals.allSatisfy { $0.turnedDown != nil }
-        let isOneCluster = Set(claimants.map(\.cluster)).count == 1
-        let places = claimants.map { $0.address + (isOneCluster ? "" : " (cluster \($0.cluster))") }
-        note(
-            .contested, claimants.last,
-            "\(place) is claimed by \(claimants.count) brokers, at \(places.joined(separator: " and at ")): clients are sent to "
-                + (isDecided ? "the last one, whose stateVersion is newer" : "the one that registered last")
-                + ". Give each a unique brokerName or brokerId", arrival, &directives)
-    }
-
-    private mutating func tellEnd(
-        of place: ReplicaPlace, _ contest: ContestedPlace, stays: ReplicaIdentity?, _ arrival: Arrival,
-        _ directives: inout [Directive]
-    ) {
-        let who = stays.map { "only by the broker at \($0.address)" } ?? "by no broker any more"
-        note(
-            .uncontested, stays,
-            "\(place) is claimed \(who), after \(arrival.now.milliseconds(since: contest.since)) ms", arrival,
-            &directives)
-    }
-}
-
 /// A broker name and id.
 struct ReplicaPlace: Hashable, Comparable, CustomStringConvertible {
     var name: String
@@ -162,20 +59,130 @@ struct ReplicaPlace: Hashable, Comparable, CustomStringConvertible {
     var description: String { "\(name):\(id)" }
 }
 
-// MARK: Status
+/// The places that several replicas claim, or may claim. Usually there are none.
+struct ContestedPlaces {
+    private var places: [ReplicaPlace: ContestedPlace] = [:]
 
-extension NameServer {
+    /// The places that are known to be contested, sorted.
+    var proven: [ReplicaPlace] { places.filter { $0.value.told > 0 }.keys.sorted() }
+
+    /// A registration was accepted and has its place.
+    ///
+    /// - Parameter former: who had the place before; nil for nobody, or the replica itself.
+    mutating func claim(
+        _ replica: ReplicaIdentity, from former: ReplicaSlot?, _ group: GroupID, _ arrival: Arrival,
+        _ tables: borrowing RouteTables
+    ) {
+        if former == nil, places.isEmpty { return }
+        let place = ReplicaPlace(replica)
+        var contest = places[place] ?? ContestedPlace(since: arrival.now)
+        if contest.remove(replica) { contest.returns += 1 }
+        if let former, let live = tables.live(cluster: former.cluster, address: former.address, group: group) {
+            contest.add(.init(replica: tables.identity(of: live)))
+        }
+        places[place] = contest
+    }
+
+    /// A registration was turned down, since another replica has the place with a newer stateVersion.
+    mutating func turnDown(_ request: RegistrationRequest, _ arrival: Arrival, _ limits: NameServerLimits) {
+        let replica = request.identity
+        var contest = places[ReplicaPlace(replica)] ?? ContestedPlace(since: arrival.now)
+        _ = contest.remove(replica)
+        contest.returns += 1
+        // A broker with a timeout of its own registers no more often than others; light heartbeats have no entry to go to.
+        let timeout = max(request.timeout(limits), limits.brokerTimeout.wholeNanoseconds)
+        let until = arrival.now.advanced(byNanoseconds: timeout)
+        contest.add(.init(replica: replica, turnedDown: (until, arrival.connection)))
+        places[ReplicaPlace(replica)] = contest
+    }
+
+    /// Whether the log has named the replica as one of several that claim its place.
+    func isKnownRival(_ replica: ReplicaIdentity) -> Bool {
+        guard let contest = places[ReplicaPlace(replica)], contest.told > 0 else { return false }
+        return contest.rivals.contains { $0.replica == replica }
+    }
+
+    /// Forgets rivals that have given way, and says which places are contested now and which are no more.
+    ///
+    /// - Parameter closed: a connection that has just ended.
+    mutating func settle(
+        closed: UInt64? = nil, _ arrival: Arrival, _ tables: borrowing RouteTables, _ events: inout EventLog,
+        _ directives: inout [Directive]
+    ) {
+        if places.isEmpty { return }
+        for place in places.keys.sorted() {
+            guard var contest = places[place] else { continue }
+            contest.rivals.removeAll { !isClaiming($0, place, closed: closed, now: arrival.now, tables) }
+            let holder = holder(of: place, tables)
+            let claimants = contest.rivals.map(\.replica) + (holder.map { [$0] } ?? [])
+            guard claimants.count > 1 else {
+                places[place] = nil
+                if contest.told > 0 {
+                    reportEnd(of: place, contest, stays: claimants.first, arrival, &events, &directives)
+                }
+                continue
+            }
+            if contest.isProven, claimants.count > contest.told {
+                contest.told = claimants.count
+                report(place, claimants, contest, arrival, &events, &directives)
+            }
+            places[place] = contest
+        }
+    }
+
+    private func isClaiming(
+        _ rival: ContestedPlace.Rival, _ place: ReplicaPlace, closed: UInt64?, now: Instant,
+        _ tables: borrowing RouteTables
+    ) -> Bool {
+        if let live = tables.live(of: rival.replica) { return tables.live[live.index].brokerID == place.id }
+        return rival.turnedDown.map { $0.until >= now && $0.connection != closed } ?? false
+    }
+
+    private func holder(of place: ReplicaPlace, _ tables: borrowing RouteTables) -> ReplicaIdentity? {
+        guard let group = place.name.withBytes({ tables.group(named: $0) }),
+            let slot = tables.groups[group.index].slot(place.id)
+        else { return nil }
+        return ReplicaIdentity(
+            cluster: tables.clusterNames.text(of: slot.cluster), name: place.name, id: place.id,
+            address: tables.addressNames.text(of: slot.address))
+    }
+
+    private func report(
+        _ place: ReplicaPlace, _ claimants: [ReplicaIdentity], _ contest: ContestedPlace, _ arrival: Arrival,
+        _ events: inout EventLog, _ directives: inout [Directive]
+    ) {
+        let isDecided = contest.rivals.allSatisfy { $0.turnedDown != nil }
+        let isOneCluster = Set(claimants.map(\.cluster)).count == 1
+        let places = claimants.map { $0.address + (isOneCluster ? "" : " (cluster \($0.cluster))") }
+        events.note(
+            .contested, claimants.last,
+            "\(place) is claimed by \(claimants.count) brokers, at \(places.joined(separator: " and at ")): clients are sent to "
+                + (isDecided ? "the last one, whose stateVersion is newer" : "the one that registered last")
+                + ". Give each a unique brokerName or brokerId", arrival, &directives)
+    }
+
+    private func reportEnd(
+        of place: ReplicaPlace, _ contest: ContestedPlace, stays: ReplicaIdentity?, _ arrival: Arrival,
+        _ events: inout EventLog, _ directives: inout [Directive]
+    ) {
+        let who = stays.map { "only by the broker at \($0.address)" } ?? "by no broker any more"
+        events.note(
+            .uncontested, stays,
+            "\(place) is claimed \(who), after \(arrival.now.milliseconds(since: contest.since)) ms", arrival,
+            &directives)
+    }
+
     /// How many places are known to be claimed by several replicas.
-    var contestedCount: Int { contested.values.count { $0.told > 0 } }
+    var count: Int { places.values.count { $0.told > 0 } }
 
     /// Adds the member `contested`: the places that several replicas claim, with the address of each, whoever has the place
     /// last; nothing when there is none.
-    func encodeContested(named name: String?, now: Instant, to json: inout JSONWriter) {
-        let chosen = contested.filter { $0.value.told > 0 && (name == nil || $0.key.name == name) }
+    func encode(named name: String?, now: Instant, _ tables: borrowing RouteTables, to json: inout JSONWriter) {
+        let chosen = places.filter { $0.value.told > 0 && (name == nil || $0.key.name == name) }
         if chosen.isEmpty { return }
         json.member("contested", chosen.sorted { $0.key < $1.key }) { json, entry in
             let (place, contest) = entry
-            let holder = holder(of: place).map { [$0.address] } ?? []
+            let holder = holder(of: place, tables).map { [$0.address] } ?? []
             json.object { json in
                 json.member("name", place.name)
                 json.member("id", place.id)

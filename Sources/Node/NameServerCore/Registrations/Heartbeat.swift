@@ -5,40 +5,6 @@ import Remoting
 // Signs of life: the repeated registration, BROKER_HEARTBEAT (904) and QUERY_DATA_VERSION (322).
 
 extension NameServer {
-    /// The live entry whose last accepted registration has the same fields as this one.
-    ///
-    /// A RocketMQ heartbeat is a whole registration with every topic in it. Everything it says is compared: the fields here, one by
-    /// one; the body by `isRegistered`.
-    func registeredAlike(_ header: borrowing CommandHeader) -> LiveID? {
-        guard let address = header.field("brokerAddr"), let cluster = header.field("clusterName"),
-            let name = header.field("brokerName"),
-            let id = tables.live(clusterName: cluster, addressText: address, groupName: name)
-        else { return nil }
-        let group = tables.live[id.index].group
-        guard header.integer("brokerId") == tables.live[id.index].brokerID,
-            isSame(header.field("haServerAddr"), tables.live[id.index].haAddress),
-            isSame(header.field("__ZONE_NAME"), tables.groups[group.index].zone),
-            header.integer("heartbeatTimeoutMillis") == tables.live[id.index].givenTimeout,
-            header.boolean("enableActingMaster") == tables.live[id.index].actingMaster,
-            header.version == tables.live[id.index].layout.version,
-            (header.boolean("compressed") == true) == tables.live[id.index].layout.isCompressed
-        else { return nil }
-        return id
-    }
-
-    /// Whether nobody else has touched the group or its queues since the replica's last registration (another replica, 104, 205, 216,
-    /// 217, 327, an expiry), so that doing it again can neither restore nor change anything.
-    func isUntouched(since id: LiveID) -> Bool {
-        tables.live[id.index].revisedAt == tables.groups[tables.live[id.index].group.index].revisedAt
-    }
-
-    /// Whether the body is that of the last registration, or of another piece of its table: by length and checksums, without the time
-    /// that 5.x brokers write into each.
-    func isRegistered(_ body: UnsafeRawBufferPointer, crc32: UInt32, by id: LiveID) -> Bool {
-        if tables.live[id.index].body?.isRepeated(by: body, crc32: crc32) == true { return true }
-        return tables.live[id.index].pieces.contains { $0.isRepeated(by: body, crc32: crc32) }
-    }
-
     /// A repeated registration: the replica is alive, and perhaps its connection is another.
     mutating func heard(_ id: LiveID, _ arrival: Arrival, _ directives: inout [Directive]) {
         counters.registrations += 1
@@ -59,8 +25,8 @@ extension NameServer {
     private mutating func moved(_ id: LiveID, _ arrival: Arrival, _ directives: inout [Directive]) {
         tables.bind(id, to: arrival.connection)
         reportConnection(of: id, &directives)
-        let broker = identity(of: id)
-        note(
+        let broker = tables.identity(of: id)
+        events.note(
             .reregistered, broker,
             "\(broker.name):\(broker.id) at \(broker.address) sends heartbeats over a new connection",
             arrival, &directives)
@@ -118,16 +84,9 @@ extension NameServer {
         }
         heardLightly(id, arrival, &directives)
         let known = tables.live[id.index].dataVersion
-        if known == version { confirmImage(of: id, arrival, &directives) }
+        if known == version { firstHand?.confirmImage(of: id, arrival, &tables, &directives) }
         let mark = output.beginAnswer(arrival, fields: .one("changed", known == version ? "false" : "true"))
         known.encode(into: &output)
         ResponseFrame.end(&output, mark)
-    }
-
-    func identity(of id: LiveID) -> ReplicaIdentity {
-        let entry = tables.live[id.index]
-        return ReplicaIdentity(
-            cluster: tables.clusterNames.text(of: entry.cluster), name: tables.groupNames.text(of: entry.group),
-            id: entry.brokerID, address: tables.addressNames.text(of: entry.address))
     }
 }

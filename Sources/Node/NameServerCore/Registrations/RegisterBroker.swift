@@ -25,8 +25,8 @@ extension NameServer {
             fail("crc32 not match", arrival, fields: .empty, &output)
             return .done
         }
-        let alike = registeredAlike(header)
-        if let live = alike, isUntouched(since: live), isRegistered(body, crc32: crc32, by: live) {
+        let alike = tables.registeredAlike(header)
+        if let live = alike, tables.isUntouched(since: live), tables.isRegistered(body, crc32: crc32, by: live) {
             heard(live, arrival, &directives)
             answerRegistration(of: live, arrival, &output)
             return .done
@@ -66,18 +66,20 @@ extension NameServer {
         // A slave's topics are in no table that others could have touched.
         let isPlain =
             !former.haveEntered
-            || isUntouched(since: live) && !tables.groups[group.index].hasSetPermissions
+            || tables.isUntouched(since: live) && !tables.groups[group.index].hasSetPermissions
                 && !properties.deleteTopicWithBrokerRegistration
         // A piece of a table is no difference to the whole.
-        guard runs.isKnown, tables.live[live.index].pieces.isEmpty, isPlain, isInPlace(live), !isEntering(group),
-            former.haveEntered == contributesTopics(live),
+        guard runs.isKnown, tables.live[live.index].pieces.isEmpty, isPlain, tables.isInPlace(live), !isEntering(group),
+            former.haveEntered == tables.contributesTopics(live),
             var difference = RegistrationBody.difference(
                 body, since: runs, version: tables.live[live.index].layout.version,
                 readingAtMost: limits.inlineBodyBytes, receivedAt: arrival.wallTime)
         else { return nil }
         if difference.kept.isEmpty { return Self.weight(of: body) > limits.inlineBodyBytes ? nil : (difference, nil) }
-        guard difference.mappingInfos.isEmpty, hasImage(of: live, difference) else { return nil }
-        let version = keptVersion(of: live, difference.kept, in: former)
+        guard difference.mappingInfos.isEmpty, firstHand?.hasImage(of: live, difference, tables) ?? true else {
+            return nil
+        }
+        let version = firstHand?.keptVersion(of: live, difference.kept, in: former)
         let change = TableChange(
             difference,
             after: .init(
@@ -87,24 +89,6 @@ extension NameServer {
         guard let change else { return nil }
         (difference.topics, difference.kept) = (change.topics, change.kept)
         return (difference, change)
-    }
-
-    /// Whether the replica holds the place that it registered for, and no other.
-    private func isInPlace(_ live: LiveID) -> Bool {
-        let group = tables.live[live.index].group
-        let slot = ReplicaSlot(
-            brokerID: tables.live[live.index].brokerID, address: tables.live[live.index].address,
-            cluster: tables.live[live.index].cluster)
-        return tables.exists(group) && tables.groups[group.index].slots.contains(slot)
-            && tables.groups[group.index].slots.allSatisfy { $0 == slot || $0.address != slot.address }
-    }
-
-    /// Whether the topics of a replica that is in its place enter the tables; see `RegistrationStanding`.
-    private func contributesTopics(_ live: LiveID) -> Bool {
-        let id = tables.live[live.index].brokerID
-        return id == 0
-            || tables.live[live.index].actingMaster != nil
-                && tables.groups[tables.live[live.index].group.index].smallestID == id
     }
 
     /// Goes on with a registration that `handle` left as `.decode`, to its end. Writes the answer, unless the request was
@@ -235,40 +219,42 @@ extension NameServer {
     ) -> Bool {
         counters.decodedBodies += 1
         if change != nil { counters.partlyReadBodies += 1 }
-        let names = retainNames(of: request)
+        let names = tables.retainNames(of: request)
         completeSteps(of: names.group, &directives)
         let registration = IncomingRegistration(
             request: request, names: names, fingerprint: fingerprint, arrival: arrival)
-        let standing = standing(of: registration)
-        switch judge(registration, body, standing) {
+        let standing = registration.standing(in: tables)
+        switch registration.judge(body, standing, tables, limits, topicsToCome: topicsToCome) {
         case .refused(let remark):
             refuse(request, remark, arrival, fields: .empty, &output, &directives)
         case .outranked(let holder):
-            yield(registration, standing)
+            registration.yield(standing, &tables)
             let cause = "\(holder) has the same broker id and a newer stateVersion"
-            turnDown(request, arrival, &directives)
+            contested.turnDown(request, arrival, limits)
+            settleContests(arrival, &directives)
             if let live = standing.live {
                 remove(live, .conflict, cause, arrival, &directives)
-            } else if isKnownRival(request.identity) {
+            } else if contested.isKnownRival(request.identity) {
                 events.countAgain(.conflict)
             } else {
-                note(.conflict, request.identity, "\(request.label) not registered: \(cause)", arrival, &directives)
+                events.note(
+                    .conflict, request.identity, "\(request.label) not registered: \(cause)", arrival, &directives)
             }
             answerRegistration(of: nil, arrival, &output)
         case .accepted:
             lastTicket += 1
             var step = start(registration, body, change, standing, number: lastTicket, &directives)
-            applyTopics(&step, atMost: budget)
+            step.applyTopics(atMost: budget, &tables)
             if step.remaining > 0 {
                 guard case .none = steps else { preconditionFailure("two registrations in steps at one time") }
-                introduce(&step, &directives)
+                firstHand?.introduce(&step, &tables, &directives)
                 steps = .underWay(step)
                 return false
             }
             complete(&step, &directives)
             answerRegistration(of: step.live, arrival, &output)
         }
-        release(names)
+        tables.release(names)
         return true
     }
 
@@ -276,7 +262,7 @@ extension NameServer {
         _ request: RegistrationRequest, _ remark: String, _ arrival: Arrival, fields: ResponseFields,
         _ output: inout ByteWriter, _ directives: inout [Directive]
     ) {
-        note(.refused, request.identity, "\(request.label) refused: \(remark)", arrival, &directives)
+        events.note(.refused, request.identity, "\(request.label) refused: \(remark)", arrival, &directives)
         fail(remark, arrival, fields: fields, &output)
     }
 

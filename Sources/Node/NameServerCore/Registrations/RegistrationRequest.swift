@@ -47,6 +47,13 @@ struct RegistrationRequest: Hashable, Sendable {
         actingMaster = tables.live[live.index].actingMaster
         layout = tables.live[live.index].layout
     }
+
+    /// The heartbeat timeout in nanoseconds: the broker's own, or the default of the limits.
+    func timeout(_ limits: NameServerLimits) -> Int64 {
+        guard let given = timeoutMillis else { return limits.brokerTimeout.wholeNanoseconds }
+        let (nanoseconds, overflow) = given.multipliedReportingOverflow(by: 1_000_000)
+        return overflow ? (given < 0 ? .min : .max) : nanoseconds
+    }
 }
 
 /// A parameter that a request cannot do without.

@@ -17,6 +17,81 @@ struct IncomingRegistration {
     var names: RegistrationNames
     var fingerprint: BodyFingerprint
     var arrival: Arrival
+
+    func standing(in tables: borrowing RouteTables) -> RegistrationStanding {
+        let groupExists = tables.exists(names.group)
+        let slots = groupExists ? tables.groups[names.group.index].slots : []
+        let remaining = slots.lazy.filter { $0.address != names.address || $0.brokerID == request.brokerID }
+        let isSmallest = remaining.allSatisfy { $0.brokerID >= request.brokerID }
+        return RegistrationStanding(
+            live: tables.live(cluster: names.cluster, address: names.address, group: names.group),
+            groupExists: groupExists,
+            holder: remaining.first { $0.brokerID == request.brokerID }?.address,
+            previousSmallest: slots.first?.brokerID ?? 0,
+            contributesTopics: request.brokerID == 0 || (request.actingMaster != nil && isSmallest),
+            mayContribute: request.brokerID == 0 || request.actingMaster != nil)
+    }
+
+    func judge(
+        _ body: RegistrationBody, _ standing: RegistrationStanding, _ tables: borrowing RouteTables,
+        _ limits: NameServerLimits, topicsToCome: Int
+    ) -> RegistrationVerdict {
+        if let limit = exceededLimit(body, standing, tables, limits, topicsToCome: topicsToCome) {
+            return .refused(limit)
+        }
+        if let holder = standing.holder, holder != names.address,
+            let rival = tables.live(cluster: names.cluster, address: holder, group: names.group),
+            tables.live[rival.index].dataVersion.stateVersion > body.dataVersion.stateVersion
+        {
+            return .outranked(by: tables.live[rival.index].addressText)
+        }
+        // A registration of one topic is an increment; it must not bring a replica into being (step 7). The reference
+        // leaves a group without addresses behind; here nothing has been touched yet.
+        if standing.isFirst, body.topics.count == 1 { return .refused("register broker failed") }
+        return .accepted
+    }
+
+    func exceededLimit(
+        _ body: RegistrationBody, _ standing: RegistrationStanding, _ tables: borrowing RouteTables,
+        _ limits: NameServerLimits, topicsToCome: Int
+    ) -> String? {
+        let named = max(request.cluster.utf8.count, request.name.utf8.count, request.address.utf8.count)
+        let longest = max(named, request.haAddress?.utf8.count ?? 0, request.zone?.utf8.count ?? 0)
+        if longest > limits.nameBytes {
+            return "a name of \(longest) bytes is above the limit of \(limits.nameBytes)"
+        }
+        if standing.live == nil, tables.liveCount >= limits.brokers + (planted(.oneBrokerMore) ? 1 : 0) {
+            return "the limit of \(limits.brokers) brokers is reached"
+        }
+        if tables.clusterCount >= limits.clusters, !tables.exists(names.cluster) {
+            return "the limit of \(limits.clusters) clusters is reached"
+        }
+        if let servers = body.filterServers,
+            servers.count > limits.filterServers || servers.contains(where: { $0.utf8.count > limits.nameBytes })
+        {
+            return "more than \(limits.filterServers) filter servers, or one longer than \(limits.nameBytes) bytes"
+        }
+        return standing.contributesTopics ? exceededTopicLimit(body, tables, limits, topicsToCome: topicsToCome) : nil
+    }
+
+    private func exceededTopicLimit(
+        _ body: RegistrationBody, _ tables: borrowing RouteTables, _ limits: NameServerLimits, topicsToCome: Int
+    ) -> String? {
+        for topic in body.topics where Int(topic.nameLength) > limits.topicNameBytes {
+            return "a topic name of \(topic.nameLength) bytes is above the limit of \(limits.topicNameBytes)"
+        }
+        let taken = tables.topicNames.count + topicsToCome
+        // Which of the topics are new matters, and is looked up, near the limit only.
+        guard taken + body.topics.count + body.mappingInfos.count > limits.topics else { return nil }
+        var unknown = body.mappingInfos.count
+        body.withNames { names in
+            for topic in body.topics {
+                if tables.topicNames.lookup(names.part(topic.nameStart, topic.nameLength)) == nil { unknown += 1 }
+            }
+        }
+        guard unknown > 0, taken + unknown > limits.topics else { return nil }
+        return "\(unknown) new topics would exceed the limit of \(limits.topics)"
+    }
 }
 
 /// Where a registration finds its replica.
@@ -45,90 +120,17 @@ enum RegistrationVerdict {
     case refused(String)
 }
 
-extension NameServer {
+extension RouteTables {
     mutating func retainNames(of request: RegistrationRequest) -> RegistrationNames {
         RegistrationNames(
-            cluster: request.cluster.withBytes { tables.clusterNames.retain($0) },
-            group: request.name.withBytes { tables.groupNames.retain($0) },
-            address: request.address.withBytes { tables.addressNames.retain($0) })
+            cluster: request.cluster.withBytes { clusterNames.retain($0) },
+            group: request.name.withBytes { groupNames.retain($0) },
+            address: request.address.withBytes { addressNames.retain($0) })
     }
 
     mutating func release(_ names: RegistrationNames) {
-        tables.clusterNames.release(names.cluster)
-        tables.groupNames.release(names.group)
-        tables.addressNames.release(names.address)
-    }
-
-    func standing(of registration: IncomingRegistration) -> RegistrationStanding {
-        let request = registration.request
-        let names = registration.names
-        let groupExists = tables.exists(names.group)
-        let slots = groupExists ? tables.groups[names.group.index].slots : []
-        let remaining = slots.lazy.filter { $0.address != names.address || $0.brokerID == request.brokerID }
-        let isSmallest = remaining.allSatisfy { $0.brokerID >= request.brokerID }
-        return RegistrationStanding(
-            live: tables.live(cluster: names.cluster, address: names.address, group: names.group),
-            groupExists: groupExists,
-            holder: remaining.first { $0.brokerID == request.brokerID }?.address,
-            previousSmallest: slots.first?.brokerID ?? 0,
-            contributesTopics: request.brokerID == 0 || (request.actingMaster != nil && isSmallest),
-            mayContribute: request.brokerID == 0 || request.actingMaster != nil)
-    }
-
-    func judge(
-        _ registration: IncomingRegistration, _ body: RegistrationBody, _ standing: RegistrationStanding
-    ) -> RegistrationVerdict {
-        if let limit = exceededLimit(registration, body, standing) { return .refused(limit) }
-        let names = registration.names
-        if let holder = standing.holder, holder != names.address,
-            let rival = tables.live(cluster: names.cluster, address: holder, group: names.group),
-            tables.live[rival.index].dataVersion.stateVersion > body.dataVersion.stateVersion
-        {
-            return .outranked(by: tables.live[rival.index].addressText)
-        }
-        // A registration of one topic is an increment; it must not bring a replica into being (step 7). The reference
-        // leaves a group without addresses behind; here nothing has been touched yet.
-        if standing.isFirst, body.topics.count == 1 { return .refused("register broker failed") }
-        return .accepted
-    }
-
-    private func exceededLimit(
-        _ registration: IncomingRegistration, _ body: RegistrationBody, _ standing: RegistrationStanding
-    ) -> String? {
-        let request = registration.request
-        let named = max(request.cluster.utf8.count, request.name.utf8.count, request.address.utf8.count)
-        let longest = max(named, request.haAddress?.utf8.count ?? 0, request.zone?.utf8.count ?? 0)
-        if longest > limits.nameBytes {
-            return "a name of \(longest) bytes is above the limit of \(limits.nameBytes)"
-        }
-        if standing.live == nil, tables.liveCount >= limits.brokers + (planted(.oneBrokerMore) ? 1 : 0) {
-            return "the limit of \(limits.brokers) brokers is reached"
-        }
-        if tables.clusterCount >= limits.clusters, !tables.exists(registration.names.cluster) {
-            return "the limit of \(limits.clusters) clusters is reached"
-        }
-        if let servers = body.filterServers,
-            servers.count > limits.filterServers || servers.contains(where: { $0.utf8.count > limits.nameBytes })
-        {
-            return "more than \(limits.filterServers) filter servers, or one longer than \(limits.nameBytes) bytes"
-        }
-        return standing.contributesTopics ? exceededTopicLimit(body) : nil
-    }
-
-    private func exceededTopicLimit(_ body: RegistrationBody) -> String? {
-        for topic in body.topics where Int(topic.nameLength) > limits.topicNameBytes {
-            return "a topic name of \(topic.nameLength) bytes is above the limit of \(limits.topicNameBytes)"
-        }
-        let taken = tables.topicNames.count + topicsToCome
-        // Which of the topics are new matters, and is looked up, near the limit only.
-        guard taken + body.topics.count + body.mappingInfos.count > limits.topics else { return nil }
-        var unknown = body.mappingInfos.count
-        body.withNames { names in
-            for topic in body.topics {
-                if tables.topicNames.lookup(names.part(topic.nameStart, topic.nameLength)) == nil { unknown += 1 }
-            }
-        }
-        guard unknown > 0, taken + unknown > limits.topics else { return nil }
-        return "\(unknown) new topics would exceed the limit of \(limits.topics)"
+        clusterNames.release(names.cluster)
+        groupNames.release(names.group)
+        addressNames.release(names.address)
     }
 }

@@ -2,7 +2,7 @@ import Remoting
 
 // NOTIFY_MIN_BROKER_ID_CHANGE (905), protocol.md 2.22: tells a group who has its smallest id now.
 
-extension NameServer {
+extension RouteTables {
     /// Asks for the request to be sent to the group.
     ///
     /// - Parameters:
@@ -12,11 +12,11 @@ extension NameServer {
     func notifySmallestID(
         of group: GroupID, offline: String?, haAddress: String?, _ directives: inout [Directive]
     ) {
-        let slots = tables.groups[group.index].slots
+        let slots = groups[group.index].slots
         guard let smallest = slots.first else { return }
         var fields = [
             RemotingCommand.Field(name: "minBrokerId", value: "\(smallest.brokerID)"),
-            RemotingCommand.Field(name: "minBrokerAddr", value: tables.addressNames.text(of: smallest.address)),
+            RemotingCommand.Field(name: "minBrokerAddr", value: addressNames.text(of: smallest.address)),
         ]
         if let offline { fields.append(.init(name: "offlineBrokerAddr", value: offline)) }
         if let haAddress { fields.append(.init(name: "haBrokerAddr", value: haAddress)) }
@@ -25,6 +25,6 @@ extension NameServer {
         command.fields = fields
         let isEveryoneTold = offline != nil || slots.count == 1
         let told = isEveryoneTold ? slots[...] : slots.dropFirst()
-        directives.append(.notify(told.map { tables.addressNames.text(of: $0.address) }, command))
+        directives.append(.notify(told.map { addressNames.text(of: $0.address) }, command))
     }
 }

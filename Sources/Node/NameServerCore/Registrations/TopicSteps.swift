@@ -65,7 +65,7 @@ struct RegistrationUnderWay {
     /// Whether it may change an entry that is there. A DataVersion's word on a topic counts once, so that what administrators
     /// changed here since stays (2.5 step 10b). The reference lets it count for all topics once one was named: of a table that
     /// comes in pieces, and of a change that was missed, it would never see the rest.
-    mutating func isNews(of topic: TopicID) -> Bool {
+    private mutating func isNews(of topic: TopicID) -> Bool {
         guard !isNewVersion else { return !planted(.changesMissed) }
         guard let known = before.entered else { return false }
         if entered == nil { entered = Set(known) }
@@ -73,17 +73,17 @@ struct RegistrationUnderWay {
     }
 
     /// An entry is not what the text says.
-    mutating func differs() { isAsSaid = false }
+    private mutating func differs() { isAsSaid = false }
 
     /// The topic is the next one of the hints.
-    mutating func passHint() {
+    private mutating func passHint() {
         hinted += 1
         familiar += 1
     }
 
     /// The topic is not the next one of the hints: perhaps it stands behind that one, or this is a piece of the table, which
     /// begins anywhere in them.
-    mutating func findHint(of topic: TopicID) {
+    private mutating func findHint(of topic: TopicID) {
         if hinted + 1 < hints.count, topic == hints[hinted + 1] {
             hinted += 2
         } else if topics.isEmpty, let place = hints.firstIndex(of: topic) {
@@ -92,6 +92,120 @@ struct RegistrationUnderWay {
             return
         }
         familiar += 1
+    }
+
+    /// Whether the replica is still where the registration put it. A group that went and came again has other slots.
+    func isStanding(_ tables: borrowing RouteTables) -> Bool {
+        let entry = tables.live[live.index]
+        let group = registration.names.group
+        return entry.isInUse && entry.underWay == number && entry.group == group && tables.exists(group)
+            && tables.groups[group.index].slot(slot.brokerID) == slot
+    }
+
+    /// Step 10b: the next topics of a master or of the smallest slave, at most so many.
+    mutating func applyTopics(atMost budget: Int, _ tables: inout RouteTables) {
+        let count = min(budget, remaining)
+        guard count > 0 else { return }
+        let group = registration.names.group
+        let tick = tables.tick()
+        let (body, request) = (body, registration.request)
+        let isReadOnly = request.brokerID != 0 && request.actingMaster == true
+        let first = topics.count
+        body.withNames { names in
+            for (index, topic) in zip(first..., body.topics[first..<first + count]) {
+                let name = names.part(topic.nameStart, topic.nameLength)
+                let known = if let change { change.numbers[index] } else { knownTopic(name, tables) }
+                let current = known.flatMap { tables.entry(of: group, in: $0) }
+                var entry = QueueEntry(
+                    group: group, readQueues: topic.readQueueNums, writeQueues: topic.writeQueueNums,
+                    permission: isReadOnly ? topic.perm & ~PermissionBits.write : topic.perm,
+                    systemFlag: topic.topicSysFlag)
+                let said = entry.permission
+                if let known {
+                    if let current, !isNewVersion, tables.groups[group.index].hasSetPermissions {
+                        entry.permission = current.permission
+                    }
+                    if entry.permission != said { differs() }
+                    if entry != current {
+                        if current == nil || isNews(of: known) {
+                            difference.count(tables.put(entry, in: known, at: tick))
+                        } else {
+                            differs()
+                        }
+                    }
+                    topics.append(known)
+                } else {
+                    let (id, change) = tables.put(entry, underName: name, at: tick)
+                    difference.count(change)
+                    topics.append(id)
+                }
+                if topic.isOrderedOrFIFO { tables.markOrdered(topics[index], at: tick) }
+            }
+        }
+        if difference.touchesTopics {
+            tables.groups[group.index].revisedAt = tick
+            tables.boundTopicList(of: group)
+        }
+    }
+
+    /// The number of a name; nil for one not known yet.
+    ///
+    /// Brokers send their topics in the same order each time, so the sequence of the last registration mostly tells the
+    /// number without hashing the name. Where one was inserted or dropped since, the search goes on behind it.
+    private mutating func knownTopic(_ name: UnsafeRawBufferPointer, _ tables: borrowing RouteTables) -> TopicID? {
+        let next = hinted
+        if next < hints.count, tables.topicNames.bytes(of: hints[next]).isSame(as: name) {
+            passHint()
+            return hints[next]
+        }
+        guard let id = tables.topicNames.lookup(name) else { return nil }
+        findHint(of: id)
+        return id
+    }
+
+    /// All of the registration is in the tables: from now on the entry says so, and knows a repetition of it.
+    func settle(_ tables: inout RouteTables) {
+        let index = live.index
+        // What others had set here, and the registration could not change, is not what its text says.
+        let runs = isAsSaid ? body.runs : TopicRuns()
+        var isPiece = false
+        if let change {
+            let read = standing.contributesTopics ? topics : ContiguousArray(change.numbers.compactMap { $0 })
+            tables.changeTopics(of: live, read, between: body.kept, runs)
+        } else {
+            var topics = standing.contributesTopics ? topics : knownTopics(of: body, tables)
+            let unnumbered = body.topics.count - topics.count
+            // Only then can a name come twice.
+            if body.hasForeignKeys {
+                var seen: Set<TopicID> = []
+                topics.removeAll { !seen.insert($0).inserted }
+            }
+            var registered = before
+            isPiece = registered.register(
+                topics, runs, unnumbered: unnumbered, haveEntered: standing.contributesTopics,
+                isSameVersion: !isNewVersion, familiar: min(familiar, topics.count))
+            tables.setTopics(registered, of: live, naming: topics)
+        }
+        tables.live[index].dataVersion = body.dataVersion
+        tables.live[index].revisedAt = tables.groups[registration.names.group.index].revisedAt
+        // A body without a time stamp was given the time of its arrival and equals no other, not even itself (3.3).
+        let isRepeatable = body.dataVersion.timestamp != registration.arrival.wallTime.milliseconds
+        tables.live[index].body =
+            isRepeatable ? RememberedBody(registration.fingerprint, unread: body.unreadDigits) : nil
+        tables.live[index].pieces = isPiece ? pieces : []
+        tables.live[index].underWay = 0
+    }
+
+    /// The numbers of those topics that the tables know, from whomever.
+    private func knownTopics(of body: RegistrationBody, _ tables: borrowing RouteTables) -> ContiguousArray<TopicID> {
+        var known: ContiguousArray<TopicID> = []
+        known.reserveCapacity(body.topics.count)
+        body.withNames { names in
+            for topic in body.topics {
+                if let id = tables.topicNames.lookup(names.part(topic.nameStart, topic.nameLength)) { known.append(id) }
+            }
+        }
+        return known
     }
 }
 
@@ -132,18 +246,18 @@ extension NameServer {
         switch steps.take() {
         case .none: preconditionFailure("no registration is under way")
         case .underWay(var step):
-            guard isStanding(step) else {
-                release(step.registration.names)
+            guard step.isStanding(tables) else {
+                tables.release(step.registration.names)
                 steps = .over(step.registration.arrival, nil)
                 return proceed(atMost: budget, output: &output, directives: &directives)
             }
-            applyTopics(&step, atMost: budget)
+            step.applyTopics(atMost: budget, &tables)
             guard step.remaining == 0 else {
                 steps = .underWay(step)
                 return false
             }
             complete(&step, &directives)
-            release(step.registration.names)
+            tables.release(step.registration.names)
             steps = .over(step.registration.arrival, step.live)
             return proceed(atMost: budget, output: &output, directives: &directives)
         case .over(let arrival, let live):
@@ -161,89 +275,19 @@ extension NameServer {
             return
         }
         guard case .underWay(var step) = steps.take() else { return }
-        let isStanding = isStanding(step)
+        let isStanding = step.isStanding(tables)
         if isStanding {
-            applyTopics(&step, atMost: step.remaining)
+            step.applyTopics(atMost: step.remaining, &tables)
             complete(&step, &directives)
         }
-        release(step.registration.names)
+        tables.release(step.registration.names)
         steps = .over(step.registration.arrival, isStanding ? step.live : nil)
     }
 
     /// Makes the registration under way void if it is one of these.
     mutating func endSteps(where isVoid: (IncomingRegistration) -> Bool) {
         guard case .underWay(let step) = steps, isVoid(step.registration) else { return }
-        release(step.registration.names)
+        tables.release(step.registration.names)
         steps = .over(step.registration.arrival, nil)
-    }
-
-    /// Whether the replica is still where the registration put it. A group that went and came again has other slots.
-    private func isStanding(_ step: RegistrationUnderWay) -> Bool {
-        let entry = tables.live[step.live.index]
-        let group = step.registration.names.group
-        return entry.isInUse && entry.underWay == step.number && entry.group == group && tables.exists(group)
-            && tables.groups[group.index].slot(step.slot.brokerID) == step.slot
-    }
-
-    /// Step 10b: the next topics of a master or of the smallest slave, at most so many.
-    mutating func applyTopics(_ step: inout RegistrationUnderWay, atMost budget: Int) {
-        let count = min(budget, step.remaining)
-        guard count > 0 else { return }
-        let group = step.registration.names.group
-        let tick = tables.tick()
-        let body = step.body
-        let request = step.registration.request
-        let isReadOnly = request.brokerID != 0 && request.actingMaster == true
-        let first = step.topics.count
-        body.withNames { names in
-            for (index, topic) in zip(first..., body.topics[first..<first + count]) {
-                let name = names.part(topic.nameStart, topic.nameLength)
-                let known = if let change = step.change { change.numbers[index] } else { knownTopic(name, &step) }
-                let current = known.flatMap { tables.entry(of: group, in: $0) }
-                var entry = QueueEntry(
-                    group: group, readQueues: topic.readQueueNums, writeQueues: topic.writeQueueNums,
-                    permission: isReadOnly ? topic.perm & ~PermissionBits.write : topic.perm,
-                    systemFlag: topic.topicSysFlag)
-                let said = entry.permission
-                if let known {
-                    if let current, !step.isNewVersion, tables.groups[group.index].hasSetPermissions {
-                        entry.permission = current.permission
-                    }
-                    if entry.permission != said { step.differs() }
-                    if entry != current {
-                        if current == nil || step.isNews(of: known) {
-                            step.difference.count(tables.put(entry, in: known, at: tick))
-                        } else {
-                            step.differs()
-                        }
-                    }
-                    step.topics.append(known)
-                } else {
-                    let (id, change) = tables.put(entry, underName: name, at: tick)
-                    step.difference.count(change)
-                    step.topics.append(id)
-                }
-                if topic.isOrderedOrFIFO { tables.markOrdered(step.topics[index], at: tick) }
-            }
-        }
-        if step.difference.touchesTopics {
-            tables.groups[group.index].revisedAt = tick
-            tables.boundTopicList(of: group)
-        }
-    }
-
-    /// The number of a name; nil for one not known yet.
-    ///
-    /// Brokers send their topics in the same order each time, so the sequence of the last registration mostly tells the
-    /// number without hashing the name. Where one was inserted or dropped since, the search goes on behind it.
-    private func knownTopic(_ name: UnsafeRawBufferPointer, _ step: inout RegistrationUnderWay) -> TopicID? {
-        let next = step.hinted
-        if next < step.hints.count, tables.topicNames.bytes(of: step.hints[next]).isSame(as: name) {
-            step.passHint()
-            return step.hints[next]
-        }
-        guard let id = tables.topicNames.lookup(name) else { return nil }
-        step.findHint(of: id)
-        return id
     }
 }

@@ -36,25 +36,9 @@ extension NameServer {
         ResponseFrame.end(&output, mark)
     }
 
-    /// Live entries by cluster, broker name and id; only those of one group if that is named.
-    func sortedLive(named name: String?) -> [Int] {
-        var used = tables.live.indices.filter { tables.live[$0].isInUse }
-        if let name {
-            let group = name.withBytes { tables.groupNames.lookup($0) }
-            used.removeAll { tables.live[$0].group != group }
-        }
-        return used.sorted { left, right in
-            let (first, second) = (tables.live[left], tables.live[right])
-            if first.cluster != second.cluster { return tables.clusterNames.precedes(first.cluster, second.cluster) }
-            if first.group != second.group { return tables.groupNames.precedes(first.group, second.group) }
-            if first.brokerID != second.brokerID { return first.brokerID < second.brokerID }
-            return tables.addressNames.precedes(first.address, second.address)
-        }
-    }
-
     func encodeStatus(of index: Int, now: Instant, to json: inout JSONWriter) {
         let entry = tables.live[index]
-        let broker = identity(of: LiveID(number: UInt32(index)))
+        let broker = tables.identity(of: LiveID(number: UInt32(index)))
         json.object { json in
             json.member("cluster", broker.cluster)
             json.member("name", broker.name)

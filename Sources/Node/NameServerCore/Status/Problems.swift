@@ -24,7 +24,7 @@ extension NameServer {
             // The old address of a broker that has moved is silent too, but clients are not sent there.
             let (group, address) = (tables.live[index].group, tables.live[index].address)
             guard tables.groups[group.index].slots.contains(where: { $0.address == address }) else { continue }
-            silent.append((identity(of: LiveID(number: UInt32(index))), silence))
+            silent.append((tables.identity(of: LiveID(number: UInt32(index))), silence))
         }
         return silent
     }
@@ -33,12 +33,12 @@ extension NameServer {
     public var excludedBrokers: [ReplicaIdentity] {
         if excludesNobody { return [] }
         return tables.live.indices.filter { tables.live[$0].isInUse }.map { LiveID(number: UInt32($0)) }
-            .filter { detector.isExcluded(.firstHand($0)) }.map { identity(of: $0) }
+            .filter { detector.isExcluded(.firstHand($0)) }.map { tables.identity(of: $0) }
     }
 
     /// The names and ids that several brokers use, sorted.
     public var contestedBrokers: [(name: String, id: Int64)] {
-        contested.filter { $0.value.told > 0 }.keys.sorted().map { ($0.name, $0.id) }
+        contested.proven.map { ($0.name, $0.id) }
     }
 
     /// The broker groups that are marked as drained, sorted.

@@ -31,7 +31,7 @@ extension NameServer {
     ///
     /// - Parameter name: only replicas of this group; nil for all.
     public func encodeBrokers(named name: String? = nil, now: Instant, to json: inout JSONWriter) {
-        json.member("brokers", sortedLive(named: name)) { encodeStatus(of: $1, now: now, to: &$0) }
+        json.member("brokers", tables.sortedLive(named: name)) { encodeStatus(of: $1, now: now, to: &$0) }
         encodeLearned(named: name, now: now, to: &json)
     }
 
@@ -49,7 +49,7 @@ extension NameServer {
     /// Adds the members `learned` and `contested`, each if there is any such replica.
     public func encodeLearned(named name: String? = nil, now: Instant, to json: inout JSONWriter) {
         encodeLearnedReplicas(named: name, now: now, to: &json)
-        encodeContested(named: name, now: now, to: &json)
+        contested.encode(named: name, now: now, tables, to: &json)
     }
 
     /// Adds the members `events` and `lastEventSequence`.
@@ -116,7 +116,7 @@ extension NameServer {
     ) -> Int? {
         let end = min(tables.live.count, place + limit)
         for index in min(place, end)..<end where tables.live[index].isInUse {
-            body(identity(of: LiveID(number: UInt32(index))), now - tables.live[index].lastHeard)
+            body(tables.identity(of: LiveID(number: UInt32(index))), now - tables.live[index].lastHeard)
         }
         return end < tables.live.count ? end : nil
     }

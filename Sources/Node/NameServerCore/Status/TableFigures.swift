@@ -43,7 +43,7 @@ extension NameServer {
             brokers: tables.liveCount, groups: tables.groupCount, topics: tables.topicCount,
             clusters: tables.clusterCount, learned: hearsay.count, held: liveness.leased,
             longestHold: liveness.oldestLease.map { now - $0 } ?? .zero, closing: liveness.inDoubt,
-            aside: detector.excludedCount, contested: contestedCount,
+            aside: detector.excludedCount, contested: contested.count,
             pendingRegistrations: pending.count + (hasStepsLeft ? 1 : 0), routeCacheBytes: cache.byteCount,
             routeCacheLimit: cache.limit, keyValueBytes: keyValues.byteCount, lastEvent: events.lastSequence)
     }

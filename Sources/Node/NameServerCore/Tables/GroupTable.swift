@@ -1,3 +1,4 @@
+import Basics
 import Remoting
 
 /// One replica's place in its group.
@@ -167,5 +168,27 @@ extension RouteTables {
     mutating func groupChanged(_ id: GroupID, at tick: UInt64) {
         groups[id.index].changedAt = tick
         groups[id.index].revisedAt = tick
+    }
+
+    /// A cluster lists a broker name only while one of its own replicas has a place in that group. Another cluster may use the
+    /// same name.
+    mutating func unlistIfGone(_ group: GroupID, from cluster: ClusterID) {
+        if exists(group), groups[group.index].slots.contains(where: { $0.cluster == cluster }) { return }
+        guard isListed(group, in: cluster) else { return }
+        unlist(group, from: cluster)
+        _ = tick()
+    }
+
+    /// Changes the permission of every queue entry of the group; says how many there are, changed or not.
+    @discardableResult
+    mutating func changePermissions(of group: GroupID, at tick: UInt64, _ change: (Int32) -> Int32) -> Int {
+        let topics = topics(of: group)
+        for topic in topics {
+            guard var entry = entry(of: group, in: topic) else { continue }
+            entry.permission = change(entry.permission)
+            put(entry, in: topic, at: planted(.stalePermission) ? 0 : tick)
+        }
+        groups[group.index].revisedAt = tick
+        return topics.count
     }
 }

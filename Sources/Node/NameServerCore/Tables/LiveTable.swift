@@ -216,4 +216,52 @@ extension RouteTables {
         }
         return found
     }
+
+    func identity(of id: LiveID) -> ReplicaIdentity {
+        let entry = live[id.index]
+        return ReplicaIdentity(
+            cluster: clusterNames.text(of: entry.cluster), name: groupNames.text(of: entry.group),
+            id: entry.brokerID, address: addressNames.text(of: entry.address))
+    }
+
+    /// The live entry of the broker at that address, under whatever id.
+    func live(of replica: ReplicaIdentity) -> LiveID? {
+        replica.cluster.withBytes { cluster in
+            replica.name.withBytes { name in
+                replica.address.withBytes { live(clusterName: cluster, addressText: $0, groupName: name) }
+            }
+        }
+    }
+
+    /// The live entry of a token; nil when there is none.
+    func inUse(_ replica: ReplicaToken) -> LiveID? {
+        replica.index < live.count && live[replica.index].isInUse ? replica : nil
+    }
+
+    /// Live entries by cluster, broker name and id; only those of one group if that is named.
+    func sortedLive(named name: String?) -> [Int] {
+        var used = live.indices.filter { live[$0].isInUse }
+        if let name {
+            let group = name.withBytes { groupNames.lookup($0) }
+            used.removeAll { live[$0].group != group }
+        }
+        return used.sorted { left, right in
+            let (first, second) = (live[left], live[right])
+            if first.cluster != second.cluster { return clusterNames.precedes(first.cluster, second.cluster) }
+            if first.group != second.group { return groupNames.precedes(first.group, second.group) }
+            if first.brokerID != second.brokerID { return first.brokerID < second.brokerID }
+            return addressNames.precedes(first.address, second.address)
+        }
+    }
+
+    /// Whether a request belongs to an older life of the replica: it came over the connection of an earlier registration,
+    /// and the replica has registered over a younger one.
+    func isFromOlderConnection(_ arrival: Arrival, for id: LiveID) -> Bool {
+        let entry = live[id.index]
+        guard arrival.connection != 0, !entry.others.isEmpty else { return false }
+        let carriedRegistration =
+            entry.connection == arrival.connection || entry.others.contains(arrival.connection)
+        let youngest = entry.others.reduce(entry.connection, max)
+        return carriedRegistration && arrival.connection < youngest
+    }
 }

@@ -116,6 +116,14 @@ struct EventLog {
         guard first <= lastSequence else { return [] }
         return (first...lastSequence).map { ring[Int(($0 - 1) % UInt64(Self.capacity))] }
     }
+
+    /// Records a state change and asks for its line in the log.
+    mutating func note(
+        _ kind: TableEvent.Kind, _ broker: ReplicaIdentity? = nil, _ text: String, _ arrival: Arrival,
+        _ directives: inout [Directive]
+    ) {
+        directives.append(.event(record(kind, broker, text, at: arrival.wallTime)))
+    }
 }
 
 extension String {

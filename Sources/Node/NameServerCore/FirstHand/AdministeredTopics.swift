@@ -1,0 +1,182 @@
+import Basics
+import Remoting
+
+// What administrators changed at this node alone: topics that differ from what their broker registered (205, 216, 217,
+// 327), and key-values. Nodes compare one digest of each.
+
+/// What 217 put on a group. The numbers hold references to their names.
+struct AdministeredTopics {
+    var added: Set<TopicID> = []
+}
+
+/// How a topic of the tables differs from what its broker registered.
+private enum AdministeredKind: UInt8 {
+    case deleted, changed, added
+}
+
+extension ByteWriter {
+    /// Appends the bytes behind their number in four.
+    mutating func append(counted bytes: UnsafeRawBufferPointer) {
+        append(bigEndian: UInt32(bytes.count))
+        append(bytes)
+    }
+}
+
+extension FirstHandTracking {
+    /// See `NameServer.administrationDigest`.
+    func administrationDigest(hash: KeyedHash, _ tables: borrowing RouteTables) -> UInt64 {
+        administered.keys.reduce(0) { $0 ^ administrationDigest(of: $1, hash, tables) }
+    }
+
+    private func administrationDigest(of group: GroupID, _ hash: KeyedHash, _ tables: borrowing RouteTables) -> UInt64 {
+        var digest: UInt64 = 0
+        var item = ByteWriter()
+        forEachAdministered(of: group, tables) { topic, kind, entry in
+            item.removeAll()
+            item.append(counted: tables.groupNames.bytes(of: group))
+            item.append(counted: tables.topicNames.bytes(of: topic))
+            item.append(kind.rawValue)
+            if let entry {
+                for number in [entry.readQueues, entry.writeQueues, entry.permission, entry.systemFlag] {
+                    item.append(bigEndian: number)
+                }
+            }
+            digest ^= hash.hash(item.bytes)
+        }
+        return digest
+    }
+
+    /// Each topic of the group that differs from what was registered, in no particular order.
+    private func forEachAdministered(
+        of group: GroupID, _ tables: borrowing RouteTables, _ body: (TopicID, AdministeredKind, QueueEntry?) -> Void
+    ) {
+        guard tables.exists(group) else { return }
+        let contributor = topicSource(of: group, tables)
+        if let contributor {
+            let entry = tables.live[contributor.index]
+            let isReadOnly = entry.brokerID != 0 && entry.actingMaster == true
+            for topic in images[contributor.index].entries {
+                guard let present = tables.entry(of: group, in: topic.topic) else {
+                    body(topic.topic, .deleted, nil)
+                    continue
+                }
+                let value = topic.value
+                let registered = QueueEntry(
+                    group: group, readQueues: value.readQueues, writeQueues: value.writeQueues,
+                    permission: isReadOnly ? value.permission & ~PermissionBits.write : value.permission,
+                    systemFlag: value.systemFlag)
+                if present != registered { body(topic.topic, .changed, present) }
+            }
+        }
+        for topic in administered[group]?.added ?? [] {
+            let isRegistered = contributor.map { images[$0.index].position(of: topic) != nil } ?? false
+            if !isRegistered, let entry = tables.entry(of: group, in: topic) { body(topic, .added, entry) }
+        }
+    }
+
+    /// Whose registrations the group's topics come from: the replica with the smallest id that contributes any.
+    func topicSource(of group: GroupID, _ tables: borrowing RouteTables) -> LiveID? {
+        for slot in tables.groups[group.index].slots {
+            guard let live = tables.live(cluster: slot.cluster, address: slot.address, group: group) else { continue }
+            if images[live.index].contributes { return live }
+        }
+        return nil
+    }
+
+    // MARK: Following the requests
+
+    /// 205 or 327 changed the permissions of a group's topics, or 216 or 217 one of its topics.
+    mutating func markAdministered(_ group: GroupID) {
+        if administered[group] == nil { administered[group] = AdministeredTopics() }
+    }
+
+    /// 216 took the topic from the group.
+    mutating func topicDeleted(_ topic: TopicID, in group: GroupID, _ tables: inout RouteTables) {
+        markAdministered(group)
+        if administered[group]?.added.remove(topic) != nil { tables.topicNames.release(topic) }
+    }
+
+    /// 217 put the topic on the group.
+    mutating func topicPut(_ topic: TopicID, in group: GroupID, _ tables: inout RouteTables) {
+        markAdministered(group)
+        if let contributor = topicSource(of: group, tables), images[contributor.index].position(of: topic) != nil {
+            return
+        }
+        if administered[group]?.added.insert(topic).inserted == true { tables.topicNames.retain(topic) }
+    }
+
+    /// A registration may have undone what was administered, and a departure ends it.
+    mutating func settleAdministration(of group: GroupID, _ tables: inout RouteTables, _ directives: inout [Directive])
+    {
+        guard let added = administered[group]?.added else { return }
+        let contributor = tables.exists(group) ? topicSource(of: group, tables) : nil
+        for topic in added.sorted() {
+            let isRegistered = contributor.flatMap { images[$0.index].position(of: topic) } != nil
+            guard isRegistered || tables.entry(of: group, in: topic) == nil else { continue }
+            administered[group]?.added.remove(topic)
+            tables.topicNames.release(topic)
+        }
+        // Permissions that were set may show again: in topics that have left the image for a while, and not the tables.
+        var isClean = !tables.exists(group) || !tables.groups[group.index].hasSetPermissions
+        forEachAdministered(of: group, tables) { _, _, _ in isClean = false }
+        if isClean { administered[group] = nil }
+        directives.append(.firstHand(.administered))
+    }
+
+    /// Calls back with each topic that is served otherwise than the replica registered it: added, changed or deleted by a request.
+    func forEachChangedTopic(
+        of live: LiveID, _ tables: borrowing RouteTables,
+        _ body: (TopicID, _ registered: ImageTopic?, _ served: ImageTopic?) -> Void
+    ) {
+        let group = tables.live[live.index].group
+        guard let administered = administered[group], tables.exists(group),
+            topicSource(of: group, tables) == live
+        else { return }
+        let image = images[live.index]
+        for entry in image.entries {
+            guard let present = tables.entry(of: group, in: entry.topic) else {
+                body(entry.topic, entry.value, nil)
+                continue
+            }
+            var topic = entry.value
+            (topic.readQueues, topic.writeQueues) = (present.readQueues, present.writeQueues)
+            if tables.groups[group.index].hasSetPermissions { topic.permission = present.permission }
+            if topic != entry.value { body(entry.topic, entry.value, topic) }
+        }
+        guard image.entries.count + administered.added.count <= ImageLimits.topics else { return }
+        for id in administered.added.sorted() where image.position(of: id) == nil {
+            guard let entry = tables.entry(of: group, in: id),
+                ImageLimits.nameBytes.contains(tables.topicNames.bytes(of: id).count)
+            else { continue }
+            body(
+                id, nil,
+                ImageTopic(
+                    readQueues: entry.readQueues, writeQueues: entry.writeQueues, permission: entry.permission,
+                    systemFlag: entry.systemFlag))
+        }
+    }
+
+    func encodeWholeImage(of live: LiveID, _ tables: borrowing RouteTables, into encoder: inout ImageEncoder) {
+        let image = images[live.index]
+        var changed: [TopicID: ImageTopic] = [:]
+        var deleted: Set<TopicID> = []
+        var added: [(id: TopicID, topic: ImageTopic)] = []
+        forEachChangedTopic(of: live, tables) { id, registered, served in
+            guard let served else {
+                deleted.insert(id)
+                return
+            }
+            if registered == nil { added.append((id, served)) } else { changed[id] = served }
+        }
+        encoder.beginReplica(topics: image.entries.count - deleted.count + added.count)
+        for entry in image.entries where deleted.isEmpty || !deleted.contains(entry.topic) {
+            encoder.add(
+                changed.isEmpty ? entry.value : changed[entry.topic] ?? entry.value, number: entry.topic.number,
+                name: tables.topicNames.bytes(of: entry.topic))
+        }
+        for (id, mapping) in image.mappings where !deleted.contains(id) { encoder.add(mapping, number: id.number) }
+        for (id, topic) in added {
+            encoder.add(topic, number: id.number, name: tables.topicNames.bytes(of: id))
+        }
+    }
+}
