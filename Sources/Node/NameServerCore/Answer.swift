@@ -18,6 +18,18 @@ extension Arrival {
     }
 }
 
+/// Why a request is answered with an error. The request has changed nothing.
+struct RequestError: Error {
+    let remark: String
+    let code: Int32
+    /// Whether the answer has an empty `extFields` instead of none, as some of Apache's errors do.
+    let hasFields: Bool
+
+    init(_ remark: String, code: Int32 = ResponseCode.systemError, hasFields: Bool = false) {
+        (self.remark, self.code, self.hasFields) = (remark, code, hasFields)
+    }
+}
+
 extension ByteWriter {
     /// Appends an answer without a body.
     mutating func answer(
@@ -41,7 +53,7 @@ extension NameServer {
     mutating func fail(
         _ remark: String, _ arrival: Arrival, fields: ResponseFields = .absent, _ output: inout ByteWriter
     ) {
-        counters.errors += 1
+        requestCounters.errors += 1
         output.answer(arrival, code: ResponseCode.systemError, remark: remark, fields: fields)
     }
 }

@@ -16,11 +16,13 @@ import Remoting
 /// belongs to an older registration can never undo a newer one that was handed in before it.
 public struct NameServer: ~Copyable {
     /// RocketMQ's settings, as changed by 318 since the start.
-    public internal(set) var properties: NamesrvProperties
+    public internal(set) var properties: NamesrvProperties { didSet { registry.properties = properties } }
     /// The bounds in force.
-    public internal(set) var limits: NameServerLimits
+    public internal(set) var limits: NameServerLimits { didSet { registry.limits = limits } }
     /// What was served.
-    public internal(set) var counters = Counters()
+    public var counters: Counters { registry.counters.adding(requestCounters) }
+    /// What `registry` does not count.
+    var requestCounters = Counters()
 
     var requests = RequestCounts()
     let name: String
@@ -31,17 +33,11 @@ public struct NameServer: ~Copyable {
     /// The black list as it was at the start; 318 cannot change it.
     let refusedKeys: Set<String>
 
-    var tables = RouteTables()
+    var registry: BrokerRegistry
     var keyValues: KeyValueStore
     var cache: RouteCache
     /// The last answer to 106, for which every broker of 5.x asks every five seconds.
     var clusterBody: (revision: UInt64, bytes: [UInt8])?
-    var events = EventLog()
-    /// What is served without having been heard first-hand; usually nothing.
-    var hearsay = LearnedTable()
-    var contested = ContestedPlaces()
-    /// Kept for the gossip layer; nil without it.
-    var firstHand: FirstHandTracking?
     var readiness = Readiness()
 
     /// The address views; `change(views:)` sets them.
@@ -51,10 +47,9 @@ public struct NameServer: ~Copyable {
     /// The marks among the key-values, by broker name.
     var drains: [String: DrainMark]
     var callers = CallerLog()
-    var removals = TopicRemovals()
 
     /// Decides which brokers are in the routes, and when they leave the tables.
-    public internal(set) var detector: FailureDetector
+    public var detector: FailureDetector { _read { yield registry.detector } }
 
     /// What the shell has to say in the node's status.
     public var warnings: [NodeWarning] = []
@@ -70,7 +65,7 @@ public struct NameServer: ~Copyable {
     var steps = RegistrationSteps.none
 
     /// Grows with every change of what is served, and with every event.
-    public var revision: UInt64 { tables.now + events.lastSequence }
+    public var revision: UInt64 { registry.tables.now + registry.events.lastSequence }
 
     /// An empty node.
     ///
@@ -85,7 +80,7 @@ public struct NameServer: ~Copyable {
         limits: NameServerLimits = NameServerLimits(), kv: KVConfigFile = KVConfigFile(),
         detector: consuming FailureDetector = FailureDetector(), startedAt: Instant
     ) {
-        self.detector = detector
+        registry = BrokerRegistry(properties: properties, limits: limits, detector: detector)
         self.name = name
         self.software = software
         self.properties = properties
@@ -111,15 +106,18 @@ public struct NameServer: ~Copyable {
         directives: inout [Directive]
     ) -> Handled {
         if header.isResponse { return .done }
-        counters.requests += 1
+        requestCounters.requests += 1
         let arrival = Arrival(
             connection: connection, now: now, wallTime: wallTime, opaque: header.opaque, isOneway: header.isOneway,
             caller: caller)
         let start = output.count
-        let errors = counters.errors
-        let handled = dispatch(header, body, arrival, &output, &directives)
-        if case .wait = handled { counters.requests -= 1 }
-        if case .done = handled { requests.add(header.code, hasFailed: counters.errors != errors) }
+        let errors = requestCounters.errors
+        var handled = Handled.done
+        do { handled = try dispatch(header, body, arrival, &output, &directives) } catch {
+            fail(error, arrival, &output)
+        }
+        if case .wait = handled { requestCounters.requests -= 1 }
+        if case .done = handled { requests.add(header.code, hasFailed: requestCounters.errors != errors) }
         checkAnswer(from: start, arrival, &output)
         return handled
     }
@@ -138,7 +136,7 @@ public struct NameServer: ~Copyable {
     private mutating func dispatch(
         _ header: borrowing CommandHeader, _ body: UnsafeRawBufferPointer, _ arrival: Arrival,
         _ output: inout ByteWriter, _ directives: inout [Directive]
-    ) -> Handled {
+    ) throws(RequestError) -> Handled {
         switch header.code {
         case RequestCode.getRouteInfoByTopic: routeInfo(header, arrival, &output)
         case RequestCode.registerBroker: return registerBroker(header, body, arrival, &output, &directives)
@@ -147,10 +145,12 @@ public struct NameServer: ~Copyable {
         case RequestCode.getBrokerMemberGroup: brokerMemberGroup(header, arrival, &output)
         case RequestCode.unregisterBroker: unregisterBroker(header, arrival, &output, &directives)
         case RequestCode.getBrokerClusterInfo: clusterInfo(arrival, &output)
-        case RequestCode.wipeWritePermOfBroker: wipeWritePermission(header, arrival, &output, &directives)
-        case RequestCode.addWritePermOfBroker: addWritePermission(header, arrival, &output, &directives)
+        case RequestCode.wipeWritePermOfBroker:
+            changeWritePermission(header, grants: false, arrival, &output, &directives)
+        case RequestCode.addWritePermOfBroker:
+            changeWritePermission(header, grants: true, arrival, &output, &directives)
         case RequestCode.deleteTopicInNameServer: deleteTopic(header, arrival, &output, &directives)
-        case RequestCode.registerTopicInNameServer: registerTopic(header, body, arrival, &output, &directives)
+        case RequestCode.registerTopicInNameServer: try registerTopic(header, body, arrival, &output, &directives)
         case RequestCode.getAllTopicListFromNameServer: allTopics(arrival, &output)
         case RequestCode.getTopicsByCluster: topicsByCluster(header, arrival, &output)
         case RequestCode.getSystemTopicListFromNameServer: systemTopics(arrival, &output)
@@ -169,12 +169,18 @@ public struct NameServer: ~Copyable {
         case RequestCode.getRouteInView: routeInView(header, arrival, &output)
         case RequestCode.explainTopic: explainTopic(header, arrival, &output)
         default:
-            counters.unknownRequests += 1
-            counters.errors += 1
+            requestCounters.unknownRequests += 1
+            requestCounters.errors += 1
             output.answer(
                 arrival, code: ResponseCode.requestCodeNotSupported,
                 remark: " request type \(header.code) not supported")
         }
         return .done
+    }
+
+    /// Answers with an error, and counts it.
+    mutating func fail(_ error: RequestError, _ arrival: Arrival, _ output: inout ByteWriter) {
+        requestCounters.errors += 1
+        output.answer(arrival, code: error.code, remark: error.remark, fields: error.hasFields ? .empty : .absent)
     }
 }

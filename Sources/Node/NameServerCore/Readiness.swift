@@ -49,20 +49,6 @@ extension NameServer {
         refusesUnknownTopics && topic?.elementsEqual("TBW102".utf8) == true
     }
 
-    /// The names of all brokers that have topics here, first-hand or learned, in no particular order.
-    public var brokersWithTopics: [String] {
-        var names: [String] = []
-        for index in tables.groups.indices where tables.groups[index].topicCount > 0 {
-            names.append(tables.groupNames.text(of: GroupID(number: UInt32(index))))
-        }
-        for case let entry? in hearsay.entries where !entry.places.isEmpty { names.append(entry.identity.name) }
-        return names
-    }
-
     /// Whether a broker of this name has topics here, and none of them are still entering the tables.
-    public func hasTopics(ofBroker name: String) -> Bool {
-        guard let group = name.withBytes({ shownGroup(named: $0) }) else { return false }
-        if let id = group.firstHand, tables.groups[id.index].topicCount > 0, !isEntering(id) { return true }
-        return contributor(to: group).map { !hearsay[$0].places.isEmpty } ?? false
-    }
+    public func hasTopics(ofBroker name: String) -> Bool { registry.hasTopics(ofBroker: name, entering: entering) }
 }

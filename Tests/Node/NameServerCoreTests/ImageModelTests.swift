@@ -303,7 +303,10 @@ private struct ImageRun {
     }
 
     var isEmpty: Bool {
-        let tables = (node.core.tables.topicNames.count, node.core.tables.groupNames.count, node.core.tables.liveCount)
+        let tables = (
+            node.core.registry.tables.topicNames.count, node.core.registry.tables.groupNames.count,
+            node.core.registry.tables.liveCount
+        )
         return tables == (0, 0, 0) && node.nextRemoval == nil && node.core.firstHandTokens.isEmpty
             && node.core.administrationDigest(hash: ImageModel.hash) == 0
     }

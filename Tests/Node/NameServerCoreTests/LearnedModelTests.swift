@@ -25,8 +25,8 @@ import Testing
         // What was learned leaves no trace.
         run.node.forgetAll()
         #expect(run.everything(run.node) == run.everything(run.shadow))
-        let hearsay = run.node.core.hearsay.count + run.node.core.hearsay.topicNames.count
-        #expect(hearsay + run.node.core.hearsay.groupNames.count == 0)
+        let hearsay = run.node.core.registry.learnedTable.count + run.node.core.registry.learnedTable.topicNames.count
+        #expect(hearsay + run.node.core.registry.learnedTable.groupNames.count == 0)
     }
 
     @Test("Forgetting each one leaves no name behind", arguments: seeds) func leavesNothing(_ seed: UInt64) {
@@ -35,8 +35,9 @@ import Testing
         for replica in run.node.core.learned { run.node.forget(replica.summary.identity) }
         for replica in run.hearsay.givingWay.keys { run.node.core.endGivingWay(of: replica) }
         let table = (
-            run.node.core.hearsay.count, run.node.core.hearsay.topicNames.count, run.node.core.hearsay.groupNames.count,
-            run.node.core.hearsay.clusters.count, run.node.core.hearsay.nextExpiry == nil
+            run.node.core.registry.learnedTable.count, run.node.core.registry.learnedTable.topicNames.count,
+            run.node.core.registry.learnedTable.groupNames.count,
+            run.node.core.registry.learnedTable.clusters.count, run.node.core.registry.learnedTable.nextExpiry == nil
         )
         #expect(table == (0, 0, 0, 0, true))
         #expect(run.everything(run.node) == run.everything(run.shadow))

@@ -256,7 +256,8 @@ import Testing
         _ = node.takeDirectives()
         node.forgetAll(cause: "the warm-up is over")
         #expect(node.eventTexts == ["4 learned brokers no longer served: the warm-up is over"])
-        #expect(node.drops.isEmpty && node.core.learned.isEmpty && node.core.hearsay.topicNames.count == 0)
+        #expect(
+            node.drops.isEmpty && node.core.learned.isEmpty && node.core.registry.learnedTable.topicNames.count == 0)
         _ = node.takeDirectives()
         node.forgetAll()
         #expect(node.directives.isEmpty)
@@ -363,10 +364,12 @@ import Testing
         let all = node.core.learned.map(\.summary.identity)
         for (round, identity) in all.enumerated() where round % 2 == 0 { node.forget(identity) }
         #expect(node.core.learnedCount == 250)
-        let kept = node.core.hearsay.topics.reduce(0) { $0 + $1.count }
+        let kept = node.core.registry.learnedTable.topics.reduce(0) { $0 + $1.count }
         #expect(kept == 250 * 20)
         for identity in all { node.forget(identity) }
-        #expect(node.core.learnedCount + node.core.hearsay.topicNames.count + node.core.hearsay.groupNames.count == 0)
-        #expect(node.core.hearsay.topics.allSatisfy { $0.isEmpty })
+        #expect(
+            node.core.learnedCount + node.core.registry.learnedTable.topicNames.count
+                + node.core.registry.learnedTable.groupNames.count == 0)
+        #expect(node.core.registry.learnedTable.topics.allSatisfy { $0.isEmpty })
     }
 }

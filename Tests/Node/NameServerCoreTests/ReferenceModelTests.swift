@@ -240,7 +240,7 @@ private struct RandomRun {
             if answer.code != (expected == nil ? 17 : 0) { disagreement += "\(topic): code \(answer.code)\n" }
             if let expected { compare(topic, answer.text, expected.encoded(dialect)) }
         }
-        if node.core.tables.liveCount != model.live.count { disagreement += "live entries\n" }
+        if node.core.registry.tables.liveCount != model.live.count { disagreement += "live entries\n" }
         return disagreement.isEmpty
     }
 
@@ -257,12 +257,14 @@ private struct RandomRun {
 
     var leftovers: [Int] {
         [
-            node.core.tables.topicNames.count, node.core.tables.groupNames.count, node.core.tables.clusterNames.count,
-            node.core.tables.addressNames.count, node.core.tables.liveCount, node.core.tables.bindings.count,
-            node.core.tables.others.count, node.core.tables.topicCount,
-            node.core.tables.groupCount,
-            node.core.tables.clusterCount,
-            node.core.tables.queueSettings.count, node.core.detector.excludedCount,
+            node.core.registry.tables.topicNames.count, node.core.registry.tables.groupNames.count,
+            node.core.registry.tables.clusterNames.count,
+            node.core.registry.tables.addressNames.count, node.core.registry.tables.liveCount,
+            node.core.registry.tables.bindings.count,
+            node.core.registry.tables.others.count, node.core.registry.tables.topicCount,
+            node.core.registry.tables.groupCount,
+            node.core.registry.tables.clusterCount,
+            node.core.registry.tables.queueSettings.count, node.core.detector.excludedCount,
         ]
     }
 

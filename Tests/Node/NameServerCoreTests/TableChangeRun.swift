@@ -281,8 +281,9 @@ struct TableChangeRun {
 
     var leftovers: [Int] {
         [
-            quick.core.tables.topicNames.count, quick.core.tables.groupNames.count, quick.core.tables.liveCount,
-            quick.core.tables.topicCount, quick.core.tables.queueSettings.count,
+            quick.core.registry.tables.topicNames.count, quick.core.registry.tables.groupNames.count,
+            quick.core.registry.tables.liveCount,
+            quick.core.registry.tables.topicCount, quick.core.registry.tables.queueSettings.count,
         ]
     }
 }
@@ -290,8 +291,8 @@ struct TableChangeRun {
 extension CoreNode {
     /// The tables' entries of a topic, without a request.
     fileprivate func queues(ofTopic name: String) -> [QueueSettings] {
-        guard let id = name.withBytes({ core.tables.topic(named: $0) }) else { return [] }
-        return core.tables.topics[id.index].entries.map { core.tables.queueSettings[$0.settings] }
+        guard let id = name.withBytes({ core.registry.tables.topic(named: $0) }) else { return [] }
+        return core.registry.tables.topics[id.index].entries.map { core.registry.tables.queueSettings[$0.settings] }
     }
 
     /// Whether the image's hash, which is kept by differences, is that of its topics.

@@ -151,9 +151,9 @@ import Testing
             _ = node.call(RequestCode.deleteTopicInNameServer, ["topic": "A"])
             node.register(Registration().with { $0.version.counter = Int64(round + 2) })
         }
-        #expect(node.core.tables.groups.map(\.topics.count).max() ?? 0 < 100)
+        #expect(node.core.registry.tables.groups.map(\.topics.count).max() ?? 0 < 100)
         #expect(node.call(RequestCode.wipeWritePermOfBroker, ["brokerName": "broker-a"])["wipeTopicCount"] == "2")
-        #expect(node.core.tables.topicDirectory.ids.count < 1_100)
+        #expect(node.core.registry.tables.topicDirectory.ids.count < 1_100)
         #expect(node.topicList() == #"{"topicList":["A","B"]}"#)
     }
 }

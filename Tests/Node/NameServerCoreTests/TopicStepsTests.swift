@@ -121,7 +121,7 @@ import Testing
         node.pass(.seconds(500))
         node.scan()
         #expect(node.topicList() == #"{"topicList":[]}"#)
-        #expect(node.core.tables.topicNames.count == 0 && node.core.tables.addressNames.count == 0)
+        #expect(node.core.registry.tables.topicNames.count == 0 && node.core.registry.tables.addressNames.count == 0)
     }
 
     @Test("A newer version that was interrupted has the next one of its version change what it left out")
@@ -260,9 +260,9 @@ import Testing
         node.scan()
         #expect(node.topicList() == #"{"topicList":[]}"#)
         let tables = (
-            node.core.tables.topicNames.count, node.core.tables.groupNames.count,
-            node.core.tables.clusterNames.count, node.core.tables.addressNames.count,
-            node.core.tables.queueSettings.count
+            node.core.registry.tables.topicNames.count, node.core.registry.tables.groupNames.count,
+            node.core.registry.tables.clusterNames.count, node.core.registry.tables.addressNames.count,
+            node.core.registry.tables.queueSettings.count
         )
         #expect(tables == (0, 0, 0, 0, 0), "seed \(seed)")
     }

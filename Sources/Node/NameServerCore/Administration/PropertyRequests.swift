@@ -25,7 +25,7 @@ extension NameServer {
             return fail("string2Properties error", arrival, &output)
         }
         if text.entries.contains(where: { refusedKeys.contains($0.key) }) {
-            counters.errors += 1
+            requestCounters.errors += 1
             return output.answer(
                 arrival, code: ResponseCode.noPermission, remark: "Can not update config in black list.")
         }
@@ -49,7 +49,7 @@ extension NameServer {
             let keys = text.entries.map(\.key).joined(separator: ", ")
             let forgets = properties.origin?.file == nil && properties.configStorePath.isEmpty
             let end = forgets ? "they are lost when this node stops" : remark
-            events.note(
+            registry.events.note(
                 .propertiesChanged, nil, "settings changed by request: \(keys)\(end.map { "; \($0)" } ?? "")", arrival,
                 &directives)
         }
@@ -92,7 +92,7 @@ extension NameServer {
         completeSteps(of: nil, &directives)
         properties.update(former)
         propertiesChanged()
-        events.note(
+        registry.events.note(
             .propertiesChanged, nil, "the settings change was rolled back: \(refusal)", write.arrival, &directives)
         fail("nothing changed: \(refusal)", write.arrival, &output)
     }
@@ -122,7 +122,7 @@ extension NameServer {
     /// Routes look different under other settings, and a repeated registration may have to do something now.
     private mutating func propertiesChanged() {
         cache.removeAll()
-        let tick = tables.tick()
-        for index in tables.groups.indices { tables.groups[index].revisedAt = tick }
+        let tick = registry.tables.tick()
+        for index in registry.tables.groups.indices { registry.tables.groups[index].revisedAt = tick }
     }
 }

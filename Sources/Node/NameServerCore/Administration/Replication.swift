@@ -21,7 +21,7 @@ extension NameServer {
             if let value = write.value,
                 keyValues.byteCount(putting: value, at: key, in: namespace) > limits.keyValueBytes
             {
-                events.note(
+                registry.events.note(
                     .refused, nil,
                     "configuration \(namespace)/\(key) of \(write.node) not replicated: the limit of \(limits.keyValueBytes) bytes "
                         + "is reached", arrival, &directives)
@@ -43,53 +43,14 @@ extension NameServer {
             }
         }
         if changed > Self.namedKeys {
-            events.note(
+            registry.events.note(
                 .keyValueChanged, nil, "\(changed - Self.namedKeys) more configuration keys replicated", arrival,
                 &directives)
         }
         if !kept.isEmpty { directives.append(.keep(kept)) }
-        if changed > 0, firstHand != nil { directives.append(.firstHand(.administered)) }
-    }
-
-    /// Wipes or grants a group's write permission, as done at another node. Nothing happens when the group is neither
-    /// first-hand nor learned.
-    ///
-    /// - Parameter origin: the node that took the request, for the event.
-    public mutating func applyWritePermission(
-        broker: String, grants: Bool, origin: String, now: Instant, wallTime: WallTime,
-        directives: inout [Directive]
-    ) {
-        _ = setWritePermission(
-            of: broker, grants: grants, "replicated from \(origin)", Arrival(now: now, wallTime: wallTime), &directives)
+        if changed > 0, registry.firstHand != nil { directives.append(.firstHand(.administered)) }
     }
 
     /// All key-values: namespace, key, value.
     public var keyValueTable: [String: [String: String]] { keyValues.file.configTable }
-
-    /// What a change of the group's write permission belongs to: a hash of the registration that its topics come from,
-    /// DataVersion included. Equal on two nodes that heard the same registration. Nil without such a registration, and
-    /// without tracking.
-    public func permissionBasis(ofGroup name: String) -> UInt64? {
-        guard let firstHand else { return nil }
-        let registration: (hash: UInt64, version: RegistrationVersion)
-        let group = name.withBytes { ShownGroup(firstHand: tables.group(named: $0), learned: hearsay.group(named: $0)) }
-        if let live = group.firstHand.flatMap({ firstHand.topicSource(of: $0, tables) }) {
-            let version = tables.live[live.index].dataVersion
-            registration = (
-                firstHand.images[live.index].registrationHash,
-                RegistrationVersion(
-                    stateVersion: version.stateVersion, timestamp: version.timestamp, counter: version.counter)
-            )
-        } else if let learned = contributor(to: group) {
-            registration = (hearsay[learned].learnedHash, hearsay[learned].replica.summary.version)
-        } else {
-            return nil
-        }
-        var bytes = ByteWriter(capacity: 32)
-        bytes.append(bigEndian: registration.hash)
-        bytes.append(bigEndian: registration.version.stateVersion)
-        bytes.append(bigEndian: registration.version.timestamp)
-        bytes.append(bigEndian: registration.version.counter ?? .min)
-        return firstHand.hash.hash(bytes.bytes)
-    }
 }

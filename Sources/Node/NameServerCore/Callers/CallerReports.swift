@@ -22,16 +22,9 @@ extension NameServer {
 
     mutating func sweepCallers(now: Instant) {
         guard callers.isSweepDue(now: now) else { return }
-        for id in callers.sweep(now: now) where routedTopic(named: callers.names.bytes(of: id)) == nil {
+        for id in callers.sweep(now: now) where registry.routedTopic(named: callers.names.bytes(of: id)) == nil {
             callers.forget(id)
         }
-    }
-
-    /// The topic of this name, if it has a broker.
-    func routedTopic(named name: UnsafeRawBufferPointer) -> ShownTopic? {
-        let topic = ShownTopic(
-            firstHand: tables.topicNames.lookup(name), learned: hearsay.isEmpty ? nil : hearsay.topic(named: name))
-        return isShown(topic) ? topic : nil
     }
 
     mutating func callerList(_ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter) {
@@ -44,8 +37,10 @@ extension NameServer {
                 || slots.contains($0.slot) && callers.names.bytes(of: $0.topic).starts(with: "%RETRY%".utf8)
         }
         let topics: [ShownTopic] =
-            if let name { routedTopic(named: name).map { [$0] } ?? [] } else { Array(sortedShownTopics()) }
-        let unasked = topics.filter { !callers.isAsked(self.name(of: $0)) }
+            if let name { registry.routedTopic(named: name).map { [$0] } ?? [] } else {
+                Array(registry.sortedShownTopics())
+            }
+        let unasked = topics.filter { !callers.isAsked(registry.name(of: $0)) }
         let bySlot = Dictionary(grouping: lookups.prefix(Self.listLimit), by: \.slot).sorted { $0.key < $1.key }
         let mark = output.beginAnswer(arrival)
         output.appendObject { json in
@@ -53,7 +48,7 @@ extension NameServer {
             json.member("fullMillis", callers.fullAt.map { arrival.now.milliseconds(since: $0) })
             json.member("isCut", max(lookups.count, unasked.count) > Self.listLimit)
             json.member("connections", bySlot) { encodeConnection($1.key, $1.value, now: arrival.now, to: &$0) }
-            json.member("unasked", unasked.prefix(Self.listLimit)) { $0.add(utf8: self.name(of: $1)) }
+            json.member("unasked", unasked.prefix(Self.listLimit)) { $0.add(utf8: registry.name(of: $1)) }
         }
         ResponseFrame.end(&output, mark)
     }
@@ -89,7 +84,7 @@ extension NameServer {
         var missing: [(id: AskedID, name: String, misses: CallerLog.Misses)] = []
         for (id, misses) in callers.misses where misses.count >= 3 && now - misses.last < Self.pollingWindow {
             let name = callers.names.text(of: id)
-            if Self.isNormalMiss(name) || routedTopic(named: callers.names.bytes(of: id)) != nil { continue }
+            if Self.isNormalMiss(name) || registry.routedTopic(named: callers.names.bytes(of: id)) != nil { continue }
             missing.append((id, name, misses))
         }
         return missing.sorted { ($1.misses.count, $0.name) < ($0.misses.count, $1.name) }

@@ -38,7 +38,7 @@ extension NameServer {
         if let namespace, let key, let value = keyValues[namespace, key] {
             return output.answer(arrival, fields: .one("value", value))
         }
-        counters.errors += 1
+        requestCounters.errors += 1
         output.answer(
             arrival, code: ResponseCode.queryNotFound,
             remark: "No config item, Namespace: \(namespace ?? "null") Key: \(key ?? "null")", fields: .empty)
@@ -59,7 +59,7 @@ extension NameServer {
     mutating func keyValueList(_ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter) {
         let namespace = header.string("namespace")
         guard let namespace, let values = keyValues[namespace] else {
-            counters.errors += 1
+            requestCounters.errors += 1
             return output.answer(
                 arrival, code: ResponseCode.queryNotFound,
                 remark: "No config item, Namespace: \(namespace ?? "null")")
@@ -91,7 +91,7 @@ extension NameServer {
     public mutating func finish(
         _ write: KeyValueWrite, refusal: String? = nil, output: inout ByteWriter, directives: inout [Directive]
     ) {
-        let (start, errors) = (output.count, counters.errors)
+        let (start, errors) = (output.count, requestCounters.errors)
         keyValues.reservedBytes -= write.growth
         if let refusal {
             fail(refusal, write.arrival, &output)
@@ -101,7 +101,7 @@ extension NameServer {
         }
         requests.add(
             write.isDeletion ? RequestCode.deleteKVConfig : RequestCode.putKVConfig,
-            hasFailed: counters.errors != errors)
+            hasFailed: requestCounters.errors != errors)
         checkAnswer(from: start, write.arrival, &output)
     }
 
@@ -111,13 +111,13 @@ extension NameServer {
             write.isDeletion
             ? deleteKeyValue(key, from: namespace) : putKeyValue(write.change.value, at: key, in: namespace)
         let value = keyValues[namespace, key]
-        if firstHand != nil {
+        if registry.firstHand != nil {
             directives.append(
                 .firstHand(
                     .wrote(.keyValue(namespace: namespace, key: key, value: value, stamp: write.change.stamp))))
         }
         guard isChange else { return }
-        if firstHand != nil { directives.append(.firstHand(.administered)) }
+        if registry.firstHand != nil { directives.append(.firstHand(.administered)) }
         noteChange(of: key, in: namespace, to: value, " by request", write.arrival, &directives)
     }
 
@@ -128,11 +128,13 @@ extension NameServer {
     ) {
         guard namespace == DrainMark.namespace else {
             let text = "configuration \(namespace)/\(key) \(value == nil ? "deleted" : "set")\(cause)"
-            return events.note(.keyValueChanged, nil, text, arrival, &directives)
+            return registry.events.note(.keyValueChanged, nil, text, arrival, &directives)
         }
         let verb = drains[key].map { $0.isForced ? "drained with --force" : "drained" } ?? "undrained"
-        let first = tables.sortedLive(named: key).first.map { tables.identity(of: LiveID(number: UInt32($0))) }
-        events.note(.keyValueChanged, first, "\(key) \(verb)\(cause)", arrival, &directives)
+        let first = registry.tables.sortedLive(named: key).first.map {
+            registry.tables.identity(of: LiveID(number: UInt32($0)))
+        }
+        registry.events.note(.keyValueChanged, first, "\(key) \(verb)\(cause)", arrival, &directives)
     }
 
     // MARK: Requested or replicated
@@ -159,12 +161,14 @@ extension NameServer {
         if old == nil, new == nil { return false }
         if namespace == DrainMark.namespace {
             drains[key] = new.map(DrainMark.init(value:))
-            _ = tables.tick()
+            _ = registry.tables.tick()
             cache.removeAll()
         }
         // The topic's routes show its order configuration.
-        if namespace == KeyValueStore.orderTopicNamespace, let topic = key.withBytes({ tables.topic(named: $0) }) {
-            tables.topics[topic.index].changedAt = tables.tick()
+        if namespace == KeyValueStore.orderTopicNamespace,
+            let topic = key.withBytes({ registry.tables.topic(named: $0) })
+        {
+            registry.tables.topics[topic.index].changedAt = registry.tables.tick()
         }
         return true
     }

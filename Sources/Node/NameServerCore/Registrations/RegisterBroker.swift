@@ -25,15 +25,18 @@ extension NameServer {
             fail("crc32 not match", arrival, fields: .empty, &output)
             return .done
         }
-        let alike = tables.registeredAlike(header)
-        if let live = alike, tables.isUntouched(since: live), tables.isRegistered(body, crc32: crc32, by: live) {
-            heard(live, arrival, &directives)
+        let alike = registry.tables.registeredAlike(header)
+        if let live = alike, registry.tables.isUntouched(since: live),
+            registry.tables.isRegistered(body, crc32: crc32, by: live)
+        {
+            registry.registrationRepeated(live, arrival, &directives)
+            if !pending.isEmpty || hasStepsLeft { supersede(registry.tables.identity(of: live)) }
             answerRegistration(of: live, arrival, &output)
             return .done
         }
         if let alike, let (difference, change) = difference(body, to: alike, arrival) {
-            let request = RegistrationRequest(of: alike, in: tables)
-            supersede(cluster: request.cluster, name: request.name, address: request.address)
+            let request = RegistrationRequest(of: alike, in: registry.tables)
+            supersede(request.identity)
             let fingerprint = BodyFingerprint(body, crc32: crc32, unread: difference.unreadDigits)
             _ = register(request, difference, change, fingerprint, arrival, atMost: .max, &output, &directives)
             return .done
@@ -48,7 +51,7 @@ extension NameServer {
         let fingerprint = BodyFingerprint(body, crc32: crc32)
         let weight = Self.weight(of: body)
         if weight > limits.inlineBodyBytes, !hasRoom(for: weight) { return .wait(bytes: weight) }
-        supersede(cluster: request.cluster, name: request.name, address: request.address)
+        supersede(request.identity)
         if weight > limits.inlineBodyBytes {
             return .decode(postpone(request, fingerprint, body, weight, arrival))
         }
@@ -61,31 +64,34 @@ extension NameServer {
     private func difference(
         _ body: UnsafeRawBufferPointer, to live: LiveID, _ arrival: Arrival
     ) -> (RegistrationBody, TableChange?)? {
-        let (former, group) = (tables.live[live.index].topics, tables.live[live.index].group)
+        let (former, group) = (registry.tables.live[live.index].topics, registry.tables.live[live.index].group)
         let runs = former.table.runs
         // A slave's topics are in no table that others could have touched.
         let isPlain =
             !former.haveEntered
-            || tables.isUntouched(since: live) && !tables.groups[group.index].hasSetPermissions
+            || registry.tables.isUntouched(since: live) && !registry.tables.groups[group.index].hasSetPermissions
                 && !properties.deleteTopicWithBrokerRegistration
         // A piece of a table is no difference to the whole.
-        guard runs.isKnown, tables.live[live.index].pieces.isEmpty, isPlain, tables.isInPlace(live), !isEntering(group),
-            former.haveEntered == tables.contributesTopics(live),
+        guard runs.isKnown, registry.tables.live[live.index].pieces.isEmpty, isPlain, registry.tables.isInPlace(live),
+            !isEntering(group),
+            former.haveEntered == registry.tables.contributesTopics(live),
             var difference = RegistrationBody.difference(
-                body, since: runs, version: tables.live[live.index].layout.version,
+                body, since: runs, version: registry.tables.live[live.index].layout.version,
                 readingAtMost: limits.inlineBodyBytes, receivedAt: arrival.wallTime)
         else { return nil }
         if difference.kept.isEmpty { return Self.weight(of: body) > limits.inlineBodyBytes ? nil : (difference, nil) }
-        guard difference.mappingInfos.isEmpty, firstHand?.hasImage(of: live, difference, tables) ?? true else {
+        guard difference.mappingInfos.isEmpty,
+            registry.firstHand?.hasImage(of: live, difference, registry.tables) ?? true
+        else {
             return nil
         }
-        let version = firstHand?.keptVersion(of: live, difference.kept, in: former)
+        let version = registry.firstHand?.keptVersion(of: live, difference.kept, in: former)
         let change = TableChange(
             difference,
             after: .init(
-                group: group, topics: former, image: version == nil ? nil : firstHand?.images[live.index],
+                group: group, topics: former, image: version == nil ? nil : registry.firstHand?.images[live.index],
                 version: version ?? 0),
-            isSameVersion: tables.live[live.index].dataVersion == difference.dataVersion, in: tables)
+            isSameVersion: registry.tables.live[live.index].dataVersion == difference.dataVersion, in: registry.tables)
         guard let change else { return nil }
         (difference.topics, difference.kept) = (change.topics, change.kept)
         return (difference, change)
@@ -116,7 +122,7 @@ extension NameServer {
         output: inout ByteWriter, directives: inout [Directive]
     ) -> Bool {
         let start = output.count
-        let errors = counters.errors
+        let errors = requestCounters.errors
         let arrival = registration.arrival
         var isOver = true
         if let index = pending.firstIndex(where: { $0.number == registration.ticket.number }) {
@@ -127,7 +133,7 @@ extension NameServer {
             answerRegistration(of: nil, arrival, &output)
         }
         guard isOver else { return false }
-        requests.add(RequestCode.registerBroker, hasFailed: counters.errors != errors)
+        requests.add(RequestCode.registerBroker, hasFailed: requestCounters.errors != errors)
         checkAnswer(from: start, arrival, &output)
         return true
     }
@@ -171,7 +177,8 @@ extension NameServer {
 
     /// Makes registrations of the replica that are still being decoded, or entering the tables, void: something newer is
     /// here.
-    mutating func supersede(cluster: String, name: String, address: String) {
+    mutating func supersede(_ broker: ReplicaIdentity) {
+        let (cluster, name, address) = (broker.cluster, broker.name, broker.address)
         tearUpTickets { $0.address == address && $0.name == name && $0.cluster == cluster }
         endSteps { $0.request.address == address && $0.request.name == name && $0.request.cluster == cluster }
     }
@@ -217,44 +224,33 @@ extension NameServer {
         _ fingerprint: BodyFingerprint, _ arrival: Arrival, atMost budget: Int, _ output: inout ByteWriter,
         _ directives: inout [Directive]
     ) -> Bool {
-        counters.decodedBodies += 1
-        if change != nil { counters.partlyReadBodies += 1 }
-        let names = tables.retainNames(of: request)
-        completeSteps(of: names.group, &directives)
+        registry.counters.decodedBodies += 1
+        if change != nil { registry.counters.partlyReadBodies += 1 }
+        let names = registry.tables.retainNames(of: request)
+        completeSteps(of: request.name, &directives)
         let registration = IncomingRegistration(
             request: request, names: names, fingerprint: fingerprint, arrival: arrival)
-        let standing = registration.standing(in: tables)
-        switch registration.judge(body, standing, tables, limits, topicsToCome: topicsToCome) {
+        let standing = registration.standing(in: registry.tables)
+        switch registration.judge(body, standing, registry.tables, limits, topicsToCome: topicsToCome) {
         case .refused(let remark):
             refuse(request, remark, arrival, fields: .empty, &output, &directives)
         case .outranked(let holder):
-            registration.yield(standing, &tables)
-            let cause = "\(holder) has the same broker id and a newer stateVersion"
-            contested.turnDown(request, arrival, limits)
-            settleContests(arrival, &directives)
-            if let live = standing.live {
-                remove(live, .conflict, cause, arrival, &directives)
-            } else if contested.isKnownRival(request.identity) {
-                events.countAgain(.conflict)
-            } else {
-                events.note(
-                    .conflict, request.identity, "\(request.label) not registered: \(cause)", arrival, &directives)
-            }
+            registry.turnDown(registration, standing, holder: holder, &directives)
             answerRegistration(of: nil, arrival, &output)
         case .accepted:
             lastTicket += 1
-            var step = start(registration, body, change, standing, number: lastTicket, &directives)
-            step.applyTopics(atMost: budget, &tables)
+            var step = registry.start(registration, body, change, standing, number: lastTicket, &directives)
+            step.applyTopics(atMost: budget, &registry.tables)
             if step.remaining > 0 {
                 guard case .none = steps else { preconditionFailure("two registrations in steps at one time") }
-                firstHand?.introduce(&step, &tables, &directives)
+                registry.firstHand?.introduce(&step, &registry.tables, &directives)
                 steps = .underWay(step)
                 return false
             }
-            complete(&step, &directives)
+            registry.complete(&step, &directives)
             answerRegistration(of: step.live, arrival, &output)
         }
-        tables.release(names)
+        registry.tables.release(names)
         return true
     }
 
@@ -262,7 +258,7 @@ extension NameServer {
         _ request: RegistrationRequest, _ remark: String, _ arrival: Arrival, fields: ResponseFields,
         _ output: inout ByteWriter, _ directives: inout [Directive]
     ) {
-        events.note(.refused, request.identity, "\(request.label) refused: \(remark)", arrival, &directives)
+        registry.events.note(.refused, request.identity, "\(request.label) refused: \(remark)", arrival, &directives)
         fail(remark, arrival, fields: fields, &output)
     }
 
@@ -275,13 +271,14 @@ extension NameServer {
     }
 
     private func masterFields(for live: LiveID?) -> ResponseFields {
-        guard let live, tables.live[live.index].brokerID != 0, !planted(.masterUntold) else { return .empty }
-        let group = tables.live[live.index].group
-        guard let slot = tables.groups[group.index].slot(0),
-            let master = tables.live(cluster: tables.live[live.index].cluster, address: slot.address, group: group)
+        guard let live, registry.tables.live[live.index].brokerID != 0, !planted(.masterUntold) else { return .empty }
+        let group = registry.tables.live[live.index].group
+        guard let slot = registry.tables.groups[group.index].slot(0),
+            let master = registry.tables.live(
+                cluster: registry.tables.live[live.index].cluster, address: slot.address, group: group)
         else { return .empty }
-        let address = tables.live[master.index].addressText
-        guard let haAddress = tables.live[master.index].haAddress else { return .one("masterAddr", address) }
+        let address = registry.tables.live[master.index].addressText
+        guard let haAddress = registry.tables.live[master.index].haAddress else { return .one("masterAddr", address) }
         return .two("haServerAddr", haAddress, "masterAddr", address)
     }
 }

@@ -231,6 +231,9 @@ extension NameServer {
         if case .underWay(let step) = steps { step.registration.names.group == group } else { false }
     }
 
+    /// The entry whose topics are entering the tables.
+    var entering: LiveID? { if case .underWay(let step) = steps { step.live } else { nil } }
+
     /// Topics that may still be added by the registration under way.
     var topicsToCome: Int { if case .underWay(let step) = steps { step.remaining } else { 0 } }
 
@@ -242,52 +245,52 @@ extension NameServer {
         atMost budget: Int, output: inout ByteWriter, directives: inout [Directive]
     ) -> Bool {
         let start = output.count
-        let errors = counters.errors
+        let errors = requestCounters.errors
         switch steps.take() {
         case .none: preconditionFailure("no registration is under way")
         case .underWay(var step):
-            guard step.isStanding(tables) else {
-                tables.release(step.registration.names)
+            guard step.isStanding(registry.tables) else {
+                registry.tables.release(step.registration.names)
                 steps = .over(step.registration.arrival, nil)
                 return proceed(atMost: budget, output: &output, directives: &directives)
             }
-            step.applyTopics(atMost: budget, &tables)
+            step.applyTopics(atMost: budget, &registry.tables)
             guard step.remaining == 0 else {
                 steps = .underWay(step)
                 return false
             }
-            complete(&step, &directives)
-            tables.release(step.registration.names)
+            registry.complete(&step, &directives)
+            registry.tables.release(step.registration.names)
             steps = .over(step.registration.arrival, step.live)
             return proceed(atMost: budget, output: &output, directives: &directives)
         case .over(let arrival, let live):
-            let isThere = live.map { tables.live[$0.index].isInUse } ?? false
+            let isThere = live.map { registry.tables.live[$0.index].isInUse } ?? false
             answerRegistration(of: isThere ? live : nil, arrival, &output)
             checkAnswer(from: start, arrival, &output)
-            requests.add(RequestCode.registerBroker, hasFailed: counters.errors != errors)
+            requests.add(RequestCode.registerBroker, hasFailed: requestCounters.errors != errors)
             return true
         }
     }
 
     /// Puts all of the registration under way into the tables, if it is one of the group: what follows must find it whole.
-    mutating func completeSteps(of group: GroupID?, _ directives: inout [Directive]) {
-        guard case .underWay(let waiting) = steps, group == nil || waiting.registration.names.group == group else {
+    mutating func completeSteps(of group: String?, _ directives: inout [Directive]) {
+        guard case .underWay(let waiting) = steps, group == nil || waiting.registration.request.name == group else {
             return
         }
         guard case .underWay(var step) = steps.take() else { return }
-        let isStanding = step.isStanding(tables)
+        let isStanding = step.isStanding(registry.tables)
         if isStanding {
-            step.applyTopics(atMost: step.remaining, &tables)
-            complete(&step, &directives)
+            step.applyTopics(atMost: step.remaining, &registry.tables)
+            registry.complete(&step, &directives)
         }
-        tables.release(step.registration.names)
+        registry.tables.release(step.registration.names)
         steps = .over(step.registration.arrival, isStanding ? step.live : nil)
     }
 
     /// Makes the registration under way void if it is one of these.
     mutating func endSteps(where isVoid: (IncomingRegistration) -> Bool) {
         guard case .underWay(let step) = steps, isVoid(step.registration) else { return }
-        tables.release(step.registration.names)
+        registry.tables.release(step.registration.names)
         steps = .over(step.registration.arrival, nil)
     }
 }

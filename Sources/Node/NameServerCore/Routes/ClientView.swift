@@ -27,7 +27,7 @@ extension NameServer {
 
     /// The queues of a topic as clients of a view get them.
     func clientQueues(of topic: ShownTopic, zone: String?, view: ViewIndex) -> ContiguousArray<ShownQueue> {
-        var queues = shownQueues(of: topic, zone: zone)
+        var queues = registry.shownQueues(of: topic, zone: zone)
         if view != .mainPort { queues.removeAll { clientSlots(of: $0.group, view: view).isEmpty } }
         if detector.drainedCount > 0, !mayBeOrdered(topic) { drainSilentBrokers(&queues) }
         if !drains.isEmpty { drain(&queues, by: drains) }
@@ -37,9 +37,9 @@ extension NameServer {
     /// The replicas of a group as clients of a view get them. Without its master the whole group is omitted: consumers would be
     /// assigned queues that they cannot read.
     func clientSlots(of group: ShownGroup, view: ViewIndex) -> [(brokerID: Int64, address: String)] {
-        let slots = shownSlots(of: group)
+        let slots = registry.shownSlots(of: group)
         if view == .mainPort { return slots }
-        let name = text(of: group)
+        let name = registry.text(of: group)
         let outer: [(brokerID: Int64, address: String)] = slots.compactMap { slot in
             views[Int(view)].outerAddress(name: name, id: slot.brokerID, advertised: slot.address).map {
                 (slot.brokerID, $0.description)
@@ -50,10 +50,10 @@ extension NameServer {
 
     /// The groups and clusters that clients of a view are told about, by name.
     func clientClusters(view: ViewIndex) -> (groups: [ShownGroup], clusters: [(name: String, groups: [String])]) {
-        if view == .mainPort { return (sortedShownGroups(), sortedShownClusters()) }
-        let groups = sortedShownGroups().filter { !clientSlots(of: $0, view: view).isEmpty }
-        let names = Set(groups.map { text(of: $0) })
-        let clusters = sortedShownClusters().map { (name: $0.name, groups: $0.groups.filter(names.contains)) }
+        if view == .mainPort { return (registry.sortedShownGroups(), registry.sortedShownClusters()) }
+        let groups = registry.sortedShownGroups().filter { !clientSlots(of: $0, view: view).isEmpty }
+        let names = Set(groups.map { registry.text(of: $0) })
+        let clusters = registry.sortedShownClusters().map { (name: $0.name, groups: $0.groups.filter(names.contains)) }
         return (groups, clusters.filter { !$0.groups.isEmpty })
     }
 
@@ -62,8 +62,8 @@ extension NameServer {
         var last: (index: Int, since: WallTime)?
         var hasOther = false
         for index in queues.indices where queues[index].isWritable {
-            let takesSends = hasMaster(queues[index].group)
-            guard let mark = marks[text(of: queues[index].group)] else {
+            let takesSends = registry.hasMaster(queues[index].group)
+            guard let mark = marks[registry.text(of: queues[index].group)] else {
                 hasOther = hasOther || takesSends
                 continue
             }
@@ -77,33 +77,20 @@ extension NameServer {
     /// without force counts as such, because it gets the bit back.
     private func drainSilentBrokers(_ queues: inout ContiguousArray<ShownQueue>) {
         let hasOther = queues.contains {
-            $0.isWritable && hasMaster($0.group) && !isAutoDrained($0.group)
-                && drains[text(of: $0.group)]?.isForced != true
+            $0.isWritable && registry.hasMaster($0.group) && !registry.isAutoDrained($0.group)
+                && drains[registry.text(of: $0.group)]?.isForced != true
         }
         guard hasOther else { return }
-        for index in queues.indices where isAutoDrained(queues[index].group) {
+        for index in queues.indices where registry.isAutoDrained(queues[index].group) {
             queues[index].permission &= ~PermissionBits.write
         }
-    }
-
-    /// Whether the failure detector has drained the group's master.
-    func isAutoDrained(_ group: ShownGroup) -> Bool {
-        if let id = group.firstHand, let slot = tables.groups[id.index].slot(0) {
-            return tables.live(cluster: slot.cluster, address: slot.address, group: id)
-                .map { detector.isDrained(.firstHand($0)) } ?? false
-        }
-        return group.learned.flatMap { hearsay.groups[$0.index].slot(0) }
-            .map { detector.isDrained(.learned($0.replica)) } ?? false
     }
 
     /// Whether moving sends to other queues could break an order that was promised. Gossip does not carry the message type, so a
     /// topic that is only learned counts as ordered.
     private func mayBeOrdered(_ topic: ShownTopic) -> Bool {
-        guard let id = topic.firstHand, tables.isTopic(id) else { return true }
-        return tables.orderedTopics.contains(id)
-            || keyValues[KeyValueStore.orderTopicNamespace, tables.topicNames.text(of: id)] != nil
+        guard let id = topic.firstHand, registry.tables.isTopic(id) else { return true }
+        return registry.tables.orderedTopics.contains(id)
+            || keyValues[KeyValueStore.orderTopicNamespace, registry.tables.topicNames.text(of: id)] != nil
     }
-
-    /// The broker name as text.
-    func text(of group: ShownGroup) -> String { String(decoding: name(of: group), as: UTF8.self) }
 }

@@ -8,14 +8,14 @@ extension NameServer {
         let mark = output.beginAnswer(arrival)
         defer { ResponseFrame.end(&output, mark) }
         let view = arrival.caller.view
-        let isCacheable = hearsay.isEmpty && view == .mainPort
+        let isCacheable = registry.learnedTable.isEmpty && view == .mainPort
         if isCacheable, let kept = clusterBody, kept.revision == revision { return output.append(kept.bytes) }
         let start = output.count
-        let shown = showsTables && view == .mainPort ? nil : clientClusters(view: view)
+        let shown = registry.showsTables && view == .mainPort ? nil : clientClusters(view: view)
         output.appendObject(.legacy) { json in
             json.member("brokerAddrTable") { json in
-                for group in shown?.groups ?? sortedShownGroups() {
-                    json.key(utf8: name(of: group))
+                for group in shown?.groups ?? registry.sortedShownGroups() {
+                    json.key(utf8: registry.name(of: group))
                     json.add { encodeBrokerData(group, view: view, .legacy, &$0) }
                 }
             }
@@ -32,9 +32,11 @@ extension NameServer {
 
     private func encodeFirstHandClusters(_ json: inout JSONWriter) {
         for cluster in sortedClusters() {
-            json.key(utf8: tables.clusterNames.bytes(of: cluster))
-            let names = tables.clusters[cluster.index].groups.sorted { tables.groupNames.precedes($0, $1) }
-            json.array(names) { $0.add(utf8: tables.groupNames.bytes(of: $1)) }
+            json.key(utf8: registry.tables.clusterNames.bytes(of: cluster))
+            let names = registry.tables.clusters[cluster.index].groups.sorted {
+                registry.tables.groupNames.precedes($0, $1)
+            }
+            json.array(names) { $0.add(utf8: registry.tables.groupNames.bytes(of: $1)) }
         }
     }
 
@@ -48,7 +50,7 @@ extension NameServer {
         output.appendObject(.legacy) { json in
             json.member("brokerMemberGroup") { json in
                 json.name("brokerAddrs")
-                if let group = name.flatMap({ shownGroup(named: $0) }) {
+                if let group = name.flatMap({ registry.shownGroup(named: $0) }) {
                     json.add { encodeAddresses(of: group, view: .mainPort, .legacy, &$0) }
                 } else {
                     json.object { _ in }
@@ -63,10 +65,10 @@ extension NameServer {
     /// All clusters that list a broker, by name.
     private func sortedClusters() -> [ClusterID] {
         var clusters: [ClusterID] = []
-        for index in tables.clusters.indices where !tables.clusters[index].groups.isEmpty {
+        for index in registry.tables.clusters.indices where !registry.tables.clusters[index].groups.isEmpty {
             clusters.append(ClusterID(number: UInt32(index)))
         }
-        clusters.sort { tables.clusterNames.precedes($0, $1) }
+        clusters.sort { registry.tables.clusterNames.precedes($0, $1) }
         return clusters
     }
 }

@@ -16,14 +16,17 @@ extension NameServer {
         let queues = clientQueues(of: topic, zone: zone, view: view)
         output.append("{\"brokerDatas\":[")
         output.appendList(queues) { queue, output in
-            encodeBrokerData(queue.group, promotes: hasActingMaster(queue, topic), view: view, dialect, &output)
+            encodeBrokerData(
+                queue.group, promotes: registry.hasActingMaster(queue, topic), view: view, dialect, &output)
         }
         output.append("],\"filterServerTable\":{")
-        if tables.filterServerCount > 0, view == .mainPort { encodeFilterServers(of: queues, dialect, &output) }
+        if registry.tables.filterServerCount > 0, view == .mainPort {
+            encodeFilterServers(of: queues, dialect, &output)
+        }
         output.append(ascii: "}")
         if properties.orderMessageEnable,
             let configuration = keyValues[
-                KeyValueStore.orderTopicNamespace, String(decoding: name(of: topic), as: UTF8.self)]
+                KeyValueStore.orderTopicNamespace, String(decoding: registry.name(of: topic), as: UTF8.self)]
         {
             output.append(",\"orderTopicConf\":")
             output.appendJSON(string: configuration, dialect: dialect)
@@ -31,9 +34,11 @@ extension NameServer {
         output.append(",\"queueDatas\":[")
         output.appendList(queues) { encodeQueueData($0, dialect, &$1) }
         output.append(ascii: "]")
-        if var mappings = shownMappings(of: topic, showsExcluded: queues.first?.group.showsExcluded == true) {
+        if var mappings = registry.shownMappings(of: topic, showsExcluded: queues.first?.group.showsExcluded == true) {
             if view != .mainPort {
-                mappings.removeAll { mapping in !queues.contains { name(of: $0.group).isSame(as: mapping.brokerName) } }
+                mappings.removeAll { mapping in
+                    !queues.contains { registry.name(of: $0.group).isSame(as: mapping.brokerName) }
+                }
             }
             output.append(",\"topicQueueMappingByBroker\":{")
             output.appendList(mappings) { mapping, output in
@@ -46,36 +51,6 @@ extension NameServer {
         output.append(ascii: "}")
     }
 
-    /// What static topics map to, by broker name, unless their broker is excluded; nil for none.
-    func shownMappings(
-        of topic: ShownTopic, showsExcluded: Bool
-    ) -> [(brokerName: String, info: TopicQueueMappingInfo)]? {
-        var shown: [(brokerName: String, info: TopicQueueMappingInfo)] = []
-        for mapping in topic.firstHand.flatMap({ tables.mappings[$0] }) ?? []
-        where excludesNobody || showsExcluded || !isExcluded(shownGroup(mapping.owner)) {
-            shown.append((mapping.brokerName, mapping.info))
-        }
-        guard let learned = topic.learned else { return shown.isEmpty ? nil : shown }
-        for queue in hearsay.topics[learned.index] {
-            guard let info = hearsay.entries[queue.replica.index]?.mappings[learned]?.info, let name = info.bname else {
-                continue
-            }
-            let group = shownGroup(hearsay.group(of: queue.replica))
-            guard contributor(to: group) == queue.replica, showsExcluded || !isExcluded(group),
-                !shown.contains(where: { $0.brokerName == name })
-            else { continue }
-            shown.append((name, info))
-        }
-        return shown.isEmpty ? nil : shown.sorted { $0.brokerName.precedes($1.brokerName) }
-    }
-
-    /// Whether the group's smallest slave is shown as its master (2.6 step 5): the master is gone, the slave may act for
-    /// it, and the topic cannot be written to, so nobody would send to the slave.
-    func hasActingMaster(_ queue: ShownQueue, _ topic: ShownTopic) -> Bool {
-        properties.supportActingMaster && !queue.isWritable && actsAsMaster(queue.group) && !hasMaster(queue.group)
-            && !name(of: topic).starts(with: "rmq_sys_SYNC_BROKER_MEMBER_".utf8)
-    }
-
     /// Appends a BrokerData.
     ///
     /// - Parameter promotes: writes the replica with the smallest id under id 0.
@@ -85,15 +60,17 @@ extension NameServer {
         output.append("{\"brokerAddrs\":")
         encodeAddresses(of: group, promotes: promotes, view: view, dialect, &output)
         output.append(",\"brokerName\":")
-        output.appendJSON(string: name(of: group), dialect: dialect)
+        output.appendJSON(string: registry.name(of: group), dialect: dialect)
         output.append(",\"cluster\":")
         if let id = group.firstHand {
-            output.appendJSON(string: tables.clusterNames.bytes(of: tables.groups[id.index].cluster), dialect: dialect)
+            output.appendJSON(
+                string: registry.tables.clusterNames.bytes(of: registry.tables.groups[id.index].cluster),
+                dialect: dialect)
         } else {
-            output.appendJSON(string: leader(of: group).summary.identity.cluster, dialect: dialect)
+            output.appendJSON(string: registry.leader(of: group).summary.identity.cluster, dialect: dialect)
         }
-        output.append(actsAsMaster(group) ? ",\"enableActingMaster\":true" : ",\"enableActingMaster\":false")
-        if let zone = zone(of: group) {
+        output.append(registry.actsAsMaster(group) ? ",\"enableActingMaster\":true" : ",\"enableActingMaster\":false")
+        if let zone = registry.zone(of: group) {
             output.append(",\"zoneName\":")
             output.appendJSON(string: zone, dialect: dialect)
         }
@@ -107,11 +84,13 @@ extension NameServer {
     ) {
         output.append(ascii: "{")
         var isFirst = true
-        if let id = group.firstHand, group.learned == nil, excludesNobody, view == .mainPort, !planted(.missingSlave) {
-            output.appendList(tables.groups[id.index].slots) { slot, output in
+        if let id = group.firstHand, group.learned == nil, registry.excludesNobody, view == .mainPort,
+            !planted(.missingSlave)
+        {
+            output.appendList(registry.tables.groups[id.index].slots) { slot, output in
                 output.appendJSON(integerKey: promotes && isFirst ? 0 : slot.brokerID, dialect: dialect)
                 output.append(ascii: ":")
-                output.appendJSON(string: tables.addressNames.bytes(of: slot.address), dialect: dialect)
+                output.appendJSON(string: registry.tables.addressNames.bytes(of: slot.address), dialect: dialect)
                 isFirst = false
             }
         } else {
@@ -128,7 +107,7 @@ extension NameServer {
 
     private func encodeQueueData(_ queue: ShownQueue, _ dialect: JSONDialect, _ output: inout ByteWriter) {
         output.append("{\"brokerName\":")
-        output.appendJSON(string: name(of: queue.group), dialect: dialect)
+        output.appendJSON(string: registry.name(of: queue.group), dialect: dialect)
         output.append(",\"perm\":")
         output.append(decimal: queue.permission)
         output.append(",\"readQueueNums\":")
@@ -149,18 +128,20 @@ extension NameServer {
         for queue in queues {
             // Learned replicas bring none.
             guard let id = queue.group.firstHand else { continue }
-            let group = tables.groups[id.index]
-            for slot in group.slots where !isExcluded(slot, in: queue.group) {
-                guard let live = tables.live(cluster: group.cluster, address: slot.address, group: id) else { continue }
-                let servers = tables.live[live.index].filterServers
+            let group = registry.tables.groups[id.index]
+            for slot in group.slots where !registry.isExcluded(slot, in: queue.group) {
+                guard let live = registry.tables.live(cluster: group.cluster, address: slot.address, group: id) else {
+                    continue
+                }
+                let servers = registry.tables.live[live.index].filterServers
                 if !servers.isEmpty, !found.contains(where: { $0.address == slot.address }) {
                     found.append((slot.address, servers))
                 }
             }
         }
-        found.sort { tables.addressNames.precedes($0.address, $1.address) }
+        found.sort { registry.tables.addressNames.precedes($0.address, $1.address) }
         output.appendList(found) { item, output in
-            output.appendJSON(string: tables.addressNames.bytes(of: item.address), dialect: dialect)
+            output.appendJSON(string: registry.tables.addressNames.bytes(of: item.address), dialect: dialect)
             output.append(":[")
             output.appendList(item.servers) { $1.appendJSON(string: $0, dialect: dialect) }
             output.append(ascii: "]")

@@ -5,11 +5,11 @@ import Remoting
 
 extension NameServer {
     mutating func routeInfo(_ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter) {
-        counters.lookups += 1
+        requestCounters.lookups += 1
         if readiness.isFilling || waitForService(now: arrival.now) != nil { return refuseLookup(arrival, &output) }
         if refusesUnknownTopics, refusesDefaultTopic(header.field("topic")) { return refuseLookup(arrival, &output) }
-        guard hearsay.isEmpty else { return mergedRouteInfo(header, arrival, &output) }
-        guard let name = header.field("topic"), let topic = tables.topic(named: name) else {
+        guard registry.learnedTable.isEmpty else { return mergedRouteInfo(header, arrival, &output) }
+        guard let name = header.field("topic"), let topic = registry.tables.topic(named: name) else {
             return missingRoute(header, arrival, &output)
         }
         answerFirstHandRoute(of: topic, header, arrival, &output)
@@ -20,12 +20,13 @@ extension NameServer {
         _ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter
     ) {
         guard let name = header.field("topic") else { return missingRoute(header, arrival, &output) }
-        let topic = ShownTopic(firstHand: tables.topicNames.lookup(name), learned: hearsay.topic(named: name))
-        if let id = topic.firstHand, tables.isTopic(id), !isTouchedByHearsay(topic) {
+        let topic = ShownTopic(
+            firstHand: registry.tables.topicNames.lookup(name), learned: registry.learnedTable.topic(named: name))
+        if let id = topic.firstHand, registry.tables.isTopic(id), !registry.isTouchedByHearsay(topic) {
             return answerFirstHandRoute(of: id, header, arrival, &output)
         }
-        if !isShown(topic) { return missingRoute(header, arrival, &output) }
-        counters.encodedRoutes += 1
+        if !registry.isShown(topic) { return missingRoute(header, arrival, &output) }
+        requestCounters.encodedRoutes += 1
         answerUncached(topic, dialect(of: header), zone: wantedZone(header), arrival, &output)
     }
 
@@ -34,7 +35,7 @@ extension NameServer {
     private mutating func answerUncached(
         _ topic: ShownTopic, _ dialect: JSONDialect, zone: String?, _ arrival: Arrival, _ output: inout ByteWriter
     ) -> (asked: AskedID, start: Int) {
-        let asked = callers.id(ofRouted: name(of: topic))
+        let asked = callers.id(ofRouted: registry.name(of: topic))
         callers.asked(for: asked, by: arrival.caller.slot, now: arrival.now)
         let mark = output.beginAnswer(arrival)
         let start = output.count
@@ -70,27 +71,28 @@ extension NameServer {
         let place = topic.index &* views.count &+ Int(view)
         let cached: Int32 =
             if view == .mainPort {
-                tables.topics[topic.index].cachedRoutes[dialect]
+                registry.tables.topics[topic.index].cachedRoutes[dialect]
             } else {
                 place < viewRoutes.count ? viewRoutes[place][dialect] : -1
             }
         if let (body, goodAt, asked) = cache.body(at: cached, topic: topic, dialect: dialect, view: view),
-            tables.isUnchanged(topic, since: goodAt)
+            registry.tables.isUnchanged(topic, since: goodAt)
         {
-            cache.used(cached, goodAt: tables.now)
-            counters.cachedRoutes += 1
+            cache.used(cached, goodAt: registry.tables.now)
+            requestCounters.cachedRoutes += 1
             callers.asked(for: asked, by: arrival.caller.slot, now: arrival.now)
             let mark = output.beginAnswer(arrival)
             output.append(body)
             return ResponseFrame.end(&output, mark)
         }
         let (asked, start) = answerUncached(ShownTopic(firstHand: topic), dialect, zone: nil, arrival, &output)
-        counters.encodedRoutes += 1
+        requestCounters.encodedRoutes += 1
         let body = UnsafeRawBufferPointer(rebasing: output.bytes[start...])
         let slot = cache.store(
-            body, topic: topic, dialect: dialect, view: view, asked: asked, replacing: cached, goodAt: tables.now)
+            body, topic: topic, dialect: dialect, view: view, asked: asked, replacing: cached,
+            goodAt: registry.tables.now)
         if view == .mainPort {
-            tables.topics[topic.index].cachedRoutes[dialect] = slot ?? -1
+            registry.tables.topics[topic.index].cachedRoutes[dialect] = slot ?? -1
         } else {
             while viewRoutes.count <= place { viewRoutes.append(CachedRoutes()) }
             viewRoutes[place][dialect] = slot ?? -1
@@ -102,7 +104,7 @@ extension NameServer {
     ) {
         // A node that is still warming up cannot tell an unknown topic from one it has not heard of yet.
         if refusesUnknownTopics, !planted(.gateStaysOpen) { return refuseLookup(arrival, &output) }
-        counters.lookupMisses += 1
+        requestCounters.lookupMisses += 1
         if let name = header.field("topic") { callers.missed(name, by: arrival.caller.slot, now: arrival.now) }
         let topic = header.string("topic") ?? "null"
         output.answer(
@@ -112,7 +114,7 @@ extension NameServer {
     }
 
     private mutating func refuseLookup(_ arrival: Arrival, _ output: inout ByteWriter) {
-        counters.refusedLookups += 1
+        requestCounters.refusedLookups += 1
         fail("name server not ready", arrival, &output)
     }
 

@@ -6,34 +6,36 @@ import Remoting
 extension NameServer {
     mutating func allTopics(_ arrival: Arrival, _ output: inout ByteWriter) {
         guard properties.enableAllTopicList else { return fail("disable", arrival, &output) }
-        if showsTables || planted(.learnedTopicsUnlisted) {
-            answerTopics(tables.sortedTopics().lazy.map { ShownTopic(firstHand: $0) }, arrival, &output)
+        if registry.showsTables || planted(.learnedTopicsUnlisted) {
+            answerTopics(registry.tables.sortedTopics().lazy.map { ShownTopic(firstHand: $0) }, arrival, &output)
         } else {
-            answerTopics(sortedShownTopics(), arrival, &output)
+            answerTopics(registry.sortedShownTopics(), arrival, &output)
         }
     }
 
     mutating func topicsByCluster(_ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter) {
         guard properties.enableTopicList else { return fail("disable", arrival, &output) }
-        if planted(.foreignTopics) { return answerTopics(sortedShownTopics(), arrival, &output) }
-        let groups = header.field("cluster").map { shownGroups(inCluster: $0) } ?? []
-        answerTopics(shownTopics(of: groups), arrival, &output)
+        if planted(.foreignTopics) { return answerTopics(registry.sortedShownTopics(), arrival, &output) }
+        let groups = header.field("cluster").map { registry.shownGroups(inCluster: $0) } ?? []
+        answerTopics(registry.shownTopics(of: groups), arrival, &output)
     }
 
     /// The topics whose `topicSysFlag`, as the broker first by name gives it, passes the test.
     mutating func unitTopics(_ arrival: Arrival, _ output: inout ByteWriter, where passes: (Int32) -> Bool) {
         guard properties.enableTopicList else { return fail("disable", arrival, &output) }
-        answerTopics(sortedShownTopics().filter { passesFirst($0, passes) }, arrival, &output)
+        answerTopics(registry.sortedShownTopics().filter { passesFirst($0, passes) }, arrival, &output)
     }
 
     private func passesFirst(_ topic: ShownTopic, _ passes: (Int32) -> Bool) -> Bool {
-        if showsTables, let id = topic.firstHand {
-            let first = tables.topics[id.index].entries.min { tables.groupNames.precedes($0.group, $1.group) }
-            return first.map { passes(tables.queueSettings[$0.settings].systemFlag) } ?? false
+        if registry.showsTables, let id = topic.firstHand {
+            let first = registry.tables.topics[id.index].entries.min {
+                registry.tables.groupNames.precedes($0.group, $1.group)
+            }
+            return first.map { passes(registry.tables.queueSettings[$0.settings].systemFlag) } ?? false
         }
         var first: ShownQueue?
-        forEachQueue(of: topic) { queue in
-            if first.map({ precedes(queue.group, $0.group) }) ?? true { first = queue }
+        registry.forEachQueue(of: topic) { queue in
+            if first.map({ registry.precedes(queue.group, $0.group) }) ?? true { first = queue }
         }
         return first.map { passes($0.systemFlag) } ?? false
     }
@@ -57,7 +59,8 @@ extension NameServer {
 
     private func answerTopics(_ topics: some Sequence<ShownTopic>, _ arrival: Arrival, _ output: inout ByteWriter) {
         let mark = output.beginAnswer(arrival)
-        output.appendObject(.legacy) { json in json.member("topicList", topics) { $0.add(utf8: name(of: $1)) } }
+        output.appendObject(.legacy) { json in json.member("topicList", topics) { $0.add(utf8: registry.name(of: $1)) }
+        }
         ResponseFrame.end(&output, mark)
     }
 }

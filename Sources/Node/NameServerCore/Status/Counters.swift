@@ -48,4 +48,13 @@ public struct Counters: Hashable, Sendable {
             ("unknownRequests", unknownRequests),
         ]
     }
+
+    /// These counts of what brokers did, with the counts of requests, lookups and errors from `other`.
+    func adding(_ other: Counters) -> Counters {
+        var all = self
+        (all.requests, all.errors, all.unknownRequests) = (other.requests, other.errors, other.unknownRequests)
+        (all.lookups, all.lookupMisses, all.refusedLookups) = (other.lookups, other.lookupMisses, other.refusedLookups)
+        (all.cachedRoutes, all.encodedRoutes) = (other.cachedRoutes, other.encodedRoutes)
+        return all
+    }
 }

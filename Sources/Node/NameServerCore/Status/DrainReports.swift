@@ -13,8 +13,8 @@ extension NameServer {
         guard let broker = header.string("brokerName") else { return fail("brokerName is missing", arrival, &output) }
         var marks = drains
         if let assumed = header.string("mark") { marks[broker] = DrainMark(value: assumed) }
-        let group = broker.withBytes { shownGroup(named: $0) }
-        let effect = effect(of: marks, on: shownTopics(of: group.map { [$0] } ?? []), at: broker)
+        let group = broker.withBytes { registry.shownGroup(named: $0) }
+        let effect = effect(of: marks, on: registry.shownTopics(of: group.map { [$0] } ?? []), at: broker)
         let mark = output.beginAnswer(arrival)
         output.appendObject { json in
             json.member("uptimeMillis", arrival.now.milliseconds(since: startedAt))
@@ -45,19 +45,19 @@ extension NameServer {
     {
         var effect = DrainEffect()
         for topic in topics {
-            var queues = shownQueues(of: topic, zone: nil)
-            guard let own = queues.firstIndex(where: { self.name(of: $0.group).isSame(as: broker) }),
+            var queues = registry.shownQueues(of: topic, zone: nil)
+            guard let own = queues.firstIndex(where: { registry.name(of: $0.group).isSame(as: broker) }),
                 queues[own].isWritable
             else { continue }
-            let name = String(decoding: self.name(of: topic), as: UTF8.self)
+            let name = String(decoding: registry.name(of: topic), as: UTF8.self)
             effect.writable.insert(name)
             drain(&queues, by: marks)
             queues.remove(at: own)
-            if !queues.contains(where: { $0.isWritable && hasMaster($0.group) }) { effect.last.append(name) }
+            if !queues.contains(where: { $0.isWritable && registry.hasMaster($0.group) }) { effect.last.append(name) }
             if properties.orderMessageEnable, keyValues[KeyValueStore.orderTopicNamespace, name] != nil {
                 effect.ordered.append(name)
             }
-            if shownMappings(of: topic, showsExcluded: true) != nil { effect.mapped.append(name) }
+            if registry.shownMappings(of: topic, showsExcluded: true) != nil { effect.mapped.append(name) }
         }
         return effect
     }
@@ -82,26 +82,13 @@ extension NameServer {
         json.member("isFull", callers.fullAt.map { now - $0 < Self.pollingWindow } ?? false)
     }
 
-    /// The brokers whose write permission is wiped (205): most of their topics, since later ones may be writable.
-    public var wipedBrokers: [String] {
-        var names: Set<String> = []
-        for index in tables.groups.indices where tables.groups[index].hasSetPermissions {
-            let (id, group) = (GroupID(number: UInt32(index)), tables.groups[index])
-            let readOnly = group.topics.count { tables.entry(of: id, in: $0).map { !$0.isWritable } ?? false }
-            if 2 * readOnly >= max(1, group.topicCount) { names.insert(tables.groupNames.text(of: id)) }
-        }
-        for case let entry? in hearsay.entries where entry.edits.permission?.applied(to: PermissionBits.write) == 0 {
-            names.insert(entry.identity.name)
-        }
-        return names.sorted()
-    }
-
     /// How many brokers are marked as drained.
     public var drainedCount: Int { drains.count }
 
     /// The brokers that are drained because their master is silent, by name.
     public var autoDrainedBrokers: [String] {
-        detector.drainedCount == 0 ? [] : sortedShownGroups().filter { isAutoDrained($0) }.map { text(of: $0) }
+        detector.drainedCount == 0
+            ? [] : registry.sortedShownGroups().filter { registry.isAutoDrained($0) }.map { registry.text(of: $0) }
     }
 
     /// Adds the members `drained`, `autoDrained` and `wiped`, each if there is any.
@@ -120,8 +107,4 @@ extension NameServer {
         if !silent.isEmpty { json.member("autoDrained", silent) }
         if !wiped.isEmpty { json.member("wiped", wiped) }
     }
-}
-
-extension QueueEntry {
-    fileprivate var isWritable: Bool { permission & PermissionBits.write != 0 }
 }

@@ -40,12 +40,12 @@ extension NameServer {
     public func figures(now: Instant) -> TableFigures {
         let liveness = detector.figures
         return TableFigures(
-            brokers: tables.liveCount, groups: tables.groupCount, topics: tables.topicCount,
-            clusters: tables.clusterCount, learned: hearsay.count, held: liveness.leased,
+            brokers: registry.tables.liveCount, groups: registry.tables.groupCount, topics: registry.tables.topicCount,
+            clusters: registry.tables.clusterCount, learned: learnedCount, held: liveness.leased,
             longestHold: liveness.oldestLease.map { now - $0 } ?? .zero, closing: liveness.inDoubt,
-            aside: detector.excludedCount, contested: contested.count,
+            aside: detector.excludedCount, contested: registry.contested.count,
             pendingRegistrations: pending.count + (hasStepsLeft ? 1 : 0), routeCacheBytes: cache.byteCount,
-            routeCacheLimit: cache.limit, keyValueBytes: keyValues.byteCount, lastEvent: events.lastSequence)
+            routeCacheLimit: cache.limit, keyValueBytes: keyValues.byteCount, lastEvent: registry.events.lastSequence)
     }
 
     /// Requests by their code, those that came at all.
@@ -53,7 +53,7 @@ extension NameServer {
 
     /// How often each kind of event happened, in the order of the kinds.
     public var eventCounts: [(kind: TableEvent.Kind, count: Int)] {
-        TableEvent.Kind.allCases.map { ($0, events.counts[$0, default: 0]) }
+        TableEvent.Kind.allCases.map { ($0, registry.events.counts[$0, default: 0]) }
     }
 
     /// When service begins that `needWaitForService` puts off; nil when it has begun.

@@ -25,71 +25,11 @@ public enum MasterAbsence: String, Hashable, Sendable {
     case readOnly
 }
 
-/// Replicas that left without a goodbye and have not come back.
-struct LostReplicas {
-    struct Entry {
-        var replica: ReplicaIdentity
-        var at: WallTime
-    }
-
-    /// How many are remembered; with more the oldest are forgotten.
-    static let limit = 256
-    /// After so long nobody waits for them any more.
-    static let lifetime = Duration.seconds(3_600)
-
-    private var entries: [Entry] = []
-
-    mutating func take(_ event: TableEvent) {
-        guard let replica = event.broker else { return }
-        switch event.kind {
-        case .expired, .connectionClosed:
-            forget(replica)
-            if entries.count == Self.limit { entries.removeFirst() }
-            entries.append(Entry(replica: replica, at: event.wallTime))
-        case .registered, .unregistered, .learned: forget(replica)
-        default: break
-        }
-    }
-
-    /// Whoever takes its place, or registers from there under another id, is no loss.
-    private mutating func forget(_ replica: ReplicaIdentity) {
-        if entries.isEmpty { return }
-        entries.removeAll {
-            $0.replica.name == replica.name && ($0.replica.id == replica.id || $0.replica.address == replica.address)
-        }
-    }
-
-    /// Those that are still missed, in the order in which they left.
-    func missed(at now: WallTime) -> [Entry] {
-        entries.filter { now.milliseconds - $0.at.milliseconds < Self.lifetime.wholeMilliseconds }
-    }
-}
-
 extension NameServer {
     /// How many groups nobody can write to though they are there for that, and how many brokers left without a goodbye within
     /// the last hour and have not come back. Looks at every group.
     public func troubles(at wallTime: WallTime) -> (masterless: Int, lost: Int) {
-        (masterless().count { $0.why == .lost }, events.lost.missed(at: wallTime).count)
-    }
-
-    /// Groups of which this node hears slaves, and whose master it could not send anybody to.
-    func masterless() -> [(group: GroupID, why: MasterAbsence)] {
-        tables.groups.indices.compactMap { index in
-            let group = tables.groups[index]
-            guard group.exists, group.smallestID != 0 || !excludesNobody else { return nil }
-            let id = GroupID(number: UInt32(index))
-            let shown = shownGroup(id)
-            guard !isExcluded(shown), !hasMaster(shown) else { return nil }
-            return (id, group.actsAsMaster ? .acting : isReadOnly(id) ? .readOnly : .lost)
-        }
-    }
-
-    private func isReadOnly(_ id: GroupID) -> Bool {
-        let group = tables.groups[id.index]
-        return group.topicCount > 0
-            && group.topics.allSatisfy { topic in
-                tables.entry(of: id, in: topic).map { $0.settings.permission & PermissionBits.write == 0 } ?? true
-            }
+        (registry.masterless().count { $0.why == .lost }, registry.events.lost.missed(at: wallTime).count)
     }
 
     /// Adds the members `masterless`, `lost` and `warnings`, each if there is any.
@@ -102,17 +42,18 @@ extension NameServer {
                 }
             }
         }
-        let groups = masterless().map { (tables.groupNames.text(of: $0.group), $0.group, $0.why) }
+        let groups = registry.masterless().map { (registry.tables.groupNames.text(of: $0.group), $0.group, $0.why) }
         if !groups.isEmpty {
             json.member("masterless", groups.sorted { $0.0 < $1.0 }) { json, group in
                 json.object { json in
-                    json.member("cluster", tables.clusterNames.text(of: tables.groups[group.1.index].cluster))
+                    json.member(
+                        "cluster", registry.tables.clusterNames.text(of: registry.tables.groups[group.1.index].cluster))
                     json.member("name", group.0)
                     json.member("why", group.2.rawValue)
                 }
             }
         }
-        let lost = events.lost.missed(at: wallTime)
+        let lost = registry.events.lost.missed(at: wallTime)
         if lost.isEmpty { return }
         json.member("lost", lost) { json, entry in
             json.object { json in

@@ -9,7 +9,7 @@ extension NameServer {
         guard let index = views.firstIndex(where: { $0.name == name }) else {
             let known =
                 views.isEmpty ? "this node has no views" : "this node has \(views.map(\.name).joined(separator: ", "))"
-            counters.errors += 1
+            requestCounters.errors += 1
             return output.answer(arrival, code: ResponseCode.queryNotFound, remark: "no such view; \(known)")
         }
         var arrival = arrival
@@ -21,8 +21,10 @@ extension NameServer {
     /// For each view, the replicas without an outer address and the outer addresses that lead to the wrong broker.
     public var viewFaults: [(view: AddressView, unmapped: [String], clashes: [String])] {
         if views.isEmpty { return [] }
-        let replicas = sortedShownGroups().flatMap { group in
-            shownSlots(of: group).map { (name: text(of: group), id: $0.brokerID, address: $0.address) }
+        let replicas = registry.sortedShownGroups().flatMap { group in
+            registry.shownSlots(of: group).map {
+                (name: registry.text(of: group), id: $0.brokerID, address: $0.address)
+            }
         }
         return views.map { view in
             let outer = replicas.map {

@@ -4,22 +4,21 @@ import FailureDetector
 // What this node serves, replica by replica, for a node that starts: first-hand replicas with what requests have changed since
 // their registration (205, 216, 217, 327), then learned ones.
 
-extension NameServer {
+extension BrokerRegistry {
     /// Learned replicas are numbered from here on, above all tokens.
     private static let firstLearned = UInt64(UInt32.max) + 1
 
-    /// The first replica that is served whose number is at least `number`; nil when there is none. Needs tracking.
-    ///
-    /// Excluded replicas are skipped: the other node would serve them until it has asked about them.
-    public func served(from number: UInt64) -> ServedRegistration? {
+    /// The first replica that is served whose number is at least `number`; nil when there is none.
+    func served(from number: UInt64) -> ServedRegistration? {
         var number = number
         while number < UInt64(tables.live.count) {
             if let served = served(ReplicaToken(number: UInt32(number))) { return served }
             number += 1
         }
         var index = number <= Self.firstLearned ? 0 : Int(clamping: number - Self.firstLearned)
-        while index < hearsay.entries.count {
-            if let entry = hearsay.entries[index], !detector.isExcluded(.learned(LearnedID(number: UInt32(index)))) {
+        while index < learnedTable.entries.count {
+            if let entry = learnedTable.entries[index], !detector.isExcluded(.learned(LearnedID(number: UInt32(index))))
+            {
                 return ServedRegistration(
                     number: Self.firstLearned + UInt64(index),
                     token: entry.isGivingWay ? token(of: entry.identity) : nil, summary: entry.replica.summary,
@@ -33,7 +32,7 @@ extension NameServer {
     private func served(_ replica: ReplicaToken) -> ServedRegistration? {
         // Of one that registers in pieces, what was learned is still the whole.
         guard let live = tables.inUse(replica), var summary = summary(of: replica), let hash = imageHash,
-            hearsay.entryGivingWay(to: summary.identity) == nil, !detector.isExcluded(.firstHand(live))
+            learnedTable.entryGivingWay(to: summary.identity) == nil, !detector.isExcluded(.firstHand(live))
         else { return nil }
         var bytes = imageSize(of: replica)
         firstHand?.forEachChangedTopic(of: live, tables) { id, registered, served in
@@ -47,14 +46,12 @@ extension NameServer {
             summary.topicCount += (served == nil ? 0 : 1) - (registered == nil ? 0 : 1)
             if let served { bytes += RegistrationImage.encodedBytes(served, name) }
         }
-        let isUnderWay = if case .underWay(let step) = steps { step.live == live } else { false }
         return ServedRegistration(
-            number: UInt64(replica.number), token: replica, summary: summary, imageBytes: bytes, isUnderWay: isUnderWay)
+            number: UInt64(replica.number), token: replica, summary: summary, imageBytes: bytes)
     }
 
-    /// Appends the images of those with these numbers, in this order, as one run (`ImageCoding`). One that is not served any more
-    /// has an empty image.
-    public func encodeServedImages(of numbers: [UInt64], into output: inout ByteWriter) {
+    /// Appends the images of those with these numbers, in this order, as one run (`ImageCoding`).
+    func encodeServedImages(of numbers: [UInt64], into output: inout ByteWriter) {
         var encoder = ImageEncoder()
         for number in numbers {
             if number >= Self.firstLearned {
@@ -69,16 +66,16 @@ extension NameServer {
     }
 
     private func encodeLearnedImage(_ index: Int, into encoder: inout ImageEncoder) {
-        guard index < hearsay.entries.count, let entry = hearsay.entries[index] else {
+        guard index < learnedTable.entries.count, let entry = learnedTable.entries[index] else {
             return encoder.beginReplica(topics: 0)
         }
         encoder.beginReplica(topics: entry.places.count)
         for place in entry.places {
-            let name = hearsay.topicNames.bytes(of: place.topic)
+            let name = learnedTable.topicNames.bytes(of: place.topic)
             // Both tables number their names. In one run a name has one number, the first-hand one if there is any.
             let number = tables.topicNames.lookup(name)?.number ?? place.topic.number | 1 << 31
             encoder.add(
-                hearsay.topics[place.topic.index][Int(place.position)].topic, number: number, name: name)
+                learnedTable.topics[place.topic.index][Int(place.position)].topic, number: number, name: name)
             if let mapping = entry.mappings[place.topic] { encoder.add(mapping, number: number) }
         }
     }

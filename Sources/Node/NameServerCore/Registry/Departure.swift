@@ -12,33 +12,20 @@ import Basics
 import FailureDetector
 import Remoting
 
-extension NameServer {
+extension BrokerRegistry {
     // MARK: Unregistration
 
-    mutating func unregisterBroker(
-        _ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter,
-        _ directives: inout [Directive]
-    ) {
-        let broker: ReplicaIdentity
-        do throws(MissingField) {
-            broker = ReplicaIdentity(
-                cluster: try header.required("clusterName"), name: try header.required("brokerName"),
-                id: try header.requiredInteger("brokerId"), address: try header.required("brokerAddr"))
-        } catch {
-            return fail(error.remark, arrival, &output)
-        }
+    mutating func unregister(_ broker: ReplicaIdentity, _ arrival: Arrival, _ directives: inout [Directive]) {
         counters.unregistrations += 1
-        supersede(cluster: broker.cluster, name: broker.name, address: broker.address)
         if firstHand != nil, token(of: broker) == nil, learned(broker) == nil {
             directives.append(.firstHand(.saidGoodbye(broker)))
         }
         forgetUnregistered(broker, arrival, &directives)
-        unregister(broker, arrival, &directives)
+        unregisterFirstHand(broker, arrival, &directives)
         settleContests(arrival, &directives)
-        output.answer(arrival)
     }
 
-    private mutating func unregister(
+    private mutating func unregisterFirstHand(
         _ broker: ReplicaIdentity, _ arrival: Arrival, _ directives: inout [Directive]
     ) {
         guard let address = broker.address.withBytes({ tables.addressNames.lookup($0) }) else { return }
@@ -79,9 +66,7 @@ extension NameServer {
             arrival, &directives)
     }
 
-    /// Ends the first-hand entry of a replica that unregistered at another node, after the last sign of life here
-    /// (`applyUnregister`, gossip.md 2.9). Nothing happens when there is no such entry.
-    public mutating func unregister(
+    mutating func unregister(
         _ replica: ReplicaToken, saidTo node: String, now: Instant, wallTime: WallTime, directives: inout [Directive]
     ) {
         guard let live = tables.inUse(replica) else { return }
@@ -93,16 +78,15 @@ extension NameServer {
     // MARK: Silence
 
     /// Removes every replica whose time is over (protocol.md 4.2), and settles places that are contested no more.
-    public mutating func scan(now: Instant, wallTime: WallTime, directives: inout [Directive]) {
+    mutating func scan(now: Instant, wallTime: WallTime, directives: inout [Directive]) {
         let arrival = Arrival(now: now, wallTime: wallTime)
         removeDue(arrival, &directives)
         endLearnedDeletions(now: now, &directives)
         settleContests(arrival, &directives)
-        sweepCallers(now: now)
     }
 
     /// Does what `nextDeadline` was set for: runs the failure detector's timer, and drops outdated learned replicas and topics.
-    public mutating func removeDue(now: Instant, wallTime: WallTime, directives: inout [Directive]) {
+    mutating func removeDue(now: Instant, wallTime: WallTime, directives: inout [Directive]) {
         removeDue(Arrival(now: now, wallTime: wallTime), &directives)
     }
 
@@ -112,11 +96,11 @@ extension NameServer {
         dropOutdatedLearned(arrival, &directives)
     }
 
-    /// `removeDue` must be called right after this instant; nil for never. Under Apache's rule everything waits for `scan`.
-    public var nextDeadline: Instant? {
+    /// `removeDue` must be called right after this instant; nil for never.
+    var nextDeadline: Instant? {
         guard detector.policy != .apache else { return nil }
         let timer = detector.nextTimer?.advanced(byNanoseconds: -1)
-        let learned = planted(.learnedForEver) ? nil : hearsay.nextExpiry?.due
+        let learned = planted(.learnedForEver) ? nil : learnedTable.nextExpiry?.due
         guard let timer, let learned else { return timer ?? learned }
         return min(timer, learned)
     }
@@ -189,6 +173,17 @@ extension NameServer {
 
     mutating func settleContests(closed: UInt64? = nil, _ arrival: Arrival, _ directives: inout [Directive]) {
         contested.settle(closed: closed, arrival, tables, &events, &directives)
+    }
+
+    /// The group is about to leave the tables, and with it the topics that only it has.
+    mutating func recordRemovals(of group: GroupID, at wallTime: WallTime) {
+        let removal = TopicRemovals.Removal(cause: .brokerLeft, broker: tables.groupNames.text(of: group), at: wallTime)
+        var room = TopicRemovals.limit
+        for topic in tables.groups[group.index].topics where room > 0 && tables.topics[topic.index].entries.count == 1 {
+            guard tables.topics[topic.index].entries[0].group == group else { continue }
+            removals.record(tables.topicNames.text(of: topic), removal)
+            room -= 1
+        }
     }
 }
 

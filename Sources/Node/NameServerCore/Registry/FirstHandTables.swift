@@ -4,19 +4,19 @@ import Remoting
 
 // What the gossip layer asks of the tables. Only what this node heard itself is visible here, and no residue.
 
-extension NameServer {
+extension BrokerRegistry {
     /// Every first-hand entry, by number.
-    public var firstHandTokens: [ReplicaToken] {
+    var firstHandTokens: [ReplicaToken] {
         tables.live.indices.compactMap { tables.live[$0].isInUse ? ReplicaToken(number: UInt32($0)) : nil }
     }
 
     /// The first-hand entry of a replica, whether or not another has taken its place in the group; nil for none.
-    public func token(of replica: ReplicaIdentity) -> ReplicaToken? {
+    func token(of replica: ReplicaIdentity) -> ReplicaToken? {
         tables.live(of: replica).flatMap { tables.live[$0.index].brokerID == replica.id ? $0 : nil }
     }
 
     /// When and how the replica was last heard; nil when it has no first-hand entry.
-    public func hearing(of replica: ReplicaToken) -> Hearing? {
+    func hearing(of replica: ReplicaToken) -> Hearing? {
         guard let live = tables.inUse(replica), let report = detector.report(.firstHand(live)) else { return nil }
         let entry = tables.live[live.index]
         var hearing = Hearing(
@@ -29,9 +29,7 @@ extension NameServer {
     }
 
     /// What the replica registered, without its topics; nil when it has no first-hand entry, and without tracking.
-    ///
-    /// Takes a walk over the topics only if the group was changed by others since the replica registered.
-    public func summary(of replica: ReplicaToken) -> RegistrationSummary? {
+    func summary(of replica: ReplicaToken) -> RegistrationSummary? {
         guard let live = tables.inUse(replica), let image = firstHand?.images[live.index] else { return nil }
         let entry = tables.live[live.index]
         return RegistrationSummary(
@@ -45,16 +43,14 @@ extension NameServer {
     }
 
     /// At least the bytes that `encodeImages` writes for this replica alone; runs of several are not longer than the sum.
-    /// 0 when it has no first-hand entry.
-    public func imageSize(of replica: ReplicaToken) -> Int {
+    func imageSize(of replica: ReplicaToken) -> Int {
         guard let live = tables.inUse(replica), let image = firstHand?.images[live.index] else { return 0 }
         return image.encodedBytes
             + (image.mappings.isEmpty ? RegistrationImage.countBytes : ImageMapping.leastImageBytes)
     }
 
-    /// Appends the registration images of the replicas, in this order, as one run (`ImageCoding`). One without a
-    /// first-hand entry has an empty image.
-    public func encodeImages(of replicas: [ReplicaToken], into output: inout ByteWriter) {
+    /// Appends the registration images of the replicas, in this order, as one run (`ImageCoding`).
+    func encodeImages(of replicas: [ReplicaToken], into output: inout ByteWriter) {
         var encoder = ImageEncoder()
         for replica in replicas {
             guard let live = tables.inUse(replica), let image = firstHand?.images[live.index] else {
@@ -71,23 +67,19 @@ extension NameServer {
         encoder.finish(into: &output)
     }
 
-    /// Starts to keep registration images and to append `.firstHand` directives. Call it once, before the first request.
-    ///
-    /// - Parameter hash: the cluster's; makes the registration hashes.
-    public mutating func trackFirstHand(hash: KeyedHash) {
+    /// Starts to keep registration images and to append `.firstHand` directives.
+    mutating func trackFirstHand(hash: KeyedHash) {
         precondition(firstHand == nil && tables.liveCount == 0, "tracking starts with \(tables.liveCount) entries")
         let window = limits.brokerTimeout.wholeNanoseconds / 2 + Self.confirmationSlack.wholeNanoseconds
         firstHand = FirstHandTracking(hash: hash, window: window)
         tables.silence = SilenceOrder()
-        keyValues.keepDigest(hash)
     }
 
-    /// Computes all registration hashes and the digest of the key-values again, with another key. Walks over all topics.
-    public mutating func rehash(with hash: KeyedHash) {
+    /// Computes all registration hashes and the digest of the key-values again, with another key.
+    mutating func rehash(with hash: KeyedHash) {
         guard firstHand != nil else { return }
         firstHand?.rehash(with: hash, tables)
-        hearsay.rehash(with: hash)
-        keyValues.keepDigest(hash)
+        learnedTable.rehash(with: hash)
     }
 
     /// With half the default timeout this is how long a topic stays in an image after the last registration that named
@@ -99,10 +91,10 @@ extension NameServer {
     var imageHash: KeyedHash? { firstHand?.hash }
 
     /// After this `expireImageTopics` has something to do; nil for never.
-    public var nextImageDeadline: Instant? { firstHand?.nextDeadline }
+    var nextImageDeadline: Instant? { firstHand?.nextDeadline }
 
     /// Drops from images what nothing has confirmed for long enough.
-    public mutating func expireImageTopics(now: Instant, _ directives: inout [Directive]) {
+    mutating func expireImageTopics(now: Instant, _ directives: inout [Directive]) {
         firstHand?.expireImageTopics(now: now, &tables, &directives)
     }
 
@@ -118,19 +110,7 @@ extension NameServer {
         firstHand?.settleAdministration(of: group, &tables, &directives)
     }
 
-    /// A digest of all key-values, the same on two nodes exactly when they have the same ones (but for 1 in 2^64). A
-    /// namespace without keys does not count. Walks over all of them, unless the hash is that of `trackFirstHand`.
-    public func keyValueDigest(hash: KeyedHash) -> UInt64 {
-        if let kept = keyValues.digest, kept.hash == hash { return kept.value }
-        return keyValues.computedDigest(hash)
-    }
-
-    /// A digest of what administrators changed in the topics of the groups: which (group, topic) differs from the image of
-    /// the replica that registers the group's topics, and how. 0 without such changes, and without tracking.
-    ///
-    /// The write bit that a group without its master loses by itself does not count, nor does residue. Walks over the
-    /// topics of the groups that were changed so, usually none.
-    public func administrationDigest(hash: KeyedHash) -> UInt64 {
+    func administrationDigest(hash: KeyedHash) -> UInt64 {
         firstHand?.administrationDigest(hash: hash, tables) ?? 0
     }
 }

@@ -3,7 +3,7 @@
 
 import FailureDetector
 
-extension NameServer {
+extension BrokerRegistry {
     /// Whether no broker is excluded, as is usual.
     @inline(__always) var excludesNobody: Bool { detector.excludedCount == 0 }
 
@@ -26,7 +26,8 @@ extension NameServer {
         if excludesNobody { return false }
         let firstHand = group.firstHand.map { tables.groups[$0.index].slots } ?? []
         let learned =
-            group.learned.map { hearsay.groups[$0.index].slots.filter { !hearsay[$0.replica].isGivingWay } } ?? []
+            group.learned.map { learnedTable.groups[$0.index].slots.filter { !learnedTable[$0.replica].isGivingWay } }
+            ?? []
         return firstHand.count + learned.count > 0 && firstHand.allSatisfy { isExcluded($0, in: group) }
             && learned.allSatisfy { isExcluded($0.replica, in: group) }
     }

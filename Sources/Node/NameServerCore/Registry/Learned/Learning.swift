@@ -9,20 +9,11 @@ import Basics
 import FailureDetector
 import Remoting
 
-extension NameServer {
+extension BrokerRegistry {
     // MARK: From the gossip layer
 
     /// Serves replicas that a peer hears and this node does not, each until its evidence runs out (gossip.md 2.8).
-    ///
-    /// First-hand always wins, and a learned replica never stands in the place of one. Among learned ones the higher
-    /// stateVersion wins, then the one that may be served longer, then the one that was there. The same identity again
-    /// replaces what was learned of it. `trackFirstHand` must have been called: it gives the key of the images' hashes.
-    ///
-    /// - Parameters:
-    ///   - images: one `ImageCoding` run for all of them, in order; a damaged one spoils it for all.
-    ///   - directives: gains the events, and `learnedDropped` for each learned replica that lost its place.
-    /// - Returns: what became of each.
-    public mutating func learn(
+    mutating func learn(
         _ replicas: [LearnedReplica], images bytes: [UInt8], now: Instant, wallTime: WallTime,
         directives: inout [Directive]
     ) -> [LearnOutcome] {
@@ -46,7 +37,7 @@ extension NameServer {
         if !isImage(image, of: summary) { return .imageMismatch }
         if exceedsTopicLimits(image) { return .limit }
         let known = removeRivals(of: identity, arrival, &directives)
-        let id = hearsay.add(replica, image)
+        let id = learnedTable.add(replica, image)
         if let known { keep(known.edits, on: id) }
         watch(.learned(id), at: identity.address, arrival, &directives)
         if known?.learnedHash != summary.registrationHash {
@@ -57,36 +48,30 @@ extension NameServer {
         return .learned
     }
 
-    /// New evidence, or new doubt, about a replica that was learned: sets until when it may be served, earlier or later
-    /// than before. Nothing happens to one that is not learned.
-    public mutating func extendLearned(_ replica: ReplicaIdentity, usableUntil: Instant, isProvisional: Bool) {
-        guard let id = hearsay.entry(of: replica) else { return }
-        hearsay.update(id, usableUntil: usableUntil, isProvisional: isProvisional)
+    mutating func extendLearned(_ replica: ReplicaIdentity, usableUntil: Instant, isProvisional: Bool) {
+        guard let id = learnedTable.entry(of: replica) else { return }
+        learnedTable.update(id, usableUntil: usableUntil, isProvisional: isProvisional)
     }
 
-    /// Serves the learned replica no longer. Nothing happens to one that is not learned.
-    ///
-    /// - Parameter cause: for people, as in "no longer served as learned from ns-2: <cause>".
-    public mutating func forgetLearned(
+    /// Serves the learned replica no longer.
+    mutating func forgetLearned(
         _ replica: ReplicaIdentity, cause: String, now: Instant, wallTime: WallTime, directives: inout [Directive]
     ) {
-        guard let id = hearsay.entry(of: replica) else { return }
+        guard let id = learnedTable.entry(of: replica) else { return }
         dropLearned(id, cause, Arrival(now: now, wallTime: wallTime), &directives)
     }
 
     /// Serves no learned replica any more; one event tells of all of them.
-    ///
-    /// - Parameter cause: for people, as in "3 learned brokers no longer served: <cause>".
-    public mutating func forgetAllLearned(
+    mutating func forgetAllLearned(
         cause: String, now: Instant, wallTime: WallTime, directives: inout [Directive]
     ) {
-        guard !hearsay.isEmpty else { return }
-        let count = hearsay.count
-        for number in hearsay.entries.indices {
+        guard !learnedTable.isEmpty else { return }
+        let count = learnedTable.count
+        for number in learnedTable.entries.indices {
             let id = BrokerID.learned(LearnedID(number: UInt32(number)))
             detect(.removed(id), now: now, wallTime: wallTime, directives: &directives)
         }
-        hearsay = LearnedTable()
+        learnedTable = LearnedTable()
         guard count > 0 else { return }
         events.note(
             .learnedDropped, nil, "\(count) learned brokers no longer served: \(cause)",
@@ -94,29 +79,29 @@ extension NameServer {
     }
 
     /// All learned replicas, in an order that only the history of this node decides.
-    public var learned: [LearnedReplica] {
-        hearsay.entries.compactMap { entry in entry.flatMap { $0.isGivingWay ? nil : $0.replica } }
+    var learned: [LearnedReplica] {
+        learnedTable.entries.compactMap { entry in entry.flatMap { $0.isGivingWay ? nil : $0.replica } }
     }
 
     /// What was learned of the replica; nil when it is not learned.
-    public func learned(_ replica: ReplicaIdentity) -> LearnedReplica? {
-        hearsay.entry(of: replica).map { hearsay[$0].replica }
+    func learned(_ replica: ReplicaIdentity) -> LearnedReplica? {
+        learnedTable.entry(of: replica).map { learnedTable[$0].replica }
     }
 
     /// How many replicas are served though this node does not hear them.
-    public var learnedCount: Int { hearsay.count }
+    var learnedCount: Int { learnedTable.count }
 
     /// 217 for a broker group that this node knows by hearsay only: the topic shows, and is handed on, as its others do.
     mutating func putLearnedTopic(_ name: UnsafeRawBufferPointer, _ queue: QueueData) {
-        guard !hearsay.isEmpty, let hash = imageHash, ImageLimits.nameBytes.contains(name.count),
-            tables.topicNames.count + hearsay.topicNames.count < limits.topics,
+        guard !learnedTable.isEmpty, let hash = imageHash, ImageLimits.nameBytes.contains(name.count),
+            tables.topicNames.count + learnedTable.topicNames.count < limits.topics,
             let group = queue.brokerName.withBytes({ shownGroup(named: $0) }), group.firstHand == nil,
             let replica = contributor(to: group)
         else { return }
         let topic = ImageTopic(
             readQueues: queue.readQueueNums, writeQueues: queue.writeQueueNums, permission: queue.perm,
             systemFlag: queue.topicSysFlag)
-        hearsay.put(topic, named: name, on: replica, hash: hash)
+        learnedTable.put(topic, named: name, on: replica, hash: hash)
         _ = tables.tick()
     }
 
@@ -127,8 +112,8 @@ extension NameServer {
         let identity = replica.summary.identity
         if replica.usableUntil < now { return .outdated }
         if let claim = firstHandClaim(on: identity), !planted(.learnedBesideFirstHand) { return claim }
-        let rivals = hearsay.entries(excludedBy: identity)
-        for rival in rivals where !outranks(replica, hearsay[rival].replica) { return .slotTaken }
+        let rivals = learnedTable.entries(excludedBy: identity)
+        for rival in rivals where !outranks(replica, learnedTable[rival].replica) { return .slotTaken }
         return exceedsNameLimits(replica.summary, replacing: rivals.count) ? .limit : nil
     }
 
@@ -158,9 +143,9 @@ extension NameServer {
         for text in [
             identity.cluster, identity.name, identity.address, summary.haAddress ?? "", summary.zone ?? "",
         ] where text.utf8.count > limits.nameBytes { return true }
-        if tables.liveCount + hearsay.count - replacing >= limits.brokers { return true }
-        if hearsay.clusters[identity.cluster] != nil || isFirstHandCluster(identity.cluster) { return false }
-        let others = hearsay.clusters.keys.reduce(0) { $0 + (isFirstHandCluster($1) ? 0 : 1) }
+        if tables.liveCount + learnedTable.count - replacing >= limits.brokers { return true }
+        if learnedTable.clusters[identity.cluster] != nil || isFirstHandCluster(identity.cluster) { return false }
+        let others = learnedTable.clusters.keys.reduce(0) { $0 + (isFirstHandCluster($1) ? 0 : 1) }
         return tables.clusterCount + others >= limits.clusters
     }
 
@@ -171,10 +156,10 @@ extension NameServer {
         var isTooLong = false
         image.forEach { name, _ in isTooLong = isTooLong || name.count > limits.topicNameBytes }
         if isTooLong { return true }
-        let held = tables.topicNames.count + hearsay.topicNames.count
+        let held = tables.topicNames.count + learnedTable.topicNames.count
         if held + image.count <= limits.topics { return false }
         var unknown = 0
-        image.forEach { name, _ in if hearsay.topicNames.lookup(name) == nil { unknown += 1 } }
+        image.forEach { name, _ in if learnedTable.topicNames.lookup(name) == nil { unknown += 1 } }
         return unknown > 0 && held + unknown > limits.topics
     }
 
@@ -183,11 +168,11 @@ extension NameServer {
         of newcomer: ReplicaIdentity, _ arrival: Arrival, _ directives: inout [Directive]
     ) -> LearnedEntry? {
         var known: LearnedEntry?
-        for rival in hearsay.entries(excludedBy: newcomer) {
-            if hearsay[rival].identity == newcomer {
+        for rival in learnedTable.entries(excludedBy: newcomer) {
+            if learnedTable[rival].identity == newcomer {
                 detect(.removed(.learned(rival)), arrival, &directives)
-                known = hearsay[rival]
-                hearsay.remove(rival)
+                known = learnedTable[rival]
+                learnedTable.remove(rival)
             } else {
                 dropLearned(rival, .outranked, arrival, &directives)
             }
@@ -201,13 +186,15 @@ extension NameServer {
     mutating func forgetUnregistered(
         _ replica: ReplicaIdentity, _ arrival: Arrival, _ directives: inout [Directive]
     ) {
-        guard !hearsay.isEmpty, let id = hearsay.entry(name: replica.name, address: replica.address) else { return }
+        guard !learnedTable.isEmpty, let id = learnedTable.entry(name: replica.name, address: replica.address) else {
+            return
+        }
         dropLearned(id, .unregistered, arrival, &directives)
     }
 
     /// Drops every learned replica whose evidence has run out.
     mutating func dropOutdatedLearned(_ arrival: Arrival, _ directives: inout [Directive]) {
-        while let (due, id) = hearsay.nextExpiry, due < arrival.now, !planted(.learnedForEver) {
+        while let (due, id) = learnedTable.nextExpiry, due < arrival.now, !planted(.learnedForEver) {
             dropLearned(id, .evidenceRanOut, arrival, &directives)
         }
     }
@@ -216,8 +203,8 @@ extension NameServer {
         _ id: LearnedID, _ drop: LearnedDrop, _ arrival: Arrival, _ directives: inout [Directive]
     ) {
         // That one was told of when it began to.
-        if hearsay[id].isGivingWay { return endGivingWay(id) }
-        let identity = hearsay[id].identity
+        if learnedTable[id].isGivingWay { return endGivingWay(id) }
+        let identity = learnedTable[id].identity
         dropLearned(id, drop.rawValue, arrival, &directives)
         directives.append(.learnedDropped(identity, drop))
     }
@@ -227,7 +214,7 @@ extension NameServer {
     ) {
         detect(.removed(.learned(id)), arrival, &directives)
         recordRemovals(ofLearned: id, at: arrival.wallTime)
-        noteDrop(of: hearsay.remove(id), cause, arrival, &directives)
+        noteDrop(of: learnedTable.remove(id), cause, arrival, &directives)
     }
 
     mutating func noteDrop(
@@ -238,33 +225,13 @@ extension NameServer {
             .learnedDropped, identity,
             "\(identity.label), learned from \(replica.origin), is no longer served: \(cause)", arrival, &directives)
     }
-}
 
-// MARK: Status
-
-extension NameServer {
-    /// Adds the member `learned` of the node's status (29001), by cluster, broker name and id; nothing when there is none.
-    func encodeLearnedReplicas(named name: String?, now: Instant, to json: inout JSONWriter) {
-        guard hearsay.count > 0 else { return }
-        let chosen = learned.filter { name == nil || $0.summary.identity.name == name }
-        let sorted = chosen.sorted { left, right in
-            let (first, second) = (left.summary.identity, right.summary.identity)
-            if first.cluster != second.cluster { return first.cluster.precedes(second.cluster) }
-            if first.name != second.name { return first.name.precedes(second.name) }
-            return first.id < second.id
-        }
-        json.member("learned", sorted) { json, replica in
-            json.object { json in
-                json.member("cluster", replica.summary.identity.cluster)
-                json.member("name", replica.summary.identity.name)
-                json.member("id", replica.summary.identity.id)
-                json.member("address", replica.summary.identity.address)
-                json.member("origin", replica.origin)
-                json.member("originSource", replica.originSource)
-                json.member("provisional", replica.isProvisional)
-                json.member("remainingMillis", max(0, replica.usableUntil.milliseconds(since: now)))
-                json.member("topics", replica.summary.topicCount)
-            }
+    /// The learned replica is about to leave, and with it the topics that only it has.
+    mutating func recordRemovals(ofLearned id: LearnedID, at wallTime: WallTime) {
+        let removal = TopicRemovals.Removal(cause: .brokerLeft, broker: learnedTable[id].identity.name, at: wallTime)
+        for place in learnedTable[id].places.prefix(TopicRemovals.limit)
+        where learnedTable.topics[place.topic.index].count == 1 {
+            removals.record(learnedTable.topicNames.text(of: place.topic), removal)
         }
     }
 }

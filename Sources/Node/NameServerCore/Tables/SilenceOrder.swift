@@ -110,16 +110,3 @@ extension LiveEntry {
     @inline(__always)
     var tolerance: Int64 { Silence.unusual(interval: interval, timeout: timeout) }
 }
-
-extension NameServer {
-    /// The first-hand entries that have been silent for `Silence.unusual` or longer, in no particular order. Costs what is late; empty
-    /// without tracking.
-    public func lateReplicas(at now: Instant) -> [ReplicaToken] {
-        guard let silence = tables.silence else { return [] }
-        let candidates = silence.candidates(at: now) { tables.live[$0.index].lastHeard }
-        return candidates.compactMap { id in
-            let entry = tables.live[id.index]
-            return entry.lastHeard.advanced(byNanoseconds: entry.tolerance) <= now ? id : nil
-        }
-    }
-}

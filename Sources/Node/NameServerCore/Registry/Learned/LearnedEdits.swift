@@ -30,23 +30,23 @@ struct LearnedEdits {
     var permission: Permission?
 }
 
-extension NameServer {
+extension BrokerRegistry {
     /// Deletes a topic from all learned replicas, or from those of one cluster.
     mutating func deleteLearnedTopic(
         _ name: UnsafeRawBufferPointer, in cluster: UnsafeRawBufferPointer?, _ arrival: Arrival,
         _ directives: inout [Directive]
     ) {
-        guard !hearsay.isEmpty, let hash = imageHash, let window = firstHand?.window,
-            let topic = hearsay.topic(named: name)
+        guard !learnedTable.isEmpty, let hash = imageHash, let window = firstHand?.window,
+            let topic = learnedTable.topic(named: name)
         else { return }
         let text = String(decoding: name, as: UTF8.self)
         var groups: Set<LearnedGroupID> = []
-        for id in hearsay.topics[topic.index].map(\.replica)
-        where cluster?.elementsEqual(hearsay[id].identity.cluster.utf8) ?? true {
-            var edits = hearsay[id].edits
+        for id in learnedTable.topics[topic.index].map(\.replica)
+        where cluster?.elementsEqual(learnedTable[id].identity.cluster.utf8) ?? true {
+            var edits = learnedTable[id].edits
             edits.deleted[text] = arrival.now.advanced(byNanoseconds: window)
-            hearsay.setEdits(edits, of: id)
-            if hearsay.removeTopic(named: name, from: id, hash: hash) { groups.insert(hearsay.group(of: id)) }
+            learnedTable.setEdits(edits, of: id)
+            if learnedTable.removeTopic(named: name, from: id, hash: hash) { groups.insert(learnedTable.group(of: id)) }
         }
         guard !groups.isEmpty else { return }
         removals.record(text, .init(cause: .deleted, at: arrival.wallTime))
@@ -60,14 +60,14 @@ extension NameServer {
     mutating func setLearnedPermission(of group: LearnedGroupID, grants: Bool) -> Int {
         guard let hash = imageHash else { return 0 }
         var count = 0
-        for id in hearsay.groups[group.index].slots.map(\.replica) {
-            var edits = hearsay[id].edits
-            var permission = edits.permission ?? .init(version: hearsay[id].replica.summary.version)
+        for id in learnedTable.groups[group.index].slots.map(\.replica) {
+            var edits = learnedTable[id].edits
+            var permission = edits.permission ?? .init(version: learnedTable[id].replica.summary.version)
             permission.set(grants: grants)
             edits.permission = permission
-            hearsay.setEdits(edits, of: id)
-            hearsay.changePermissions(of: id, by: permission, hash: hash)
-            count = max(count, hearsay[id].places.count)
+            learnedTable.setEdits(edits, of: id)
+            learnedTable.changePermissions(of: id, by: permission, hash: hash)
+            count = max(count, learnedTable[id].places.count)
         }
         _ = tables.tick()
         return count
@@ -79,27 +79,29 @@ extension NameServer {
         var edits = LearnedEdits()
         // A deletion ends once the peer lacks the topic too, so that the topic can be created again.
         for (name, end) in earlier.deleted.sorted(by: { $0.key < $1.key })
-        where name.withBytes({ hearsay.removeTopic(named: $0, from: id, hash: hash) }) {
+        where name.withBytes({ learnedTable.removeTopic(named: $0, from: id, hash: hash) }) {
             edits.deleted[name] = end
         }
-        if let permission = earlier.permission, permission.version == hearsay[id].replica.summary.version {
+        if let permission = earlier.permission, permission.version == learnedTable[id].replica.summary.version {
             edits.permission = permission
-            hearsay.changePermissions(of: id, by: permission, hash: hash)
+            learnedTable.changePermissions(of: id, by: permission, hash: hash)
         }
-        hearsay.setEdits(edits, of: id)
+        learnedTable.setEdits(edits, of: id)
     }
 
     /// Ends deletions that peers have had time to follow. A topic that they still report is one that its broker still has, and
     /// it returns with the broker's registration, as it does for a first-hand broker.
     mutating func endLearnedDeletions(now: Instant, _ directives: inout [Directive]) {
-        for index in hearsay.entries.indices {
-            guard var edits = hearsay.entries[index]?.edits, edits.deleted.values.contains(where: { $0 < now }) else {
+        for index in learnedTable.entries.indices {
+            guard var edits = learnedTable.entries[index]?.edits, edits.deleted.values.contains(where: { $0 < now })
+            else {
                 continue
             }
             let id = LearnedID(number: UInt32(index))
             edits.deleted = edits.deleted.filter { $0.value >= now }
-            hearsay.setEdits(edits, of: id)
-            directives.append(.learnedChanged(hearsay[id].identity, hearsay[id].replica.summary.registrationHash))
+            learnedTable.setEdits(edits, of: id)
+            directives.append(
+                .learnedChanged(learnedTable[id].identity, learnedTable[id].replica.summary.registrationHash))
         }
     }
 }

@@ -14,6 +14,7 @@
 // Only reading happens here. While nothing is learned a `Shown…` value is just its first-hand half.
 
 import Basics
+import FailureDetector
 import Remoting
 
 /// A topic name as answers show it; each half is nil when that table does not know the name.
@@ -58,33 +59,34 @@ struct ShownQueue {
     var isWritable: Bool { permission & PermissionBits.write != 0 }
 }
 
-extension NameServer {
+extension BrokerRegistry {
     /// Whether answers show the first-hand tables as they are: nothing is learned and nobody is excluded.
-    var showsTables: Bool { hearsay.isEmpty && excludesNobody }
+    var showsTables: Bool { learnedTable.isEmpty && excludesNobody }
 
     // MARK: Groups
 
     /// The group of that name; nil when neither table has one to show.
     func shownGroup(named name: UnsafeRawBufferPointer) -> ShownGroup? {
         let group = ShownGroup(
-            firstHand: tables.group(named: name), learned: hearsay.isEmpty ? nil : hearsay.group(named: name))
+            firstHand: tables.group(named: name), learned: learnedTable.isEmpty ? nil : learnedTable.group(named: name))
         return (group.firstHand == nil && group.learned == nil) || isExcluded(group) ? nil : group
     }
 
     func shownGroup(_ id: GroupID) -> ShownGroup {
         ShownGroup(
-            firstHand: id, learned: hearsay.isEmpty ? nil : hearsay.group(named: tables.groupNames.bytes(of: id)))
+            firstHand: id,
+            learned: learnedTable.isEmpty ? nil : learnedTable.group(named: tables.groupNames.bytes(of: id)))
     }
 
     func shownGroup(_ id: LearnedGroupID) -> ShownGroup {
-        ShownGroup(firstHand: tables.group(named: hearsay.groupNames.bytes(of: id)), learned: id)
+        ShownGroup(firstHand: tables.group(named: learnedTable.groupNames.bytes(of: id)), learned: id)
     }
 
     /// The broker name; valid until the tables change.
     @inline(__always) func name(of group: ShownGroup) -> UnsafeRawBufferPointer {
         if let id = group.firstHand { return tables.groupNames.bytes(of: id) }
         guard let id = group.learned else { preconditionFailure("a group of neither table") }
-        return hearsay.groupNames.bytes(of: id)
+        return learnedTable.groupNames.bytes(of: id)
     }
 
     func precedes(_ first: ShownGroup, _ second: ShownGroup) -> Bool { name(of: first).precedes(name(of: second)) }
@@ -93,7 +95,9 @@ extension NameServer {
         if let id = group.firstHand, let slot = tables.groups[id.index].slot(0), !isExcluded(slot, in: group) {
             return true
         }
-        return group.learned.flatMap { hearsay.groups[$0.index].slot(0) }.map { !isExcluded($0.replica, in: group) }
+        return group.learned.flatMap { learnedTable.groups[$0.index].slot(0) }.map {
+            !isExcluded($0.replica, in: group)
+        }
             ?? false
     }
 
@@ -109,10 +113,10 @@ extension NameServer {
 
     /// The learned replica that speaks for a group which is learned only.
     func leader(of group: ShownGroup) -> LearnedReplica {
-        guard let id = group.learned, let slot = hearsay.groups[id.index].slots.first else {
+        guard let id = group.learned, let slot = learnedTable.groups[id.index].slots.first else {
             preconditionFailure("group \(group) has no learned replica")
         }
-        return hearsay[slot.replica].replica
+        return learnedTable[slot.replica].replica
     }
 
     /// Every replica of the group by id, from both tables.
@@ -124,9 +128,9 @@ extension NameServer {
             }
         }
         if let id = group.learned {
-            for slot in hearsay.groups[id.index].slots
-            where !hearsay[slot.replica].isGivingWay && !isExcluded(slot.replica, in: group) {
-                slots.append((slot.brokerID, hearsay[slot.replica].identity.address))
+            for slot in learnedTable.groups[id.index].slots
+            where !learnedTable[slot.replica].isGivingWay && !isExcluded(slot.replica, in: group) {
+                slots.append((slot.brokerID, learnedTable[slot.replica].identity.address))
             }
         }
         slots.sort { $0.brokerID < $1.brokerID }
@@ -145,8 +149,8 @@ extension NameServer {
     /// The learned replica whose topics are the group's, if it has one.
     func contributor(to group: ShownGroup) -> LearnedID? {
         guard let id = group.learned else { return nil }
-        if let master = hearsay.groups[id.index].slot(0) { return master.replica }
-        guard let slot = hearsay.groups[id.index].slots.first, slot.mayAct else { return nil }
+        if let master = learnedTable.groups[id.index].slot(0) { return master.replica }
+        guard let slot = learnedTable.groups[id.index].slots.first, slot.mayAct else { return nil }
         if let firstHand = group.firstHand, let smallest = tables.groups[firstHand.index].smallestID,
             smallest < slot.brokerID
         {
@@ -159,7 +163,7 @@ extension NameServer {
     private func isMasterLearned(_ group: ShownGroup) -> Bool {
         guard let firstHand = group.firstHand, let learned = group.learned else { return false }
         return tables.groups[firstHand.index].actsAsMaster && tables.groups[firstHand.index].slot(0) == nil
-            && hearsay.groups[learned.index].slot(0) != nil
+            && learnedTable.groups[learned.index].slot(0) != nil
     }
 
     private func firstHandEntry(of group: ShownGroup, in topic: ShownTopic) -> QueueEntry? {
@@ -169,7 +173,7 @@ extension NameServer {
 
     /// Calls `body` with each group's queues of the topic, in no particular order; also with those of excluded groups.
     func forEachQueue(of topic: ShownTopic, _ body: (ShownQueue) -> Void) {
-        if hearsay.isEmpty {
+        if learnedTable.isEmpty {
             guard let id = topic.firstHand, id.index < tables.topics.count else { return }
             for entry in tables.topics[id.index].entries {
                 body(ShownQueue(group: ShownGroup(firstHand: entry.group), tables.whole(entry)))
@@ -178,8 +182,8 @@ extension NameServer {
         }
         var replaced: Set<GroupID> = []
         if let learned = topic.learned {
-            for queue in hearsay.topics[learned.index] {
-                let group = shownGroup(hearsay.group(of: queue.replica))
+            for queue in learnedTable.topics[learned.index] {
+                let group = shownGroup(learnedTable.group(of: queue.replica))
                 guard contributor(to: group) == queue.replica else { continue }
                 if let id = group.firstHand, firstHandEntry(of: group, in: topic) != nil {
                     guard isMasterLearned(group) else { continue }
@@ -235,16 +239,17 @@ extension NameServer {
     @inline(__always) func name(of topic: ShownTopic) -> UnsafeRawBufferPointer {
         if let id = topic.firstHand { return tables.topicNames.bytes(of: id) }
         guard let id = topic.learned else { preconditionFailure("a topic of neither table") }
-        return hearsay.topicNames.bytes(of: id)
+        return learnedTable.topicNames.bytes(of: id)
     }
 
     func shownTopic(_ id: TopicID) -> ShownTopic {
         ShownTopic(
-            firstHand: id, learned: hearsay.isEmpty ? nil : hearsay.topic(named: tables.topicNames.bytes(of: id)))
+            firstHand: id,
+            learned: learnedTable.isEmpty ? nil : learnedTable.topic(named: tables.topicNames.bytes(of: id)))
     }
 
     func shownTopic(_ id: LearnedTopicID) -> ShownTopic {
-        ShownTopic(firstHand: tables.topicNames.lookup(hearsay.topicNames.bytes(of: id)), learned: id)
+        ShownTopic(firstHand: tables.topicNames.lookup(learnedTable.topicNames.bytes(of: id)), learned: id)
     }
 
     /// Whether the topic has at least one broker.
@@ -258,8 +263,8 @@ extension NameServer {
     /// All topics that have a broker, in byte order.
     mutating func sortedShownTopics() -> ContiguousArray<ShownTopic> {
         let firstHand = tables.sortedTopics()
-        if hearsay.isEmpty { return ContiguousArray(firstHand.lazy.map { ShownTopic(firstHand: $0) }) }
-        let learned = hearsay.sortedTopics()
+        if learnedTable.isEmpty { return ContiguousArray(firstHand.lazy.map { ShownTopic(firstHand: $0) }) }
+        let learned = learnedTable.sortedTopics()
         var shown: ContiguousArray<ShownTopic> = []
         shown.reserveCapacity(firstHand.count + learned.count)
         var next = 0
@@ -267,7 +272,7 @@ extension NameServer {
             let name = tables.topicNames.bytes(of: id)
             var topic = ShownTopic(firstHand: id)
             while next < learned.count {
-                let other = hearsay.topicNames.bytes(of: learned[next])
+                let other = learnedTable.topicNames.bytes(of: learned[next])
                 if other.isSame(as: name) { topic.learned = learned[next] } else if name.precedes(other) { break }
                 if topic.learned == nil { appendIfShown(shownTopic(learned[next]), to: &shown) }
                 next += 1
@@ -293,7 +298,7 @@ extension NameServer {
         }
         for group in groups {
             guard let replica = contributor(to: group) else { continue }
-            for place in hearsay[replica].places where seenLearned.insert(place.topic).inserted {
+            for place in learnedTable[replica].places where seenLearned.insert(place.topic).inserted {
                 let topic = shownTopic(place.topic)
                 if let id = topic.firstHand, seen.contains(id) { continue }
                 found.append(topic)
@@ -311,7 +316,7 @@ extension NameServer {
         for index in tables.groups.indices where tables.groups[index].exists {
             groups.append(shownGroup(GroupID(number: UInt32(index))))
         }
-        for index in hearsay.groups.indices where !hearsay.groups[index].slots.isEmpty {
+        for index in learnedTable.groups.indices where !learnedTable.groups[index].slots.isEmpty {
             let group = shownGroup(LearnedGroupID(number: UInt32(index)))
             if group.firstHand == nil { groups.append(group) }
         }
@@ -330,7 +335,7 @@ extension NameServer {
             let shown = Set(listed.map { tables.groupNames.text(of: $0) })
             if !shown.isEmpty { names[tables.clusterNames.text(of: ClusterID(number: UInt32(index)))] = shown }
         }
-        for entry in hearsay.entries {
+        for entry in learnedTable.entries {
             guard let entry, !entry.isGivingWay, !isExcluded(shownGroup(entry.group)) else { continue }
             let identity = entry.identity
             names[identity.cluster, default: []].insert(identity.name)
@@ -353,12 +358,64 @@ extension NameServer {
             }
         }
         let cluster = String(decoding: name, as: UTF8.self)
-        guard hearsay.clusters[cluster] != nil else { return groups }
-        for entry in hearsay.entries {
+        guard learnedTable.clusters[cluster] != nil else { return groups }
+        for entry in learnedTable.entries {
             guard let entry, !entry.isGivingWay, entry.identity.cluster == cluster, known.insert(entry.group).inserted
             else { continue }
             if !isExcluded(shownGroup(entry.group)) { groups.append(shownGroup(entry.group)) }
         }
         return groups
     }
+
+    /// The topic of this name, if it has a broker.
+    func routedTopic(named name: UnsafeRawBufferPointer) -> ShownTopic? {
+        let topic = ShownTopic(
+            firstHand: tables.topicNames.lookup(name),
+            learned: learnedTable.isEmpty ? nil : learnedTable.topic(named: name))
+        return isShown(topic) ? topic : nil
+    }
+
+    /// What static topics map to, by broker name, unless their broker is excluded; nil for none.
+    func shownMappings(
+        of topic: ShownTopic, showsExcluded: Bool
+    ) -> [(brokerName: String, info: TopicQueueMappingInfo)]? {
+        var shown: [(brokerName: String, info: TopicQueueMappingInfo)] = []
+        for mapping in topic.firstHand.flatMap({ tables.mappings[$0] }) ?? []
+        where excludesNobody || showsExcluded || !isExcluded(shownGroup(mapping.owner)) {
+            shown.append((mapping.brokerName, mapping.info))
+        }
+        guard let learned = topic.learned else { return shown.isEmpty ? nil : shown }
+        for queue in learnedTable.topics[learned.index] {
+            guard let info = learnedTable.entries[queue.replica.index]?.mappings[learned]?.info, let name = info.bname
+            else {
+                continue
+            }
+            let group = shownGroup(learnedTable.group(of: queue.replica))
+            guard contributor(to: group) == queue.replica, showsExcluded || !isExcluded(group),
+                !shown.contains(where: { $0.brokerName == name })
+            else { continue }
+            shown.append((name, info))
+        }
+        return shown.isEmpty ? nil : shown.sorted { $0.brokerName.precedes($1.brokerName) }
+    }
+
+    /// Whether the group's smallest slave is shown as its master (2.6 step 5): the master is gone, the slave may act for
+    /// it, and the topic cannot be written to, so nobody would send to the slave.
+    func hasActingMaster(_ queue: ShownQueue, _ topic: ShownTopic) -> Bool {
+        properties.supportActingMaster && !queue.isWritable && actsAsMaster(queue.group) && !hasMaster(queue.group)
+            && !name(of: topic).starts(with: "rmq_sys_SYNC_BROKER_MEMBER_".utf8)
+    }
+
+    /// Whether the failure detector has drained the group's master.
+    func isAutoDrained(_ group: ShownGroup) -> Bool {
+        if let id = group.firstHand, let slot = tables.groups[id.index].slot(0) {
+            return tables.live(cluster: slot.cluster, address: slot.address, group: id)
+                .map { detector.isDrained(.firstHand($0)) } ?? false
+        }
+        return group.learned.flatMap { learnedTable.groups[$0.index].slot(0) }
+            .map { detector.isDrained(.learned($0.replica)) } ?? false
+    }
+
+    /// The broker name as text.
+    func text(of group: ShownGroup) -> String { String(decoding: name(of: group), as: UTF8.self) }
 }

@@ -3,9 +3,9 @@
 import Basics
 import FailureDetector
 
-extension NameServer {
+extension BrokerRegistry {
     /// Hands an event to the failure detector, and applies what it decides.
-    public mutating func detect(
+    mutating func detect(
         _ event: DetectorEvent, now: Instant, wallTime: WallTime, directives: inout [Directive]
     ) {
         if planted(.holdRefreshes), case .broker(let id, .peer(.heartbeat(let instant?))) = event {
@@ -21,12 +21,11 @@ extension NameServer {
         for effect in effects { apply(effect, arrival, &directives) }
     }
 
-    /// A connection has closed. Brokers whose last registration came over it are in doubt (protocol.md 4.6).
-    public mutating func connectionClosed(
+    /// A connection has closed.
+    mutating func connectionClosed(
         _ connection: UInt64, now: Instant, wallTime: WallTime, directives: inout [Directive]
     ) {
         let arrival = Arrival(connection: connection, now: now, wallTime: wallTime, opaque: 0, isOneway: true)
-        tearUpTickets(of: connection)
         tables.forgetAsOther(connection)
         for id in tables.live(on: connection) {
             tables.unbind(id)
@@ -36,7 +35,7 @@ extension NameServer {
     }
 
     /// A response has come over a connection on which `Directive.probe` was sent.
-    public mutating func probeAnswered(
+    mutating func probeAnswered(
         on connection: UInt64, now: Instant, wallTime: WallTime, directives: inout [Directive]
     ) {
         for id in tables.live(on: connection) {
@@ -46,13 +45,13 @@ extension NameServer {
     }
 
     /// Whether a broker's last registration, or an earlier one, came over the connection.
-    public func hasBroker(on connection: UInt64) -> Bool {
+    func hasBroker(on connection: UInt64) -> Bool {
         tables.bindings[connection] != nil || tables.others[connection] != nil
     }
 
     /// The detector's name for a replica that is first-hand or learned.
-    public func brokerID(of replica: ReplicaIdentity) -> BrokerID? {
-        token(of: replica).map { .firstHand($0) } ?? hearsay.entry(of: replica).map { .learned($0) }
+    func brokerID(of replica: ReplicaIdentity) -> BrokerID? {
+        token(of: replica).map { .firstHand($0) } ?? learnedTable.entry(of: replica).map { .learned($0) }
     }
 
     /// Tells the detector of a broker that has entered one of the tables.
@@ -114,11 +113,11 @@ extension NameServer {
     }
 
     private func identity(of id: BrokerID) -> ReplicaIdentity {
-        id.isLearned ? hearsay[id.entry].identity : tables.identity(of: id.entry)
+        id.isLearned ? learnedTable[id.entry].identity : tables.identity(of: id.entry)
     }
 
     /// Why a broker is suspect or unreachable, in words.
-    public func silence(of id: BrokerID, _ now: Instant) -> String {
+    func silence(of id: BrokerID, _ now: Instant) -> String {
         guard let report = detector.report(id), report.lastSign != .never else { return "it does not answer" }
         let text = "no node has had an answer from it for \(now.milliseconds(since: report.lastSign) / 1_000) s"
         return report.silence == .processHung ? text + ", although its host accepts connections" : text

@@ -10,21 +10,21 @@ import Basics
 import FailureDetector
 import Remoting
 
-extension NameServer {
+extension BrokerRegistry {
     /// A registration was accepted: what was learned of the same replica gives way, what stands in its place goes.
     mutating func giveWay(
         to replica: ReplicaIdentity, _ arrival: Arrival, _ directives: inout [Directive]
     ) {
-        guard !hearsay.isEmpty else { return }
-        for id in hearsay.entries(excludedBy: replica) {
-            let learned = hearsay[id]
+        guard !learnedTable.isEmpty else { return }
+        for id in learnedTable.entries(excludedBy: replica) {
+            let learned = learnedTable[id]
             guard learned.identity == replica, let window = firstHand?.window else {
                 dropLearned(id, .heardFirstHand, arrival, &directives)
                 continue
             }
             if learned.isGivingWay { continue }
             detect(.removed(.learned(id)), arrival, &directives)
-            hearsay.beginGivingWay(id, end: arrival.now.advanced(byNanoseconds: window))
+            learnedTable.beginGivingWay(id, end: arrival.now.advanced(byNanoseconds: window))
             noteDrop(of: learned.replica, LearnedDrop.heardFirstHand.rawValue, arrival, &directives)
             directives.append(.learnedDropped(replica, .heardFirstHand))
         }
@@ -32,11 +32,13 @@ extension NameServer {
 
     /// The topics of a registration are in the tables: looks whether anything learned of its replica is still to come.
     mutating func endGivingWay(_ step: RegistrationUnderWay) {
-        guard !hearsay.isEmpty, let id = hearsay.entryGivingWay(to: step.registration.request.identity) else { return }
+        guard !learnedTable.isEmpty, let id = learnedTable.entryGivingWay(to: step.registration.request.identity) else {
+            return
+        }
         let group = step.registration.names.group
         if step.registration.request.brokerID == 0 { inheritPermissions(of: id, by: step) }
-        let isComplete = hearsay[id].places.allSatisfy { place in
-            let topic = tables.topicNames.lookup(hearsay.topicNames.bytes(of: place.topic))
+        let isComplete = learnedTable[id].places.allSatisfy { place in
+            let topic = tables.topicNames.lookup(learnedTable.topicNames.bytes(of: place.topic))
             return topic.flatMap { tables.entry(of: group, in: $0) } != nil
         }
         if isComplete || !step.standing.contributesTopics { endGivingWay(id) }
@@ -48,11 +50,11 @@ extension NameServer {
         let (group, version) = (step.registration.names.group, step.body.dataVersion)
         let registered = RegistrationVersion(
             stateVersion: version.stateVersion, timestamp: version.timestamp, counter: version.counter)
-        guard hearsay[id].replica.summary.version == registered else { return }
+        guard learnedTable[id].replica.summary.version == registered else { return }
         var tick: UInt64?
-        for place in hearsay[id].places {
-            let queue = hearsay.topics[place.topic.index][Int(place.position)]
-            guard let topic = tables.topicNames.lookup(hearsay.topicNames.bytes(of: place.topic)),
+        for place in learnedTable[id].places {
+            let queue = learnedTable.topics[place.topic.index][Int(place.position)]
+            guard let topic = tables.topicNames.lookup(learnedTable.topicNames.bytes(of: place.topic)),
                 var entry = tables.entry(of: group, in: topic), entry.permission != queue.permission,
                 (entry.readQueues, entry.writeQueues) == (queue.topic.readQueues, queue.topic.writeQueues)
             else { continue }
@@ -68,11 +70,11 @@ extension NameServer {
 
     /// The replica is no longer heard either.
     mutating func endGivingWay(of replica: ReplicaIdentity) {
-        if let id = hearsay.entryGivingWay(to: replica) { endGivingWay(id) }
+        if let id = learnedTable.entryGivingWay(to: replica) { endGivingWay(id) }
     }
 
     mutating func endGivingWay(_ id: LearnedID) {
-        hearsay.remove(id)
+        learnedTable.remove(id)
         _ = tables.tick()
     }
 }

@@ -5,7 +5,7 @@ import Remoting
 // Steps 1 to 14 of protocol.md 2.5, for a registration that was accepted: `start`, its topics in one piece or several
 // (TopicSteps.swift), `complete`.
 
-extension NameServer {
+extension BrokerRegistry {
     /// Gives an accepted registration its place and its live entry; its topics are still to come.
     mutating func start(
         _ registration: IncomingRegistration, _ body: RegistrationBody, _ change: TableChange?,
@@ -116,5 +116,25 @@ extension NameServer {
         }
         if removed > 0 { tables.groups[group.index].revisedAt = tick }
         return removed
+    }
+
+    /// The registration has lost against the holder of its broker id, who has a newer stateVersion.
+    mutating func turnDown(
+        _ registration: IncomingRegistration, _ standing: RegistrationStanding, holder: String,
+        _ directives: inout [Directive]
+    ) {
+        let (request, arrival) = (registration.request, registration.arrival)
+        registration.yield(standing, &tables)
+        let cause = "\(holder) has the same broker id and a newer stateVersion"
+        contested.turnDown(request, arrival, limits)
+        settleContests(arrival, &directives)
+        if let live = standing.live {
+            remove(live, .conflict, cause, arrival, &directives)
+        } else if contested.isKnownRival(request.identity) {
+            events.countAgain(.conflict)
+        } else {
+            events.note(
+                .conflict, request.identity, "\(request.label) not registered: \(cause)", arrival, &directives)
+        }
     }
 }

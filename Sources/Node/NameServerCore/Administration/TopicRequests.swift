@@ -1,0 +1,61 @@
+// The requests that change topics and permissions: 205, 216, 217 and 327 (protocol.md 2.13, 2.15, 2.16).
+
+import Basics
+import Remoting
+
+extension NameServer {
+    mutating func deleteTopic(
+        _ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter,
+        _ directives: inout [Directive]
+    ) {
+        completeSteps(of: nil, &directives)
+        defer { output.answer(arrival) }
+        guard let name = header.field("topic") else { return }
+        let cluster = header.field("clusterName").flatMap { $0.isEmpty ? nil : $0 }
+        registry.deleteTopic(name, in: cluster, arrival, &directives)
+    }
+
+    mutating func registerTopic(
+        _ header: borrowing CommandHeader, _ body: UnsafeRawBufferPointer, _ arrival: Arrival,
+        _ output: inout ByteWriter, _ directives: inout [Directive]
+    ) throws(RequestError) {
+        completeSteps(of: nil, &directives)
+        let queues: [QueueData]
+        do throws(RemotingError) {
+            queues = body.isEmpty ? [] : try TopicRouteData.decode(body)?.queueDatas ?? []
+        } catch {
+            return fail("\(error)", arrival, &output)
+        }
+        guard let name = header.field("topic"), !queues.isEmpty else { return output.answer(arrival) }
+        try registry.registerTopic(name, queues, arrival, &directives)
+        output.answer(arrival)
+    }
+
+    mutating func changeWritePermission(
+        _ header: borrowing CommandHeader, grants: Bool, _ arrival: Arrival, _ output: inout ByteWriter,
+        _ directives: inout [Directive]
+    ) {
+        var count = 0
+        if let name = header.string("brokerName") {
+            completeSteps(of: name, &directives)
+            if let basis = permissionBasis(ofGroup: name) {
+                directives.append(.firstHand(.wrote(.writePermission(broker: name, grants: grants, basis: basis))))
+            }
+            count = registry.setWritePermission(of: name, grants: grants, "by request", arrival, &directives)
+        }
+        output.answer(arrival, fields: .one(grants ? "addTopicCount" : "wipeTopicCount", "\(count)"))
+    }
+
+    /// Wipes or grants a group's write permission, as done at another node. Nothing happens when the group is neither
+    /// first-hand nor learned.
+    ///
+    /// - Parameter origin: the node that took the request, for the event.
+    public mutating func applyWritePermission(
+        broker: String, grants: Bool, origin: String, now: Instant, wallTime: WallTime,
+        directives: inout [Directive]
+    ) {
+        completeSteps(of: broker, &directives)
+        _ = registry.setWritePermission(
+            of: broker, grants: grants, "replicated from \(origin)", Arrival(now: now, wallTime: wallTime), &directives)
+    }
+}

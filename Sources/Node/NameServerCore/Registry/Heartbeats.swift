@@ -1,0 +1,86 @@
+// Heartbeats: a repeated registration, BROKER_HEARTBEAT (904) and QUERY_DATA_VERSION (322).
+
+import Basics
+import FailureDetector
+import Remoting
+
+/// The sender of 904 or 322. The bytes are those of the request.
+struct LightHeartbeat {
+    let cluster: UnsafeRawBufferPointer
+    let address: UnsafeRawBufferPointer
+    /// Every real broker gives its name.
+    let name: UnsafeRawBufferPointer?
+
+    init?(_ header: borrowing CommandHeader) {
+        guard let cluster = header.field("clusterName"), let address = header.field("brokerAddr") else { return nil }
+        (self.cluster, self.address, name) = (cluster, address, header.field("brokerName"))
+    }
+}
+
+extension BrokerRegistry {
+    /// A repeated registration: the replica is alive, and perhaps its connection is another.
+    mutating func registrationRepeated(_ id: LiveID, _ arrival: Arrival, _ directives: inout [Directive]) {
+        counters.registrations += 1
+        counters.heartbeats += 1
+        if tables.live[id.index].connection != arrival.connection { moved(id, arrival, &directives) }
+        heartbeatReceived(id, arrival, &directives)
+        tables.live[id.index].registeredAt = arrival.now
+        if !tables.live[id.index].pieces.isEmpty { tables.completeTopics(of: id) }
+    }
+
+    /// The replica, which registers what it did before, does so over another connection.
+    private mutating func moved(_ id: LiveID, _ arrival: Arrival, _ directives: inout [Directive]) {
+        tables.bind(id, to: arrival.connection)
+        reportConnection(of: id, &directives)
+        let broker = tables.identity(of: id)
+        events.note(
+            .reregistered, broker,
+            "\(broker.name):\(broker.id) at \(broker.address) sends heartbeats over a new connection",
+            arrival, &directives)
+    }
+
+    /// A heartbeat of any kind.
+    @inline(__always)
+    private mutating func heartbeatReceived(_ id: LiveID, _ arrival: Arrival, _ directives: inout [Directive]) {
+        tables.heard(id, at: arrival.now)
+        detect(.heartbeat(.firstHand(id), overdueAfter: tables.live[id.index].tolerance), arrival, &directives)
+    }
+
+    /// 904 or 322. They leave the entry with the connection of its last registration; but if that has closed, the broker goes on over
+    /// this one, though it may register much later.
+    ///
+    /// - Returns: the first-hand entry of the broker, if there is one.
+    mutating func lightHeartbeat(_ beat: LightHeartbeat, _ arrival: Arrival, _ directives: inout [Directive]) -> LiveID?
+    {
+        counters.lightHeartbeats += 1
+        guard let id = tables.live(clusterName: beat.cluster, addressText: beat.address, groupName: beat.name) else {
+            return nil
+        }
+        if tables.live[id.index].connection == 0, arrival.connection != 0 { moved(id, arrival, &directives) }
+        heartbeatReceived(id, arrival, &directives)
+        return id
+    }
+
+    /// Takes 322, and returns the registered DataVersion. Nil makes the broker register.
+    mutating func queryDataVersion(
+        _ version: DataVersion?, _ beat: LightHeartbeat, _ arrival: Arrival, _ directives: inout [Directive]
+    ) -> DataVersion? {
+        guard let id = lightHeartbeat(beat, arrival, &directives) else {
+            return planted(.learnedAnswersQuery) && learnedTable.names(address: beat.address, of: beat.cluster)
+                ? version : nil
+        }
+        let known = tables.live[id.index].dataVersion
+        if known == version { firstHand?.confirmImage(of: id, arrival, &tables, &directives) }
+        return known
+    }
+
+    /// The first-hand entries that have been silent for `Silence.unusual` or longer, in no particular order.
+    func lateReplicas(at now: Instant) -> [ReplicaToken] {
+        guard let silence = tables.silence else { return [] }
+        let candidates = silence.candidates(at: now) { tables.live[$0.index].lastHeard }
+        return candidates.compactMap { id in
+            let entry = tables.live[id.index]
+            return entry.lastHeard.advanced(byNanoseconds: entry.tolerance) <= now ? id : nil
+        }
+    }
+}

@@ -1,0 +1,154 @@
+// What operators change in the topics of registered brokers: 205, 216, 217 and 327 (protocol.md 2.13, 2.15, 2.16).
+
+import Basics
+import Remoting
+
+extension BrokerRegistry {
+    /// 216: deletes a topic from all groups, or from those of one cluster.
+    mutating func deleteTopic(
+        _ name: UnsafeRawBufferPointer, in cluster: UnsafeRawBufferPointer?, _ arrival: Arrival,
+        _ directives: inout [Directive]
+    ) {
+        deleteLearnedTopic(name, in: cluster, arrival, &directives)
+        guard let topic = tables.topic(named: name) else { return }
+        var groups = tables.topics[topic.index].entries.map(\.group)
+        if let cluster {
+            guard let id = tables.cluster(named: cluster) else { return }
+            groups.removeAll { !tables.isListed($0, in: id) }
+        }
+        guard !groups.isEmpty else { return }
+        let text = tables.topicNames.text(of: topic)
+        removals.record(text, .init(cause: .deleted, at: arrival.wallTime))
+        let tick = tables.tick()
+        for group in groups {
+            tables.removeEntry(of: group, from: topic, at: tick)
+            tables.groups[group.index].revisedAt = tick
+            firstHand?.topicDeleted(topic, in: group, &tables)
+        }
+        for group in groups { firstHand?.followDeletion(in: group, &tables, &directives) }
+        if firstHand != nil { directives.append(.firstHand(.administered)) }
+        events.note(
+            .topicDeleted, nil, "topic \(text) deleted from \(groups.count) broker groups by request", arrival,
+            &directives)
+    }
+
+    /// 217: adds a topic to the groups that the queues name.
+    mutating func registerTopic(
+        _ name: UnsafeRawBufferPointer, _ queues: [QueueData], _ arrival: Arrival, _ directives: inout [Directive]
+    ) throws(RequestError) {
+        let isNew = tables.topic(named: name) == nil
+        if name.count > limits.topicNameBytes {
+            throw RequestError(
+                "a topic name of \(name.count) bytes is above the limit of \(limits.topicNameBytes)")
+        }
+        if isNew, tables.topicNames.count >= limits.topics {
+            throw RequestError("the limit of \(limits.topics) topics is reached")
+        }
+        let entries = knownEntries(of: queues)
+        for queue in queues.dropFirst(entries.count) { putLearnedTopic(name, queue) }
+        // An unknown broker ends the list; a new topic is then not made at all.
+        if !isNew || entries.count == queues.count { putTopic(name, entries, arrival, &directives) }
+    }
+
+    /// The entries up to the first whose broker is unknown.
+    private func knownEntries(of queues: [QueueData]) -> [QueueEntry] {
+        var entries: [QueueEntry] = []
+        for queue in queues {
+            guard let group = queue.brokerName.withBytes({ tables.group(named: $0) }) else { break }
+            entries.append(
+                QueueEntry(
+                    group: group, readQueues: queue.readQueueNums, writeQueues: queue.writeQueueNums,
+                    permission: queue.perm, systemFlag: queue.topicSysFlag))
+        }
+        return entries
+    }
+
+    private mutating func putTopic(
+        _ name: UnsafeRawBufferPointer, _ entries: [QueueEntry], _ arrival: Arrival, _ directives: inout [Directive]
+    ) {
+        let tick = tables.tick()
+        var changed = 0
+        for entry in entries {
+            let (topic, change) = tables.put(entry, underName: name, at: tick)
+            if change != .same { changed += 1 }
+            tables.groups[entry.group.index].revisedAt = tick
+            firstHand?.topicPut(topic, in: entry.group, &tables)
+        }
+        if firstHand != nil { directives.append(.firstHand(.administered)) }
+        guard changed > 0 else { return }
+        events.note(
+            .topicRegistered, nil,
+            "topic \(String(decoding: name, as: UTF8.self)) added to \(changed) broker groups by request", arrival,
+            &directives)
+    }
+
+    /// Wipes the write permission of every topic of the group, or gives every topic read and write permission, whatever it
+    /// had: the inherit bit is lost, as in RocketMQ. Says how many topics there are, first-hand or learned.
+    ///
+    /// - Parameter cause: the end of the event's line.
+    mutating func setWritePermission(
+        of name: String, grants: Bool, _ cause: String, _ arrival: Arrival, _ directives: inout [Directive]
+    ) -> Int {
+        let firstHandGroup = name.withBytes { tables.group(named: $0) }
+        let learnedGroup = learnedTable.isEmpty ? nil : name.withBytes { learnedTable.group(named: $0) }
+        guard firstHandGroup != nil || learnedGroup != nil else { return 0 }
+        var count = learnedGroup.map { setLearnedPermission(of: $0, grants: grants) } ?? 0
+        if let group = firstHandGroup {
+            let changed = tables.changePermissions(of: group, at: tables.tick()) {
+                grants ? PermissionBits.read | PermissionBits.write : $0 & ~PermissionBits.write
+            }
+            count = max(count, changed)
+            tables.groups[group.index].hasSetPermissions = true
+            firstHand?.markAdministered(group)
+            if firstHand != nil { directives.append(.firstHand(.administered)) }
+        }
+        events.note(
+            grants ? .writePermissionAdded : .writePermissionWiped, nil,
+            "write permission \(grants ? "added" : "wiped") on \(count) topics of \(name) \(cause)", arrival,
+            &directives)
+        return count
+    }
+
+    func permissionBasis(ofGroup name: String) -> UInt64? {
+        guard let firstHand else { return nil }
+        let registration: (hash: UInt64, version: RegistrationVersion)
+        let group = name.withBytes {
+            ShownGroup(firstHand: tables.group(named: $0), learned: learnedTable.group(named: $0))
+        }
+        if let live = group.firstHand.flatMap({ firstHand.topicSource(of: $0, tables) }) {
+            let version = tables.live[live.index].dataVersion
+            registration = (
+                firstHand.images[live.index].registrationHash,
+                RegistrationVersion(
+                    stateVersion: version.stateVersion, timestamp: version.timestamp, counter: version.counter)
+            )
+        } else if let learned = contributor(to: group) {
+            registration = (learnedTable[learned].learnedHash, learnedTable[learned].replica.summary.version)
+        } else {
+            return nil
+        }
+        var bytes = ByteWriter(capacity: 32)
+        bytes.append(bigEndian: registration.hash)
+        bytes.append(bigEndian: registration.version.stateVersion)
+        bytes.append(bigEndian: registration.version.timestamp)
+        bytes.append(bigEndian: registration.version.counter ?? .min)
+        return firstHand.hash.hash(bytes.bytes)
+    }
+
+    /// The brokers whose write permission is wiped (205): most of their topics, since later ones may be writable.
+    var wipedBrokers: [String] {
+        var names: Set<String> = []
+        for index in tables.groups.indices where tables.groups[index].hasSetPermissions {
+            let (id, group) = (GroupID(number: UInt32(index)), tables.groups[index])
+            let readOnly = group.topics.count {
+                tables.entry(of: id, in: $0).map { $0.permission & PermissionBits.write == 0 } ?? false
+            }
+            if 2 * readOnly >= max(1, group.topicCount) { names.insert(tables.groupNames.text(of: id)) }
+        }
+        for case let entry? in learnedTable.entries where entry.edits.permission?.applied(to: PermissionBits.write) == 0
+        {
+            names.insert(entry.identity.name)
+        }
+        return names.sorted()
+    }
+}

@@ -1,0 +1,34 @@
+import Basics
+
+/// Why topics left the tables: the last 10,000 at least, and twice as many at most.
+struct TopicRemovals {
+    enum Cause: String {
+        /// By request (216).
+        case deleted
+        /// Its last broker left the tables.
+        case brokerLeft
+        /// Its last broker registered without it.
+        case dropped
+    }
+
+    struct Removal {
+        var cause: Cause
+        var broker: String?
+        var at: WallTime?
+    }
+
+    static let limit = 10_000
+
+    private var recent: [String: Removal] = [:]
+    private var older: [String: Removal] = [:]
+
+    /// Whether some may have been forgotten.
+    var isIncomplete: Bool { !older.isEmpty }
+
+    subscript(topic: String) -> Removal? { recent[topic] ?? older[topic] }
+
+    mutating func record(_ topic: String, _ removal: Removal) {
+        recent[topic] = removal
+        if recent.count >= Self.limit { (older, recent) = (recent, [:]) }
+    }
+}
