@@ -34,6 +34,7 @@ public struct NameServer: ~Copyable {
     let refusedKeys: Set<String>
 
     var registry: BrokerRegistry
+    var registrations = RegistrationPipeline()
     var keyValues: KeyValueStore
     var cache: RouteCache
     /// The last answer to 106, for which every broker of 5.x asks every five seconds.
@@ -53,16 +54,6 @@ public struct NameServer: ~Copyable {
 
     /// What the shell has to say in the node's status.
     public var warnings: [NodeWarning] = []
-
-    /// Registrations that are being decoded elsewhere and still count; see `PendingRegistration`.
-    var pending: [PendingRegistration.Ticket] = []
-    var lastTicket: UInt64 = 0
-    /// What the bodies of `pending` count for; see `NameServerLimits.pendingBytes`.
-    var pendingBytes = 0
-    /// Memory of bodies that were decoded, for the next ones.
-    var spareBodies: [[UInt8]] = []
-    /// The one registration whose topics are entering the tables in several steps.
-    var steps = RegistrationSteps.none
 
     /// Grows with every change of what is served, and with every event.
     public var revision: UInt64 { registry.tables.now + registry.events.lastSequence }
@@ -139,11 +130,15 @@ public struct NameServer: ~Copyable {
     ) throws(RequestError) -> Handled {
         switch header.code {
         case RequestCode.getRouteInfoByTopic: routeInfo(header, arrival, &output)
-        case RequestCode.registerBroker: return registerBroker(header, body, arrival, &output, &directives)
-        case RequestCode.brokerHeartbeat: brokerHeartbeat(header, arrival, &output, &directives)
-        case RequestCode.queryDataVersion: queryDataVersion(header, body, arrival, &output, &directives)
+        case RequestCode.registerBroker:
+            return try registrations.registerBroker(header, body, arrival, keyValues, &registry, &output, &directives)
+        case RequestCode.brokerHeartbeat:
+            try registrations.brokerHeartbeat(header, arrival, &registry, &output, &directives)
+        case RequestCode.queryDataVersion:
+            try registrations.queryDataVersion(header, body, arrival, &registry, &output, &directives)
         case RequestCode.getBrokerMemberGroup: brokerMemberGroup(header, arrival, &output)
-        case RequestCode.unregisterBroker: unregisterBroker(header, arrival, &output, &directives)
+        case RequestCode.unregisterBroker:
+            try registrations.unregisterBroker(header, arrival, &registry, &output, &directives)
         case RequestCode.getBrokerClusterInfo: clusterInfo(arrival, &output)
         case RequestCode.wipeWritePermOfBroker:
             changeWritePermission(header, grants: false, arrival, &output, &directives)

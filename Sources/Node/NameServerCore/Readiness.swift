@@ -50,5 +50,7 @@ extension NameServer {
     }
 
     /// Whether a broker of this name has topics here, and none of them are still entering the tables.
-    public func hasTopics(ofBroker name: String) -> Bool { registry.hasTopics(ofBroker: name, entering: entering) }
+    public func hasTopics(ofBroker name: String) -> Bool {
+        registry.hasTopics(ofBroker: name, entering: registrations.entering)
+    }
 }

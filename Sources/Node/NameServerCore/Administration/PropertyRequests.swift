@@ -43,7 +43,7 @@ extension NameServer {
         }
         let remark = remark(on: changes)
         if changed != properties {
-            completeSteps(of: nil, &directives)
+            registrations.completeSteps(of: nil, &registry, &directives)
             properties = changed
             propertiesChanged()
             let keys = text.entries.map(\.key).joined(separator: ", ")
@@ -89,7 +89,7 @@ extension NameServer {
             guard properties.value(of: change.name) == write.after.value(of: change.name) else { continue }
             former[change.name] = write.before.value(of: change.name)
         }
-        completeSteps(of: nil, &directives)
+        registrations.completeSteps(of: nil, &registry, &directives)
         properties.update(former)
         propertiesChanged()
         registry.events.note(

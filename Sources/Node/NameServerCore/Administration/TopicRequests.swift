@@ -8,7 +8,7 @@ extension NameServer {
         _ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter,
         _ directives: inout [Directive]
     ) {
-        completeSteps(of: nil, &directives)
+        registrations.completeSteps(of: nil, &registry, &directives)
         defer { output.answer(arrival) }
         guard let name = header.field("topic") else { return }
         let cluster = header.field("clusterName").flatMap { $0.isEmpty ? nil : $0 }
@@ -19,7 +19,7 @@ extension NameServer {
         _ header: borrowing CommandHeader, _ body: UnsafeRawBufferPointer, _ arrival: Arrival,
         _ output: inout ByteWriter, _ directives: inout [Directive]
     ) throws(RequestError) {
-        completeSteps(of: nil, &directives)
+        registrations.completeSteps(of: nil, &registry, &directives)
         let queues: [QueueData]
         do throws(RemotingError) {
             queues = body.isEmpty ? [] : try TopicRouteData.decode(body)?.queueDatas ?? []
@@ -37,7 +37,7 @@ extension NameServer {
     ) {
         var count = 0
         if let name = header.string("brokerName") {
-            completeSteps(of: name, &directives)
+            registrations.completeSteps(of: name, &registry, &directives)
             if let basis = permissionBasis(ofGroup: name) {
                 directives.append(.firstHand(.wrote(.writePermission(broker: name, grants: grants, basis: basis))))
             }
@@ -54,7 +54,7 @@ extension NameServer {
         broker: String, grants: Bool, origin: String, now: Instant, wallTime: WallTime,
         directives: inout [Directive]
     ) {
-        completeSteps(of: broker, &directives)
+        registrations.completeSteps(of: broker, &registry, &directives)
         _ = registry.setWritePermission(
             of: broker, grants: grants, "replicated from \(origin)", Arrival(now: now, wallTime: wallTime), &directives)
     }

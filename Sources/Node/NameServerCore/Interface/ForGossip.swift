@@ -74,7 +74,7 @@ extension NameServer {
     /// Excluded replicas are skipped: the other node would serve them until it has asked about them.
     public func served(from number: UInt64) -> ServedRegistration? {
         guard var served = registry.served(from: number) else { return nil }
-        served.isUnderWay = entering.map { UInt64($0.number) } == served.number
+        served.isUnderWay = registrations.entering.map { UInt64($0.number) } == served.number
         return served
     }
 

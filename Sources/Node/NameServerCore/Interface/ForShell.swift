@@ -14,7 +14,7 @@ extension NameServer {
     public mutating func connectionClosed(
         _ connection: UInt64, now: Instant, wallTime: WallTime, directives: inout [Directive]
     ) {
-        tearUpTickets(of: connection)
+        registrations.connectionClosed(connection, &registry)
         registry.connectionClosed(connection, now: now, wallTime: wallTime, directives: &directives)
     }
 
@@ -51,4 +51,66 @@ extension NameServer {
 
     /// `removeDue` must be called right after this instant; nil for never. Under Apache's rule everything waits for `scan`.
     public var nextDeadline: Instant? { registry.nextDeadline }
+
+    // MARK: Large registrations
+
+    /// Goes on with a registration that `handle` left as `.decode`, to its end. Writes the answer, unless the request was
+    /// oneway.
+    ///
+    /// The registration counts from when it arrived. If a newer registration or an unregistration of the same replica
+    /// was handled meanwhile, or its connection closed, it changes nothing.
+    ///
+    /// - Parameters:
+    ///   - now: when this is called; the silence of the replica is counted from the arrival all the same.
+    ///   - wallTime: likewise.
+    public mutating func finish(
+        _ registration: PendingRegistration, _ decoded: Result<RegistrationBody, RemotingError>, now: Instant,
+        wallTime: WallTime, output: inout ByteWriter, directives: inout [Directive]
+    ) {
+        let isOver = begin(registration, decoded, atMost: .max, output: &output, directives: &directives)
+        precondition(isOver, "a registration without bound was not finished")
+    }
+
+    /// Begins what `finish` does, with at most `budget` of the topics; `proceed` goes on. Only when no other has steps left.
+    ///
+    /// - Returns: whether it is over already: answered, unless it was oneway.
+    public mutating func begin(
+        _ registration: PendingRegistration, _ decoded: Result<RegistrationBody, RemotingError>, atMost budget: Int,
+        output: inout ByteWriter, directives: inout [Directive]
+    ) -> Bool {
+        let outcome = registrations.begin(registration, decoded, atMost: budget, &registry, &directives)
+        return answer(outcome, registration.arrival, &output)
+    }
+
+    /// Goes on with the registration that `begin` left unfinished.
+    ///
+    /// - Parameter budget: topics at most.
+    /// - Returns: whether it is over now: answered, unless it was oneway.
+    public mutating func proceed(
+        atMost budget: Int, output: inout ByteWriter, directives: inout [Directive]
+    ) -> Bool {
+        let (outcome, arrival) = registrations.proceed(atMost: budget, &registry, &directives)
+        return answer(outcome, arrival, &output)
+    }
+
+    /// Answers a registration that was decoded on a worker. Returns false if it has steps left.
+    private mutating func answer(_ outcome: RegistrationOutcome, _ arrival: Arrival, _ output: inout ByteWriter) -> Bool
+    {
+        if case .hasStepsLeft = outcome { return false }
+        let (start, errors) = (output.count, requestCounters.errors)
+        do { try outcome.answer(arrival, registry, keyValues, &output) } catch { fail(error, arrival, &output) }
+        requests.add(RequestCode.registerBroker, hasFailed: requestCounters.errors != errors)
+        checkAnswer(from: start, arrival, &output)
+        return true
+    }
+
+    /// Whether a registration that counts for so many bytes may be decoded elsewhere; one alone always may.
+    public func hasRoom(for bytes: Int) -> Bool { registrations.hasRoom(for: bytes, limits) }
+
+    /// Takes the memory of a body that was decoded. The system needs a millisecond to clear as much anew, which every request
+    /// would wait for.
+    public mutating func reuseBody(of registration: PendingRegistration) { registrations.reuseBody(of: registration) }
+
+    /// Whether a registration is in the tables in part only.
+    public var hasStepsLeft: Bool { registrations.hasStepsLeft }
 }

@@ -16,6 +16,8 @@ struct KeyValueStore {
     /// See `NameServer.keyValueDigest`; kept for this hash alone.
     private(set) var digest: (hash: KeyedHash, value: UInt64)?
 
+    private let inPlace = InPlace()
+
     init(_ file: KVConfigFile) {
         self.file = file
         for (namespace, values) in file.configTable {

@@ -11,8 +11,10 @@ struct LightHeartbeat {
     /// Every real broker gives its name.
     let name: UnsafeRawBufferPointer?
 
-    init?(_ header: borrowing CommandHeader) {
-        guard let cluster = header.field("clusterName"), let address = header.field("brokerAddr") else { return nil }
+    init(_ header: borrowing CommandHeader) throws(RequestError) {
+        guard let cluster = header.field("clusterName"), let address = header.field("brokerAddr") else {
+            throw RequestError("clusterName or brokerAddr is missing")
+        }
         (self.cluster, self.address, name) = (cluster, address, header.field("brokerName"))
     }
 }

@@ -44,7 +44,7 @@ extension NameServer {
             clusters: registry.tables.clusterCount, learned: learnedCount, held: liveness.leased,
             longestHold: liveness.oldestLease.map { now - $0 } ?? .zero, closing: liveness.inDoubt,
             aside: detector.excludedCount, contested: registry.contested.count,
-            pendingRegistrations: pending.count + (hasStepsLeft ? 1 : 0), routeCacheBytes: cache.byteCount,
+            pendingRegistrations: registrations.count, routeCacheBytes: cache.byteCount,
             routeCacheLimit: cache.limit, keyValueBytes: keyValues.byteCount, lastEvent: registry.events.lastSequence)
     }
 

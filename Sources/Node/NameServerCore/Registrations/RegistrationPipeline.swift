@@ -1,0 +1,377 @@
+// REGISTER_BROKER (103), protocol.md 2.4 and 2.5.
+//
+//     CRC ─▶ a repetition of the last one? ─yes─▶ move the time stamp            (Repetition.swift)
+//                  │ no
+//                  ▼
+//     is most of the table as it was? ─yes─▶ read the rest                        (TableChange.swift)
+//                  │ no                                │
+//                  ▼                                   │
+//     decode the body, a large one on another thread   │
+//                  ▼                                   ▼
+//     judge: what do the tables say now; conflict, guard, limits                 (RegistrationVerdict.swift)
+//                  ▼
+//     apply the difference, that of a large one in steps          (ApplyRegistration.swift, TopicSteps.swift)
+
+import Basics
+import Remoting
+
+/// Takes the requests of brokers, and keeps the registrations that have not fully entered the registry yet.
+struct RegistrationPipeline: ~Copyable {
+    /// Registrations that are being decoded elsewhere and still count; see `PendingRegistration`.
+    private var pending: [PendingRegistration.Ticket] = []
+    private var lastTicket: UInt64 = 0
+    /// What the bodies of `pending` count for; see `NameServerLimits.pendingBytes`.
+    private var pendingBytes = 0
+    /// Memory of bodies that were decoded, for the next ones.
+    private var spareBodies: [[UInt8]] = []
+    /// The one registration whose topics are entering the tables in several steps.
+    private var steps = RegistrationSteps.none
+
+    /// How many registrations are being decoded or have steps left.
+    var count: Int { pending.count + (hasStepsLeft ? 1 : 0) }
+
+    // MARK: Registrations
+
+    mutating func registerBroker(
+        _ header: borrowing CommandHeader, _ body: UnsafeRawBufferPointer, _ arrival: Arrival,
+        _ keyValues: borrowing KeyValueStore, _ registry: inout BrokerRegistry, _ output: inout ByteWriter,
+        _ directives: inout [Directive]
+    ) throws(RequestError) -> Handled {
+        let crc32 = Checksum.crc32(body)
+        if let expected = header.int32("bodyCrc32"), expected != 0, expected != Checksum.masked(crc32) {
+            throw RequestError("crc32 not match", hasFields: true)
+        }
+        let alike = registry.tables.registeredAlike(header)
+        if let live = alike, registry.tables.isUntouched(since: live),
+            registry.tables.isRegistered(body, crc32: crc32, by: live)
+        {
+            registry.registrationRepeated(live, arrival, &directives)
+            if !pending.isEmpty || hasStepsLeft { supersede(registry.tables.identity(of: live), &registry) }
+            try RegistrationOutcome.done(live).answer(arrival, registry, keyValues, &output)
+            return .done
+        }
+        if let alike, let (difference, change) = difference(body, to: alike, arrival, registry) {
+            let request = RegistrationRequest(of: alike, in: registry.tables)
+            supersede(request.identity, &registry)
+            let fingerprint = BodyFingerprint(body, crc32: crc32, unread: difference.unreadDigits)
+            try register(request, difference, change, fingerprint, arrival, atMost: .max, &registry, &directives)
+                .answer(arrival, registry, keyValues, &output)
+            return .done
+        }
+        let request: RegistrationRequest
+        do throws(MissingField) {
+            request = try RegistrationRequest(header)
+        } catch {
+            throw RequestError(error.remark)
+        }
+        let fingerprint = BodyFingerprint(body, crc32: crc32)
+        let weight = Self.weight(of: body)
+        if weight > registry.limits.inlineBodyBytes, !hasRoom(for: weight, registry.limits) {
+            return .wait(bytes: weight)
+        }
+        supersede(request.identity, &registry)
+        if weight > registry.limits.inlineBodyBytes {
+            return .decode(postpone(request, fingerprint, body, weight, arrival))
+        }
+        let decoded = PendingRegistration.decode(body, request.layout, receivedAt: arrival.wallTime)
+        try register(request, decoded, fingerprint, arrival, atMost: .max, &registry, &directives)
+            .answer(arrival, registry, keyValues, &output)
+        return .done
+    }
+
+    /// Reads of the body only what the replica has not registered yet. Nil when it takes the long way; a whole body has no `change`.
+    private func difference(
+        _ body: UnsafeRawBufferPointer, to live: LiveID, _ arrival: Arrival, _ registry: borrowing BrokerRegistry
+    ) -> (RegistrationBody, TableChange?)? {
+        let (former, group) = (registry.tables.live[live.index].topics, registry.tables.live[live.index].group)
+        let runs = former.table.runs
+        // A slave's topics are in no table that others could have touched.
+        let isPlain =
+            !former.haveEntered
+            || registry.tables.isUntouched(since: live) && !registry.tables.groups[group.index].hasSetPermissions
+                && !registry.properties.deleteTopicWithBrokerRegistration
+        // A piece of a table is no difference to the whole.
+        guard runs.isKnown, registry.tables.live[live.index].pieces.isEmpty, isPlain, registry.tables.isInPlace(live),
+            !isEntering(group),
+            former.haveEntered == registry.tables.contributesTopics(live),
+            var difference = RegistrationBody.difference(
+                body, since: runs, version: registry.tables.live[live.index].layout.version,
+                readingAtMost: registry.limits.inlineBodyBytes, receivedAt: arrival.wallTime)
+        else { return nil }
+        if difference.kept.isEmpty {
+            return Self.weight(of: body) > registry.limits.inlineBodyBytes ? nil : (difference, nil)
+        }
+        guard difference.mappingInfos.isEmpty,
+            registry.firstHand?.hasImage(of: live, difference, registry.tables) ?? true
+        else {
+            return nil
+        }
+        let version = registry.firstHand?.keptVersion(of: live, difference.kept, in: former)
+        let change = TableChange(
+            difference,
+            after: .init(
+                group: group, topics: former, image: version == nil ? nil : registry.firstHand?.images[live.index],
+                version: version ?? 0),
+            isSameVersion: registry.tables.live[live.index].dataVersion == difference.dataVersion, in: registry.tables)
+        guard let change else { return nil }
+        (difference.topics, difference.kept) = (change.topics, change.kept)
+        return (difference, change)
+    }
+
+    private mutating func register(
+        _ request: RegistrationRequest, _ decoded: Result<RegistrationBody, RemotingError>,
+        _ fingerprint: BodyFingerprint, _ arrival: Arrival, atMost budget: Int,
+        _ registry: inout BrokerRegistry, _ directives: inout [Directive]
+    ) -> RegistrationOutcome {
+        switch decoded {
+        case .failure(let error):
+            let remark =
+                "org.apache.rocketmq.remoting.exception.RemotingCommandException: "
+                + "Failed to decode RegisterBrokerBody, \(error)"
+            return refuse(request, RequestError(remark), arrival, &registry, &directives)
+        case .success(let body):
+            return register(request, body, nil, fingerprint, arrival, atMost: budget, &registry, &directives)
+        }
+    }
+
+    /// With a small budget topics may be left, which `proceed` takes.
+    private mutating func register(
+        _ request: RegistrationRequest, _ body: RegistrationBody, _ change: TableChange?,
+        _ fingerprint: BodyFingerprint, _ arrival: Arrival, atMost budget: Int,
+        _ registry: inout BrokerRegistry, _ directives: inout [Directive]
+    ) -> RegistrationOutcome {
+        registry.counters.decodedBodies += 1
+        if change != nil { registry.counters.partlyReadBodies += 1 }
+        let names = registry.tables.retainNames(of: request)
+        completeSteps(of: request.name, &registry, &directives)
+        let registration = IncomingRegistration(
+            request: request, names: names, fingerprint: fingerprint, arrival: arrival)
+        let standing = registration.standing(in: registry.tables)
+        let outcome: RegistrationOutcome
+        switch registration.judge(body, standing, registry.tables, registry.limits, topicsToCome: topicsToCome) {
+        case .refused(let remark):
+            outcome = refuse(request, RequestError(remark, hasFields: true), arrival, &registry, &directives)
+        case .outranked(let holder):
+            registry.turnDown(registration, standing, holder: holder, &directives)
+            outcome = .done(nil)
+        case .accepted:
+            lastTicket += 1
+            var step = registry.start(registration, body, change, standing, number: lastTicket, &directives)
+            step.applyTopics(atMost: budget, &registry.tables)
+            if step.remaining > 0 {
+                guard case .none = steps else { preconditionFailure("two registrations in steps at one time") }
+                registry.firstHand?.introduce(&step, &registry.tables, &directives)
+                steps = .underWay(step)
+                return .hasStepsLeft
+            }
+            registry.complete(&step, &directives)
+            outcome = .done(step.live)
+        }
+        registry.tables.release(names)
+        return outcome
+    }
+
+    private func refuse(
+        _ request: RegistrationRequest, _ error: RequestError, _ arrival: Arrival, _ registry: inout BrokerRegistry,
+        _ directives: inout [Directive]
+    ) -> RegistrationOutcome {
+        registry.events.note(
+            .refused, request.identity, "\(request.label) refused: \(error.remark)", arrival, &directives)
+        return .refused(error)
+    }
+
+    // MARK: Light heartbeats and unregistrations
+
+    /// 904: moves the time stamp of a known replica; an unknown one is no error (protocol.md 2.12). Of two brokers at one
+    /// address only the one that speaks is heard.
+    func brokerHeartbeat(
+        _ header: borrowing CommandHeader, _ arrival: Arrival, _ registry: inout BrokerRegistry,
+        _ output: inout ByteWriter,
+        _ directives: inout [Directive]
+    ) throws(RequestError) {
+        let beat = try LightHeartbeat(header)
+        _ = registry.lightHeartbeat(beat, arrival, &directives)
+        output.answer(arrival)
+    }
+
+    /// 322: says whether the broker's DataVersion is the registered one, and moves the time stamp in any case (2.11).
+    func queryDataVersion(
+        _ header: borrowing CommandHeader, _ body: UnsafeRawBufferPointer, _ arrival: Arrival,
+        _ registry: inout BrokerRegistry, _ output: inout ByteWriter, _ directives: inout [Directive]
+    ) throws(RequestError) {
+        let beat = try LightHeartbeat(header)
+        let version: DataVersion?
+        do throws(RemotingError) {
+            version = body.isEmpty ? nil : try DataVersion.decode(body, receivedAt: arrival.wallTime)
+        } catch {
+            throw RequestError("\(error)")
+        }
+        guard let known = registry.queryDataVersion(version, beat, arrival, &directives) else {
+            return output.answer(arrival, fields: .one("changed", "true"))
+        }
+        let mark = output.beginAnswer(arrival, fields: .one("changed", known == version ? "false" : "true"))
+        known.encode(into: &output)
+        ResponseFrame.end(&output, mark)
+    }
+
+    mutating func unregisterBroker(
+        _ header: borrowing CommandHeader, _ arrival: Arrival, _ registry: inout BrokerRegistry,
+        _ output: inout ByteWriter,
+        _ directives: inout [Directive]
+    ) throws(RequestError) {
+        let broker: ReplicaIdentity
+        do throws(MissingField) {
+            broker = ReplicaIdentity(
+                cluster: try header.required("clusterName"), name: try header.required("brokerName"),
+                id: try header.requiredInteger("brokerId"), address: try header.required("brokerAddr"))
+        } catch {
+            throw RequestError(error.remark)
+        }
+        supersede(broker, &registry)
+        registry.unregister(broker, arrival, &directives)
+        output.answer(arrival)
+    }
+
+    // MARK: Decoding on a worker
+
+    /// What a body counts for. Topic lists deflate to about a tenth; what is packed more tightly cannot become larger than a
+    /// thousand times itself.
+    private static func weight(of body: UnsafeRawBufferPointer) -> Int {
+        Zlib.isStream(body) ? 16 * body.count : body.count
+    }
+
+    /// Whether a registration that counts for so many bytes may be decoded elsewhere; one alone always may.
+    func hasRoom(for bytes: Int, _ limits: NameServerLimits) -> Bool {
+        pending.isEmpty || pendingBytes + bytes <= limits.pendingBytes
+    }
+
+    private mutating func postpone(
+        _ request: RegistrationRequest, _ fingerprint: BodyFingerprint, _ body: UnsafeRawBufferPointer, _ weight: Int,
+        _ arrival: Arrival
+    ) -> PendingRegistration {
+        lastTicket += 1
+        let ticket = PendingRegistration.Ticket(
+            number: lastTicket, connection: arrival.connection, cluster: request.cluster, name: request.name,
+            address: request.address, weight: weight)
+        pending.append(ticket)
+        pendingBytes += weight
+        var copy = spareBodies.popLast() ?? []
+        copy.removeAll(keepingCapacity: true)
+        copy.append(contentsOf: body)
+        return PendingRegistration(
+            ticket: ticket, request: request, fingerprint: fingerprint, arrival: arrival, body: copy)
+    }
+
+    /// Takes the memory of a body that was decoded.
+    mutating func reuseBody(of registration: PendingRegistration) {
+        guard spareBodies.count < Self.spareBodyCount, registration.body.count <= Self.spareBodyBytes else { return }
+        spareBodies.append(registration.body)
+    }
+
+    /// Two registrations back to back, of more topics than any broker is known to have.
+    private static let spareBodyCount = 2
+    private static let spareBodyBytes = 4 << 20
+
+    /// Makes registrations of the replica that are still being decoded, or entering the tables, void: something newer is
+    /// here.
+    private mutating func supersede(_ broker: ReplicaIdentity, _ registry: inout BrokerRegistry) {
+        let (cluster, name, address) = (broker.cluster, broker.name, broker.address)
+        cancelTickets { $0.address == address && $0.name == name && $0.cluster == cluster }
+        endSteps(&registry) {
+            $0.request.address == address && $0.request.name == name && $0.request.cluster == cluster
+        }
+    }
+
+    /// What came over the connection and is not done yet becomes void.
+    mutating func connectionClosed(_ connection: UInt64, _ registry: inout BrokerRegistry) {
+        cancelTickets { $0.connection == connection }
+        endSteps(&registry) { $0.arrival.connection == connection }
+    }
+
+    private mutating func cancelTickets(where isVoid: (PendingRegistration.Ticket) -> Bool) {
+        var index = 0
+        while index < pending.count {
+            if isVoid(pending[index]) { cancelTicket(index) } else { index += 1 }
+        }
+    }
+
+    private mutating func cancelTicket(_ index: Int) {
+        pendingBytes -= pending[index].weight
+        pending.remove(at: index)
+    }
+
+    /// Applies a registration that a worker has decoded, unless it was superseded meanwhile.
+    mutating func begin(
+        _ registration: PendingRegistration, _ decoded: Result<RegistrationBody, RemotingError>, atMost budget: Int,
+        _ registry: inout BrokerRegistry, _ directives: inout [Directive]
+    ) -> RegistrationOutcome {
+        guard let index = pending.firstIndex(where: { $0.number == registration.ticket.number }) else {
+            return .done(nil)
+        }
+        cancelTicket(index)
+        return register(
+            registration.request, decoded, registration.fingerprint, registration.arrival, atMost: budget, &registry,
+            &directives)
+    }
+
+    // MARK: Applying in steps
+
+    /// Whether a registration is in the tables in part only.
+    var hasStepsLeft: Bool { if case .underWay = steps { true } else { false } }
+
+    /// Whether topics of the group are entering the tables.
+    private func isEntering(_ group: GroupID) -> Bool {
+        if case .underWay(let step) = steps { step.registration.names.group == group } else { false }
+    }
+
+    /// The entry whose topics are entering the tables.
+    var entering: LiveID? { if case .underWay(let step) = steps { step.live } else { nil } }
+
+    /// Topics that may still be added by the registration under way.
+    private var topicsToCome: Int { if case .underWay(let step) = steps { step.remaining } else { 0 } }
+
+    /// Puts all of the registration under way into the tables, if it is one of the group: what follows must find it whole.
+    mutating func completeSteps(of group: String?, _ registry: inout BrokerRegistry, _ directives: inout [Directive]) {
+        guard case .underWay(let waiting) = steps, group == nil || waiting.registration.request.name == group else {
+            return
+        }
+        advance(atMost: .max, &registry, &directives)
+    }
+
+    /// Applies at most `budget` more topics of the registration that `begin` left unfinished.
+    mutating func proceed(atMost budget: Int, _ registry: inout BrokerRegistry, _ directives: inout [Directive]) -> (
+        RegistrationOutcome, Arrival
+    ) {
+        if hasStepsLeft { advance(atMost: budget, &registry, &directives) }
+        switch steps {
+        case .none: preconditionFailure("no registration is under way")
+        case .underWay(let step): return (.hasStepsLeft, step.registration.arrival)
+        case .over(let arrival, let live):
+            steps = .none
+            return (.done(live.flatMap { registry.tables.inUse($0) }), arrival)
+        }
+    }
+
+    private mutating func advance(atMost budget: Int, _ registry: inout BrokerRegistry, _ directives: inout [Directive])
+    {
+        guard case .underWay(var step) = steps.take() else { preconditionFailure("no registration is under way") }
+        let isStanding = step.isStanding(registry.tables)
+        if isStanding {
+            step.applyTopics(atMost: budget, &registry.tables)
+            if step.remaining > 0 {
+                steps = .underWay(step)
+                return
+            }
+            registry.complete(&step, &directives)
+        }
+        registry.tables.release(step.registration.names)
+        steps = .over(step.registration.arrival, isStanding ? step.live : nil)
+    }
+
+    /// Makes the registration under way void if it is one of these.
+    private mutating func endSteps(_ registry: inout BrokerRegistry, where isVoid: (IncomingRegistration) -> Bool) {
+        guard case .underWay(let step) = steps, isVoid(step.registration) else { return }
+        registry.tables.release(step.registration.names)
+        steps = .over(step.registration.arrival, nil)
+    }
+}
