@@ -45,8 +45,6 @@ public struct NameServer: ~Copyable {
     public internal(set) var views: [AddressView] = []
     /// Where the views' routes are in the cache: for each topic, one element for each view.
     var viewRoutes: ContiguousArray<CachedRoutes> = []
-    /// The marks among the key-values, by broker name.
-    var drains: [String: DrainMark]
     var callers = CallerLog()
 
     /// Decides which brokers are in the routes, and when they leave the tables.
@@ -79,7 +77,6 @@ public struct NameServer: ~Copyable {
         self.startedAt = startedAt
         refusedKeys = properties.refusedKeys
         keyValues = KeyValueStore(kv)
-        drains = (kv.configTable[DrainMark.namespace] ?? [:]).mapValues(DrainMark.init(value:))
         cache = RouteCache(limit: limits.routeCacheBytes)
     }
 
@@ -152,10 +149,10 @@ public struct NameServer: ~Copyable {
         case RequestCode.getUnitTopicList: unitTopics(arrival, &output) { $0 & 1 == 1 }
         case RequestCode.getHasUnitSubTopicList: unitTopics(arrival, &output) { $0 & 2 == 2 }
         case RequestCode.getHasUnitSubUnunitTopicList: unitTopics(arrival, &output) { $0 & 3 == 2 }
-        case RequestCode.putKVConfig: return putKeyValue(header, arrival, &output)
-        case RequestCode.getKVConfig: getKeyValue(header, arrival, &output)
-        case RequestCode.deleteKVConfig: return deleteKeyValue(header, arrival, &output)
-        case RequestCode.getKVListByNamespace: keyValueList(header, arrival, &output)
+        case RequestCode.putKVConfig: return try keyValues.write(putting: header, arrival, limits)
+        case RequestCode.getKVConfig: try keyValues.answerValue(header, arrival, &output)
+        case RequestCode.deleteKVConfig: return keyValues.write(deleting: header, arrival, &output)
+        case RequestCode.getKVListByNamespace: try keyValues.answerList(header, arrival, &output)
         case RequestCode.updateNameServerConfig: updateProperties(body, arrival, &output, &directives)
         case RequestCode.getNameServerConfig: printProperties(arrival, &output)
         case RequestCode.getNodeStatus: nodeStatus(header, arrival, &output)

@@ -134,4 +134,14 @@ extension NameServer {
     /// DataVersion included. Equal on two nodes that heard the same registration. Nil without such a registration, and
     /// without tracking.
     public func permissionBasis(ofGroup name: String) -> UInt64? { registry.permissionBasis(ofGroup: name) }
+
+    /// Writes what was written elsewhere; what is so already costs nothing. A value that exceeds the limit of the
+    /// configuration is left out, with an event.
+    public mutating func applyKeyValues(
+        _ writes: [KVOperation], now: Instant, wallTime: WallTime, directives: inout [Directive]
+    ) {
+        let drains = keyValues.drains
+        defer { if drains != keyValues.drains { cache.removeAll() } }
+        keyValues.applyKeyValues(writes, now: now, wallTime: wallTime, &registry, directives: &directives)
+    }
 }

@@ -113,4 +113,29 @@ extension NameServer {
 
     /// Whether a registration is in the tables in part only.
     public var hasStepsLeft: Bool { registrations.hasStepsLeft }
+
+    // MARK: Key-values
+
+    /// Puts a write that is on disk into force, or refuses it, and writes its answer to `output`.
+    ///
+    /// - Parameter refusal: why it is not on disk; nil when it is.
+    public mutating func finish(
+        _ write: KeyValueWrite, refusal: String? = nil, output: inout ByteWriter, directives: inout [Directive]
+    ) {
+        let (start, errors) = (output.count, requestCounters.errors)
+        let drains = keyValues.drains
+        defer { if drains != keyValues.drains { cache.removeAll() } }
+        keyValues.finish(write, isStored: refusal == nil, &registry, &directives)
+        if let refusal { fail(RequestError(refusal), write.arrival, &output) } else { output.answer(write.arrival) }
+        requests.add(
+            write.isDeletion ? RequestCode.deleteKVConfig : RequestCode.putKVConfig,
+            hasFailed: requestCounters.errors != errors)
+        checkAnswer(from: start, write.arrival, &output)
+    }
+
+    /// All key-values: namespace, key, value.
+    public var keyValueTable: [String: [String: String]] { keyValues.file.configTable }
+
+    /// `KeyValueChange.replaced` for a write that is about to go to the disk, when all before it are in force.
+    public func replaced(by write: KeyValueWrite) -> UInt64 { keyValues.replaced(by: write) }
 }

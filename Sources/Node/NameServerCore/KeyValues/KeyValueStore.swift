@@ -10,7 +10,9 @@ struct KeyValueStore {
     /// Bytes of all namespaces, keys and values.
     private(set) var byteCount = 0
     /// By how many bytes the writes that are on their way to the disk will add to them.
-    var reservedBytes = 0
+    private var reservedBytes = 0
+    /// The drain marks among the key-values, by broker name.
+    private(set) var drains: [String: DrainMark]
     /// The order configuration as brokers get it; nil when the namespace does not exist.
     private(set) var orderTopicBody: OrderTopicBody?
     /// See `NameServer.keyValueDigest`; kept for this hash alone.
@@ -20,6 +22,7 @@ struct KeyValueStore {
 
     init(_ file: KVConfigFile) {
         self.file = file
+        drains = (file.configTable[DrainMark.namespace] ?? [:]).mapValues(DrainMark.init(value:))
         for (namespace, values) in file.configTable {
             byteCount += namespace.utf8.count
             for (key, value) in values { byteCount += key.utf8.count + value.utf8.count }
@@ -84,5 +87,203 @@ struct KeyValueStore {
         var item = ByteWriter()
         for text in [namespace, key, value] { text.withBytes { item.append(counted: $0) } }
         return hash.hash(item.bytes)
+    }
+
+    // MARK: Requests
+
+    mutating func write(putting header: borrowing CommandHeader, _ arrival: Arrival, _ limits: NameServerLimits)
+        throws(RequestError) -> Handled
+    {
+        guard let namespace = header.string("namespace"), let key = header.string("key") else {
+            throw RequestError("namespace or key is null")
+        }
+        let value = header.string("value")
+        let size = byteCount(putting: value ?? "", at: key, in: namespace)
+        guard size + reservedBytes <= limits.keyValueBytes else {
+            throw RequestError("the limit of \(limits.keyValueBytes) bytes of configuration is reached")
+        }
+        var change = KeyValueChange(namespace: namespace, key: key, value: value)
+        change.makesNamespace = true
+        return store(change, growth: max(0, size - byteCount), isDeletion: false, arrival)
+    }
+
+    func answerValue(_ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter)
+        throws(RequestError)
+    {
+        let namespace = header.string("namespace")
+        let key = header.string("key")
+        if let namespace, let key, let value = self[namespace, key] {
+            return output.answer(arrival, fields: .one("value", value))
+        }
+        throw RequestError(
+            "No config item, Namespace: \(namespace ?? "null") Key: \(key ?? "null")", code: ResponseCode.queryNotFound,
+            hasFields: true)
+    }
+
+    mutating func write(
+        deleting header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter
+    ) -> Handled {
+        guard let namespace = header.string("namespace"), let key = header.string("key") else {
+            output.answer(arrival)
+            return .done
+        }
+        var change = KeyValueChange(namespace: namespace, key: key, value: nil)
+        change.makesNamespace = self[namespace] != nil
+        return store(change, growth: 0, isDeletion: true, arrival)
+    }
+
+    func answerList(_ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter)
+        throws(RequestError)
+    {
+        let namespace = header.string("namespace")
+        guard let namespace, let values = self[namespace] else {
+            throw RequestError("No config item, Namespace: \(namespace ?? "null")", code: ResponseCode.queryNotFound)
+        }
+        let mark = output.beginAnswer(arrival)
+        KVTable(table: values).encode(.legacy, into: &output)
+        ResponseFrame.end(&output, mark)
+    }
+
+    // MARK: Writing
+
+    /// Every request goes to disk, also one that changes nothing, as with RocketMQ (5.5). To other nodes such a request is a
+    /// write as well: it says that the value is right.
+    private mutating func store(
+        _ change: KeyValueChange, growth: Int, isDeletion: Bool, _ arrival: Arrival
+    ) -> Handled {
+        reservedBytes += growth
+        return .store(KeyValueWrite(change: change, isDeletion: isDeletion, arrival: arrival, growth: growth))
+    }
+
+    /// `KeyValueChange.replaced` for a write that is about to go to the disk, when all before it are in force.
+    func replaced(by write: KeyValueWrite) -> UInt64 {
+        KeyValueRecord.hash(of: self[write.change.namespace, write.change.key])
+    }
+
+    /// Applies a write that is on disk, or drops one that is not.
+    mutating func finish(
+        _ write: KeyValueWrite, isStored: Bool, _ registry: inout BrokerRegistry, _ directives: inout [Directive]
+    ) {
+        reservedBytes -= write.growth
+        guard isStored else { return }
+        let (namespace, key) = (write.change.namespace, write.change.key)
+        let isChange =
+            write.isDeletion
+            ? deleteKeyValue(key, from: namespace, &registry)
+            : putKeyValue(write.change.value, at: key, in: namespace, &registry)
+        let value = self[namespace, key]
+        if registry.firstHand != nil {
+            directives.append(
+                .firstHand(
+                    .wrote(.keyValue(namespace: namespace, key: key, value: value, stamp: write.change.stamp))))
+        }
+        guard isChange else { return }
+        if registry.firstHand != nil { directives.append(.firstHand(.administered)) }
+        noteChange(of: key, in: namespace, to: value, " by request", write.arrival, &registry, &directives)
+    }
+
+    /// Records the change of a key. That of a drain mark is an event of its broker.
+    private func noteChange(
+        of key: String, in namespace: String, to value: String?, _ cause: String, _ arrival: Arrival,
+        _ registry: inout BrokerRegistry, _ directives: inout [Directive]
+    ) {
+        guard namespace == DrainMark.namespace else {
+            let text = "configuration \(namespace)/\(key) \(value == nil ? "deleted" : "set")\(cause)"
+            return registry.events.note(.keyValueChanged, nil, text, arrival, &directives)
+        }
+        let verb = drains[key].map { $0.isForced ? "drained with --force" : "drained" } ?? "undrained"
+        let first = registry.tables.sortedLive(named: key).first.map {
+            registry.tables.identity(of: LiveID(number: UInt32($0)))
+        }
+        registry.events.note(.keyValueChanged, first, "\(key) \(verb)\(cause)", arrival, &directives)
+    }
+
+    // MARK: Requested or replicated
+
+    /// Sets a key (2.2); says whether it had another value.
+    private mutating func putKeyValue(
+        _ value: String?, at key: String, in namespace: String, _ registry: inout BrokerRegistry
+    ) -> Bool {
+        let old = self[namespace, key]
+        put(value, at: key, in: namespace)
+        return followKeyValue(namespace, key, from: old, to: value, &registry)
+    }
+
+    /// Deletes a key (2.2); says whether it was there.
+    private mutating func deleteKeyValue(_ key: String, from namespace: String, _ registry: inout BrokerRegistry)
+        -> Bool
+    {
+        let old = self[namespace, key]
+        remove(key, from: namespace)
+        return followKeyValue(namespace, key, from: old, to: nil, &registry)
+    }
+
+    private mutating func followKeyValue(
+        _ namespace: String, _ key: String, from old: String?, to new: String?, _ registry: inout BrokerRegistry
+    ) -> Bool {
+        // By bytes: texts that only look alike are others to the digest.
+        if let old, let new, old.utf8.elementsEqual(new.utf8) { return false }
+        if old == nil, new == nil { return false }
+        if namespace == DrainMark.namespace {
+            drains[key] = new.map(DrainMark.init(value:))
+            _ = registry.tables.tick()
+        }
+        // The topic's routes show its order configuration.
+        if namespace == Self.orderTopicNamespace,
+            let topic = key.withBytes({ registry.tables.topic(named: $0) })
+        {
+            registry.tables.topics[topic.index].changedAt = registry.tables.tick()
+        }
+        return true
+    }
+
+    // MARK: Writes of other nodes
+
+    /// Keys that are named each in an event of its own; of further ones only the number is told.
+    private static let namedKeys = 16
+
+    /// Writes what was written elsewhere; what is so already costs nothing.
+    mutating func applyKeyValues(
+        _ writes: [KVOperation], now: Instant, wallTime: WallTime, _ registry: inout BrokerRegistry,
+        directives: inout [Directive]
+    ) {
+        let arrival = Arrival(now: now, wallTime: wallTime)
+        var changed = 0
+        var kept: [KeyValueChange] = []
+        for write in writes {
+            let (namespace, key) = (write.namespace, write.key)
+            if let value = write.value,
+                byteCount(putting: value, at: key, in: namespace) > registry.limits.keyValueBytes
+            {
+                registry.events.note(
+                    .refused, nil,
+                    "configuration \(namespace)/\(key) of \(write.node) not replicated: the limit of \(registry.limits.keyValueBytes) bytes "
+                        + "is reached", arrival, &directives)
+                continue
+            }
+            var change = KeyValueChange(namespace: namespace, key: key, value: write.value)
+            (change.stamp, change.node) = (write.hlc, write.node)
+            change.replaced = KeyValueRecord.hash(of: self[namespace, key])
+            let isChange =
+                write.value == nil
+                ? deleteKeyValue(key, from: namespace, &registry)
+                : putKeyValue(write.value, at: key, in: namespace, &registry)
+            // A new stamp of an old value is to be remembered, too.
+            if isChange || write.hlc > 0 { kept.append(change) }
+            guard isChange else { continue }
+            changed += 1
+            if changed <= Self.namedKeys {
+                noteChange(
+                    of: key, in: namespace, to: write.value, ", replicated from \(write.node)", arrival, &registry,
+                    &directives)
+            }
+        }
+        if changed > Self.namedKeys {
+            registry.events.note(
+                .keyValueChanged, nil, "\(changed - Self.namedKeys) more configuration keys replicated", arrival,
+                &directives)
+        }
+        if !kept.isEmpty { directives.append(.keep(kept)) }
+        if changed > 0, registry.firstHand != nil { directives.append(.firstHand(.administered)) }
     }
 }

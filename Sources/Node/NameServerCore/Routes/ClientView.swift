@@ -30,7 +30,7 @@ extension NameServer {
         var queues = registry.shownQueues(of: topic, zone: zone)
         if view != .mainPort { queues.removeAll { clientSlots(of: $0.group, view: view).isEmpty } }
         if detector.drainedCount > 0, !mayBeOrdered(topic) { drainSilentBrokers(&queues) }
-        if !drains.isEmpty { drain(&queues, by: drains) }
+        if !keyValues.drains.isEmpty { drain(&queues, by: keyValues.drains) }
         return queues
     }
 
@@ -78,7 +78,7 @@ extension NameServer {
     private func drainSilentBrokers(_ queues: inout ContiguousArray<ShownQueue>) {
         let hasOther = queues.contains {
             $0.isWritable && registry.hasMaster($0.group) && !registry.isAutoDrained($0.group)
-                && drains[registry.text(of: $0.group)]?.isForced != true
+                && keyValues.drains[registry.text(of: $0.group)]?.isForced != true
         }
         guard hasOther else { return }
         for index in queues.indices where registry.isAutoDrained(queues[index].group) {

@@ -11,7 +11,7 @@ import Remoting
 extension NameServer {
     mutating func drainReport(_ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter) {
         guard let broker = header.string("brokerName") else { return fail("brokerName is missing", arrival, &output) }
-        var marks = drains
+        var marks = keyValues.drains
         if let assumed = header.string("mark") { marks[broker] = DrainMark(value: assumed) }
         let group = broker.withBytes { registry.shownGroup(named: $0) }
         let effect = effect(of: marks, on: registry.shownTopics(of: group.map { [$0] } ?? []), at: broker)
@@ -83,7 +83,7 @@ extension NameServer {
     }
 
     /// How many brokers are marked as drained.
-    public var drainedCount: Int { drains.count }
+    public var drainedCount: Int { keyValues.drains.count }
 
     /// The brokers that are drained because their master is silent, by name.
     public var autoDrainedBrokers: [String] {
@@ -93,8 +93,8 @@ extension NameServer {
 
     /// Adds the members `drained`, `autoDrained` and `wiped`, each if there is any.
     func encodeDrains(at wallTime: WallTime, to json: inout JSONWriter) {
-        if !drains.isEmpty {
-            json.member("drained", drains.sorted { $0.key < $1.key }.prefix(limits.brokers)) { json, drain in
+        if !keyValues.drains.isEmpty {
+            json.member("drained", keyValues.drains.sorted { $0.key < $1.key }.prefix(limits.brokers)) { json, drain in
                 json.object { json in
                     json.member("name", drain.key)
                     json.member("isForced", drain.value.isForced)

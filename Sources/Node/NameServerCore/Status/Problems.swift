@@ -23,7 +23,7 @@ extension NameServer {
     }
 
     /// The broker groups that are marked as drained, sorted.
-    public var drainedBrokers: [String] { drains.keys.sorted() }
+    public var drainedBrokers: [String] { keyValues.drains.keys.sorted() }
 
     /// The ordered topics whose `orderTopicConf` lists broker groups that their routes lack, sorted. RocketMQ's proxy fails for
     /// the whole topic then, and other producers fail for the queues of those groups.

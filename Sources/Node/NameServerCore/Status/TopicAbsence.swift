@@ -30,7 +30,7 @@ extension NameServer {
             if !registry.hasMaster(queue.group) { return "\(name) has no master" }
             if queue.isWritable { return queue.writeQueues > 0 ? nil : "\(name) has 0 write queues" }
             if wiped.contains(name) { return "the write permission of \(name) is wiped" }
-            return drains[name] != nil ? "\(name) is drained" : "\(name) registered it as read-only"
+            return keyValues.drains[name] != nil ? "\(name) is drained" : "\(name) registered it as read-only"
         }
         json.member("state", obstacles.count < queues.count ? "writable" : "notWritable")
         json.member("obstacles", obstacles)
