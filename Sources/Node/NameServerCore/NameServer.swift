@@ -36,15 +36,11 @@ public struct NameServer: ~Copyable {
     var registry: BrokerRegistry
     var registrations = RegistrationPipeline()
     var keyValues: KeyValueStore
-    var cache: RouteCache
-    /// The last answer to 106, for which every broker of 5.x asks every five seconds.
-    var clusterBody: (revision: UInt64, bytes: [UInt8])?
+    var responder: RouteResponder
     var readiness = Readiness()
 
     /// The address views; `change(views:)` sets them.
-    public internal(set) var views: [AddressView] = []
-    /// Where the views' routes are in the cache: for each topic, one element for each view.
-    var viewRoutes: ContiguousArray<CachedRoutes> = []
+    public var views: [AddressView] { responder.views }
     var callers = CallerLog()
 
     /// Decides which brokers are in the routes, and when they leave the tables.
@@ -77,7 +73,7 @@ public struct NameServer: ~Copyable {
         self.startedAt = startedAt
         refusedKeys = properties.refusedKeys
         keyValues = KeyValueStore(kv)
-        cache = RouteCache(limit: limits.routeCacheBytes)
+        responder = RouteResponder(cacheBytes: limits.routeCacheBytes)
     }
 
     /// Serves one command and writes at most one answer frame to `output`.
@@ -133,22 +129,20 @@ public struct NameServer: ~Copyable {
             try registrations.brokerHeartbeat(header, arrival, &registry, &output, &directives)
         case RequestCode.queryDataVersion:
             try registrations.queryDataVersion(header, body, arrival, &registry, &output, &directives)
-        case RequestCode.getBrokerMemberGroup: brokerMemberGroup(header, arrival, &output)
+        case RequestCode.getBrokerMemberGroup: responder.answerMembers(header, arrival, registry, &output)
         case RequestCode.unregisterBroker:
             try registrations.unregisterBroker(header, arrival, &registry, &output, &directives)
-        case RequestCode.getBrokerClusterInfo: clusterInfo(arrival, &output)
+        case RequestCode.getBrokerClusterInfo: responder.answerClusters(arrival, registry, &output)
         case RequestCode.wipeWritePermOfBroker:
             changeWritePermission(header, grants: false, arrival, &output, &directives)
         case RequestCode.addWritePermOfBroker:
             changeWritePermission(header, grants: true, arrival, &output, &directives)
         case RequestCode.deleteTopicInNameServer: deleteTopic(header, arrival, &output, &directives)
         case RequestCode.registerTopicInNameServer: try registerTopic(header, body, arrival, &output, &directives)
-        case RequestCode.getAllTopicListFromNameServer: allTopics(arrival, &output)
-        case RequestCode.getTopicsByCluster: topicsByCluster(header, arrival, &output)
-        case RequestCode.getSystemTopicListFromNameServer: systemTopics(arrival, &output)
-        case RequestCode.getUnitTopicList: unitTopics(arrival, &output) { $0 & 1 == 1 }
-        case RequestCode.getHasUnitSubTopicList: unitTopics(arrival, &output) { $0 & 2 == 2 }
-        case RequestCode.getHasUnitSubUnunitTopicList: unitTopics(arrival, &output) { $0 & 3 == 2 }
+        case RequestCode.getSystemTopicListFromNameServer: responder.answerSystemTopics(arrival, registry, &output)
+        case RequestCode.getAllTopicListFromNameServer, RequestCode.getTopicsByCluster, RequestCode.getUnitTopicList,
+            RequestCode.getHasUnitSubTopicList, RequestCode.getHasUnitSubUnunitTopicList:
+            try TopicLists.answer(header, arrival, &registry, &output)
         case RequestCode.putKVConfig: return try keyValues.write(putting: header, arrival, limits)
         case RequestCode.getKVConfig: try keyValues.answerValue(header, arrival, &output)
         case RequestCode.deleteKVConfig: return keyValues.write(deleting: header, arrival, &output)
@@ -158,7 +152,7 @@ public struct NameServer: ~Copyable {
         case RequestCode.getNodeStatus: nodeStatus(header, arrival, &output)
         case RequestCode.getDrain: drainReport(header, arrival, &output)
         case RequestCode.getCallers: callerList(header, arrival, &output)
-        case RequestCode.getRouteInView: routeInView(header, arrival, &output)
+        case RequestCode.getRouteInView: try routeInView(header, arrival, &output)
         case RequestCode.explainTopic: explainTopic(header, arrival, &output)
         default:
             requestCounters.unknownRequests += 1
@@ -174,5 +168,47 @@ public struct NameServer: ~Copyable {
     mutating func fail(_ error: RequestError, _ arrival: Arrival, _ output: inout ByteWriter) {
         requestCounters.errors += 1
         output.answer(arrival, code: error.code, remark: error.remark, fields: error.hasFields ? .empty : .absent)
+    }
+
+    // MARK: Lookups
+
+    /// GET_ROUTEINFO_BY_TOPIC (105), which clients send every 30 seconds for each topic (protocol.md 2.6, 2.7).
+    private mutating func routeInfo(_ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter) {
+        requestCounters.lookups += 1
+        let name = header.field("topic")
+        if refusesLookup(of: name, now: arrival.now) { return refuseLookup(arrival, &output) }
+        guard let name, let topic = registry.routedTopic(named: name) else {
+            return missingRoute(header, arrival, &output)
+        }
+        responder.answerRoute(of: topic, header, arrival, registry, keyValues, &callers, &requestCounters, &output)
+    }
+
+    /// GET_ROUTE_IN_VIEW (29007): 105 with the ext field `view`. It is not counted as a client's lookup.
+    private mutating func routeInView(_ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter)
+        throws(RequestError)
+    {
+        var arrival = arrival
+        arrival.caller = Caller()
+        arrival.caller.view = try responder.view(named: header.string("view") ?? "")
+        routeInfo(header, arrival, &output)
+    }
+
+    private mutating func missingRoute(
+        _ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter
+    ) {
+        // A node that is still warming up cannot tell an unknown topic from one it has not heard of yet.
+        if refusesUnknownTopics, !planted(.gateStaysOpen) { return refuseLookup(arrival, &output) }
+        requestCounters.lookupMisses += 1
+        if let name = header.field("topic") { callers.missed(name, by: arrival.caller.slot, now: arrival.now) }
+        let topic = header.string("topic") ?? "null"
+        output.answer(
+            arrival, code: ResponseCode.topicNotExist,
+            remark: "No topic route info in name server for the topic: \(topic)\n"
+                + "See https://rocketmq.apache.org/docs/bestPractice/06FAQ for further details.")
+    }
+
+    private mutating func refuseLookup(_ arrival: Arrival, _ output: inout ByteWriter) {
+        requestCounters.refusedLookups += 1
+        fail("name server not ready", arrival, &output)
     }
 }

@@ -45,8 +45,9 @@ extension NameServer {
     /// Whether the topic is refused although it may have a route.
     ///
     /// A producer that gets no route for its topic asks for TBW102 next, and creates the topic on the brokers of that route.
-    func refusesDefaultTopic(_ topic: UnsafeRawBufferPointer?) -> Bool {
-        refusesUnknownTopics && topic?.elementsEqual("TBW102".utf8) == true
+    func refusesLookup(of topic: UnsafeRawBufferPointer?, now: Instant) -> Bool {
+        readiness.isFilling || waitForService(now: now) != nil
+            || refusesUnknownTopics && topic?.elementsEqual("TBW102".utf8) == true
     }
 
     /// Whether a broker of this name has topics here, and none of them are still entering the tables.

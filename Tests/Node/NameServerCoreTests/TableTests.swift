@@ -91,21 +91,25 @@ import Testing
         for number in 0..<50 as Range<UInt32> {
             let slot = body.withUnsafeBytes {
                 cache.store(
-                    $0, topic: TopicID(number: number), dialect: .standard, asked: AskedID(number: 0), replacing: -1,
+                    $0, topic: ShownTopic(firstHand: TopicID(number: number)), dialect: .standard,
+                    asked: AskedID(number: 0), replacing: -1,
                     goodAt: 1)
             }
             slots.append(slot ?? -1)
             #expect(cache.byteCount <= 4_000)
-            if cache.body(at: slots[0], topic: TopicID(number: 0), dialect: .standard) != nil {
+            if cache.body(at: slots[0], topic: ShownTopic(firstHand: TopicID(number: 0)), dialect: .standard) != nil {
                 cache.used(slots[0], goodAt: 1)
             }
         }
-        #expect(cache.body(at: slots[0], topic: TopicID(number: 0), dialect: .standard)?.bytes.count == 400)
-        #expect(cache.body(at: slots[1], topic: TopicID(number: 1), dialect: .standard) == nil)
-        #expect(cache.body(at: slots[49], topic: TopicID(number: 49), dialect: .legacy) == nil)
+        #expect(
+            cache.body(at: slots[0], topic: ShownTopic(firstHand: TopicID(number: 0)), dialect: .standard)?.bytes.count
+                == 400)
+        #expect(cache.body(at: slots[1], topic: ShownTopic(firstHand: TopicID(number: 1)), dialect: .standard) == nil)
+        #expect(cache.body(at: slots[49], topic: ShownTopic(firstHand: TopicID(number: 49)), dialect: .legacy) == nil)
         let tooLarge = [UInt8](repeating: 7, count: 2_000).withUnsafeBytes {
             cache.store(
-                $0, topic: TopicID(number: 99), dialect: .standard, asked: AskedID(number: 0), replacing: -1, goodAt: 1)
+                $0, topic: ShownTopic(firstHand: TopicID(number: 99)), dialect: .standard, asked: AskedID(number: 0),
+                replacing: -1, goodAt: 1)
         }
         #expect(tooLarge == nil)
         cache.removeAll()

@@ -109,9 +109,11 @@ extension NameServer {
         limits.topics = new.topics
         limits.brokers = new.brokers
         limits.routeCacheBytes = new.routeCacheBytes
-        cache.limit = new.routeCacheBytes
-        if cache.byteCount > cache.limit { cache.removeAll() }
+        responder.change(cacheBytes: new.routeCacheBytes)
     }
+
+    /// Replaces the views. A `ViewIndex` then refers to the new list.
+    public mutating func change(views new: [AddressView]) { responder.change(views: new) }
 
     mutating func printProperties(_ arrival: Arrival, _ output: inout ByteWriter) {
         let mark = output.beginAnswer(arrival)
@@ -121,7 +123,7 @@ extension NameServer {
 
     /// Routes look different under other settings, and a repeated registration may have to do something now.
     private mutating func propertiesChanged() {
-        cache.removeAll()
+        responder.forgetRoutes()
         let tick = registry.tables.tick()
         for index in registry.tables.groups.indices { registry.tables.groups[index].revisedAt = tick }
     }

@@ -141,7 +141,7 @@ extension NameServer {
         _ writes: [KVOperation], now: Instant, wallTime: WallTime, directives: inout [Directive]
     ) {
         let drains = keyValues.drains
-        defer { if drains != keyValues.drains { cache.removeAll() } }
+        defer { if drains != keyValues.drains { responder.forgetRoutes() } }
         keyValues.applyKeyValues(writes, now: now, wallTime: wallTime, &registry, directives: &directives)
     }
 }

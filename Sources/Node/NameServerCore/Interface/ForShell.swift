@@ -124,7 +124,7 @@ extension NameServer {
     ) {
         let (start, errors) = (output.count, requestCounters.errors)
         let drains = keyValues.drains
-        defer { if drains != keyValues.drains { cache.removeAll() } }
+        defer { if drains != keyValues.drains { responder.forgetRoutes() } }
         keyValues.finish(write, isStored: refusal == nil, &registry, &directives)
         if let refusal { fail(RequestError(refusal), write.arrival, &output) } else { output.answer(write.arrival) }
         requests.add(

@@ -229,11 +229,7 @@ struct KeyValueStore {
             _ = registry.tables.tick()
         }
         // The topic's routes show its order configuration.
-        if namespace == Self.orderTopicNamespace,
-            let topic = key.withBytes({ registry.tables.topic(named: $0) })
-        {
-            registry.tables.topics[topic.index].changedAt = registry.tables.tick()
-        }
+        if namespace == Self.orderTopicNamespace { registry.stamp(topic: key) }
         return true
     }
 

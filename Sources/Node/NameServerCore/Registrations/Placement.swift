@@ -113,8 +113,6 @@ extension IncomingRegistration {
         of id: LiveID, _ group: GroupID, _ body: RegistrationBody, at tick: UInt64, _ tables: inout RouteTables
     ) {
         guard let servers = body.filterServers, servers != tables.live[id.index].filterServers else { return }
-        if tables.live[id.index].filterServers.isEmpty { tables.filterServerCount += 1 }
-        if servers.isEmpty { tables.filterServerCount -= 1 }
         tables.live[id.index].filterServers = servers
         tables.groupChanged(group, at: tick)
     }

@@ -11,7 +11,7 @@ enum RegistrationOutcome {
 
     /// Writes the answer: a slave gets its master's address (protocol.md 2.5 step 13), and every broker the order configuration.
     func answer(
-        _ arrival: Arrival, _ registry: borrowing BrokerRegistry, _ keyValues: borrowing KeyValueStore,
+        _ arrival: Arrival, _ registry: borrowing BrokerRegistry, _ keyValues: KeyValueStore,
         _ output: inout ByteWriter
     ) throws(RequestError) {
         switch self {

@@ -34,7 +34,7 @@ struct RegistrationPipeline: ~Copyable {
 
     mutating func registerBroker(
         _ header: borrowing CommandHeader, _ body: UnsafeRawBufferPointer, _ arrival: Arrival,
-        _ keyValues: borrowing KeyValueStore, _ registry: inout BrokerRegistry, _ output: inout ByteWriter,
+        _ keyValues: KeyValueStore, _ registry: inout BrokerRegistry, _ output: inout ByteWriter,
         _ directives: inout [Directive]
     ) throws(RequestError) -> Handled {
         let crc32 = Checksum.crc32(body)

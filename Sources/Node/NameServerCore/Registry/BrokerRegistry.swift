@@ -21,4 +21,46 @@ struct BrokerRegistry: ~Copyable {
     var events = EventLog()
     /// Counts only what brokers do. `NameServer.counters` adds the rest.
     var counters = Counters()
+
+    /// The tick of the last change of a learned replica.
+    private(set) var learnedChangedAt: UInt64 = 0
+
+    // MARK: Change stamps
+
+    /// The tick of the last change. Whoever caches a result keeps this with it.
+    var now: UInt64 { tables.now }
+
+    /// Whether neither the topic nor one of its groups has changed after the tick.
+    func isUnchanged(_ topic: ShownTopic, since tick: UInt64) -> Bool {
+        if tick == now { return true }
+        if topic.learned != nil, !areGroupsUnchanged(since: tick) { return false }
+        guard let id = topic.firstHand, id.index < tables.topics.count else { return true }
+        if tables.topics[id.index].changedAt > tick { return false }
+        for entry in tables.topics[id.index].entries where tables.groups[entry.group.index].changedAt > tick {
+            return false
+        }
+        return true
+    }
+
+    /// Whether `served(group)` has not changed after the tick.
+    func isUnchanged(_ group: ShownGroup, since tick: UInt64) -> Bool {
+        guard let id = group.firstHand else { return learnedChangedAt <= tick }
+        return tables.groups[id.index].changedAt <= tick
+    }
+
+    /// Whether no group and no cluster has changed after the tick.
+    func areGroupsUnchanged(since tick: UInt64) -> Bool { max(tables.groupsChangedAt, learnedChangedAt) <= tick }
+
+    /// Outdates the cached answers that contain the group, or any learned replica.
+    mutating func stamp(group name: String) {
+        learnedChangedAt = tables.tick()
+        if let group = name.withBytes({ tables.group(named: $0) }) { tables.groups[group.index].changedAt = now }
+    }
+
+    /// Outdates the cached routes of the topic.
+    mutating func stamp(topic name: String) {
+        guard let topic = name.withBytes({ routedTopic(named: $0) }) else { return }
+        if topic.learned != nil { learnedChangedAt = tables.tick() }
+        if let id = topic.firstHand, tables.isTopic(id) { tables.topics[id.index].changedAt = tables.tick() }
+    }
 }

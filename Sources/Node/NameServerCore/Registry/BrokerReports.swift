@@ -144,7 +144,7 @@ extension BrokerRegistry {
             guard group.exists, group.smallestID != 0 || !excludesNobody else { return nil }
             let id = GroupID(number: UInt32(index))
             let shown = shownGroup(id)
-            guard !isExcluded(shown), !hasMaster(shown) else { return nil }
+            guard !isExcluded(shown), served(shown).master?.isExcluded != false else { return nil }
             return (id, group.actsAsMaster ? .acting : isReadOnly(id) ? .readOnly : .lost)
         }
     }
@@ -156,9 +156,6 @@ extension BrokerRegistry {
                 tables.entry(of: id, in: topic).map { $0.settings.permission & PermissionBits.write == 0 } ?? true
             }
     }
-
-    /// Grows with every change of what is served; a repeated heartbeat changes nothing.
-    var tableTick: UInt64 { tables.now &+ UInt64(learnedTable.count) << 32 }
 
     /// The same of one topic.
     func inspectIsNamed(topic: String) -> Bool {

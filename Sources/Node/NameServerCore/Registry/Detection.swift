@@ -137,11 +137,8 @@ extension BrokerRegistry {
         }
     }
 
-    /// Encoded routes of the broker's group are out of date. Routes with learned brokers are never cached.
     private mutating func routingChanged(_ id: BrokerID) {
-        let tick = tables.tick()
-        if id.isLearned || planted(.asideStaysInRoute) { return }
-        tables.groups[tables.live[id.entry.index].group.index].changedAt = tick
+        if !planted(.asideStaysInRoute) { stamp(group: identity(of: id).name) }
     }
 
     private mutating func removeDead(_ id: BrokerID, _ arrival: Arrival, _ directives: inout [Directive]) {

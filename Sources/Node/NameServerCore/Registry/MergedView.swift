@@ -17,52 +17,7 @@ import Basics
 import FailureDetector
 import Remoting
 
-/// A topic name as answers show it; each half is nil when that table does not know the name.
-struct ShownTopic {
-    /// May be a topic without brokers, whose name a mapping holds.
-    var firstHand: TopicID?
-    var learned: LearnedTopicID?
-}
-
-/// A broker group as answers show it; at least one half is not nil.
-struct ShownGroup {
-    var firstHand: GroupID?
-    var learned: LearnedGroupID?
-    /// Whether its excluded replicas are shown, because the route has no others.
-    var showsExcluded = false
-}
-
-/// One group's queues of one topic, as answers show them.
-struct ShownQueue {
-    var group: ShownGroup
-    var readQueues: Int32
-    var writeQueues: Int32
-    var permission: Int32
-    var systemFlag: Int32
-
-    init(group: ShownGroup, _ entry: QueueEntry) {
-        self.group = group
-        readQueues = entry.readQueues
-        writeQueues = entry.writeQueues
-        permission = entry.permission
-        systemFlag = entry.systemFlag
-    }
-
-    init(group: ShownGroup, _ queue: LearnedQueue) {
-        self.group = group
-        readQueues = queue.topic.readQueues
-        writeQueues = queue.topic.writeQueues
-        permission = queue.permission
-        systemFlag = queue.topic.systemFlag
-    }
-
-    var isWritable: Bool { permission & PermissionBits.write != 0 }
-}
-
 extension BrokerRegistry {
-    /// Whether answers show the first-hand tables as they are: nothing is learned and nobody is excluded.
-    var showsTables: Bool { learnedTable.isEmpty && excludesNobody }
-
     // MARK: Groups
 
     /// The group of that name; nil when neither table has one to show.
@@ -91,51 +46,51 @@ extension BrokerRegistry {
 
     func precedes(_ first: ShownGroup, _ second: ShownGroup) -> Bool { name(of: first).precedes(name(of: second)) }
 
-    func hasMaster(_ group: ShownGroup) -> Bool {
-        if let id = group.firstHand, let slot = tables.groups[id.index].slot(0), !isExcluded(slot, in: group) {
-            return true
+    /// Whether no broker is excluded, as is usual.
+    @inline(__always) var excludesNobody: Bool { detector.excludedCount == 0 }
+
+    /// The group's attributes are the first-hand ones, or else those of the learned replica with the smallest id.
+    func served(_ group: ShownGroup) -> ServedGroup {
+        var served = ServedGroup(name: text(of: group))
+        for slot in group.learned.map({ learnedTable.groups[$0.index].slots.reversed() }) ?? [] {
+            let summary = learnedTable[slot.replica].replica.summary
+            (served.cluster, served.zone) = (summary.identity.cluster, summary.zone)
+            served.actsAsMaster = summary.actingMaster == true
+            if learnedTable[slot.replica].isGivingWay { continue }
+            served.replicas.append(replica(.learned(slot.replica), id: slot.brokerID, at: summary.identity.address))
         }
-        return group.learned.flatMap { learnedTable.groups[$0.index].slot(0) }.map {
-            !isExcluded($0.replica, in: group)
-        }
-            ?? false
-    }
-
-    func actsAsMaster(_ group: ShownGroup) -> Bool {
-        if let id = group.firstHand { return tables.groups[id.index].actsAsMaster }
-        return leader(of: group).summary.actingMaster == true
-    }
-
-    func zone(of group: ShownGroup) -> String? {
-        if let id = group.firstHand { return tables.groups[id.index].zone }
-        return leader(of: group).summary.zone
-    }
-
-    /// The learned replica that speaks for a group which is learned only.
-    func leader(of group: ShownGroup) -> LearnedReplica {
-        guard let id = group.learned, let slot = learnedTable.groups[id.index].slots.first else {
-            preconditionFailure("group \(group) has no learned replica")
-        }
-        return learnedTable[slot.replica].replica
-    }
-
-    /// Every replica of the group by id, from both tables.
-    func shownSlots(of group: ShownGroup) -> [(brokerID: Int64, address: String)] {
-        var slots: [(brokerID: Int64, address: String)] = []
         if let id = group.firstHand {
-            for slot in tables.groups[id.index].slots where !isExcluded(slot, in: group) {
-                slots.append((slot.brokerID, tables.addressNames.text(of: slot.address)))
+            let own = tables.groups[id.index]
+            (served.cluster, served.zone) = (tables.clusterNames.text(of: own.cluster), own.zone)
+            served.actsAsMaster = own.actsAsMaster
+            for slot in own.slots {
+                let live = tables.live(cluster: slot.cluster, address: slot.address, group: id)
+                var replica = replica(
+                    live.map { .firstHand($0) }, id: slot.brokerID, at: tables.addressNames.text(of: slot.address))
+                // Apache looks filter servers up under the group's cluster, not the replica's (protocol.md 2.6 step 2).
+                if let owner = tables.live(cluster: own.cluster, address: slot.address, group: id) {
+                    replica.filterServers = tables.live[owner.index].filterServers
+                }
+                served.replicas.append(replica)
             }
         }
-        if let id = group.learned {
-            for slot in learnedTable.groups[id.index].slots
-            where !learnedTable[slot.replica].isGivingWay && !isExcluded(slot.replica, in: group) {
-                slots.append((slot.brokerID, learnedTable[slot.replica].identity.address))
-            }
-        }
-        slots.sort { $0.brokerID < $1.brokerID }
-        return slots
+        served.replicas.sort { $0.id < $1.id }
+        return served
     }
+
+    private func replica(_ broker: BrokerID?, id: Int64, at address: String) -> ServedGroup.Replica {
+        ServedGroup.Replica(
+            id: id, address: address, isExcluded: broker.map { detector.isExcluded($0) } ?? false,
+            isSilent: broker.map { detector.isDrained($0) } ?? false)
+    }
+
+    /// The replicas of the group with this name that are not excluded, by id.
+    func includedReplicas(of name: String) -> [ServedGroup.Replica] {
+        name.withBytes { shownGroup(named: $0) }.map { served($0).included } ?? []
+    }
+
+    /// Whether all replicas of the group are excluded.
+    func isExcluded(_ group: ShownGroup) -> Bool { !excludesNobody && served(group).included.isEmpty }
 
     // MARK: Queues
 
@@ -176,7 +131,9 @@ extension BrokerRegistry {
         if learnedTable.isEmpty {
             guard let id = topic.firstHand, id.index < tables.topics.count else { return }
             for entry in tables.topics[id.index].entries {
-                body(ShownQueue(group: ShownGroup(firstHand: entry.group), tables.whole(entry)))
+                body(
+                    ShownQueue(
+                        group: ShownGroup(firstHand: entry.group), settings: tables.queueSettings[entry.settings]))
             }
             return
         }
@@ -189,51 +146,68 @@ extension BrokerRegistry {
                     guard isMasterLearned(group) else { continue }
                     replaced.insert(id)
                 }
-                body(ShownQueue(group: group, queue))
+                body(ShownQueue(group: group, settings: queue.settings))
             }
         }
         guard let id = topic.firstHand, id.index < tables.topics.count else { return }
         for entry in tables.topics[id.index].entries where replaced.isEmpty || !replaced.contains(entry.group) {
-            body(ShownQueue(group: shownGroup(entry.group), tables.whole(entry)))
+            body(ShownQueue(group: shownGroup(entry.group), settings: tables.queueSettings[entry.settings]))
         }
     }
 
-    /// Each group's queues of the topic, by broker name.
-    ///
-    /// - Parameter zone: leaves out brokers that have a master and lie in another zone (protocol.md 2.7); nil none.
-    func shownQueues(of topic: ShownTopic, zone: String?) -> ContiguousArray<ShownQueue> {
-        let queues = shownQueues(of: topic, zone: zone, showsExcluded: false)
-        // A client that gets no route cannot even try, so a doubtful route is better than none.
-        guard queues.isEmpty, !excludesNobody, !planted(.lastRouteExcluded) else { return queues }
-        return shownQueues(of: topic, zone: zone, showsExcluded: true)
+    /// What static topics map to, by broker name, unless their broker is excluded; nil for none.
+    func shownMappings(
+        of topic: ShownTopic, showsExcluded: (String) -> Bool
+    ) -> [(brokerName: String, info: TopicQueueMappingInfo)]? {
+        var shown: [(brokerName: String, info: TopicQueueMappingInfo)] = []
+        for mapping in topic.firstHand.flatMap({ tables.mappings[$0] }) ?? []
+        where excludesNobody || showsExcluded(mapping.brokerName) || !isExcluded(shownGroup(mapping.owner)) {
+            shown.append((mapping.brokerName, mapping.info))
+        }
+        guard let learned = topic.learned else { return shown.isEmpty ? nil : shown }
+        for queue in learnedTable.topics[learned.index] {
+            guard let info = learnedTable.entries[queue.replica.index]?.mappings[learned]?.info, let name = info.bname
+            else {
+                continue
+            }
+            let group = shownGroup(learnedTable.group(of: queue.replica))
+            guard contributor(to: group) == queue.replica, showsExcluded(name) || !isExcluded(group),
+                !shown.contains(where: { $0.brokerName == name })
+            else { continue }
+            shown.append((name, info))
+        }
+        return shown.isEmpty ? nil : shown.sorted { $0.brokerName.precedes($1.brokerName) }
     }
 
-    private func shownQueues(of topic: ShownTopic, zone: String?, showsExcluded: Bool) -> ContiguousArray<ShownQueue> {
+    /// Each group's queues of the topic by broker name, also those of excluded groups.
+    func queues(of topic: ShownTopic) -> ContiguousArray<ShownQueue> {
         var queues: ContiguousArray<ShownQueue> = []
         if let id = topic.firstHand, id.index < tables.topics.count {
             queues.reserveCapacity(tables.topics[id.index].entries.count)
         }
-        forEachQueue(of: topic) { queue in
-            var queue = queue
-            if !excludesNobody {
-                queue.group.showsExcluded = showsExcluded
-                if isExcluded(queue.group) { return }
-                if isMasterExcluded(queue.group), actsAsMaster(queue.group) {
-                    queue.permission &= ~PermissionBits.write
-                }
-            }
-            if let zone, hasMaster(queue.group) || hasActingMaster(queue, topic),
-                self.zone(of: queue.group)?.lowercased() != zone.lowercased()
-            {
-                return
-            }
-            queues.append(queue)
-        }
+        forEachQueue(of: topic) { queues.append($0) }
         queues.sort { precedes($0.group, $1.group) }
         return queues
     }
 
     // MARK: Topics
+
+    /// The topic of this name, if it has a broker.
+    func routedTopic(named name: UnsafeRawBufferPointer) -> ShownTopic? {
+        let topic = ShownTopic(
+            firstHand: tables.topicNames.lookup(name),
+            learned: learnedTable.isEmpty ? nil : learnedTable.topic(named: name))
+        return isShown(topic) ? topic : nil
+    }
+
+    /// Whether a broker may have registered the topic as ordered or FIFO. Gossip does not carry the message type, so this is
+    /// true for a topic that is only learned.
+    func mayBeOrdered(_ topic: ShownTopic) -> Bool {
+        guard let id = topic.firstHand, tables.isTopic(id) else { return true }
+        return tables.orderedTopics.contains(id)
+    }
+
+    func text(of topic: ShownTopic) -> String { String(decoding: name(of: topic), as: UTF8.self) }
 
     /// The name; valid until the tables change.
     @inline(__always) func name(of topic: ShownTopic) -> UnsafeRawBufferPointer {
@@ -263,7 +237,9 @@ extension BrokerRegistry {
     /// All topics that have a broker, in byte order.
     mutating func sortedShownTopics() -> ContiguousArray<ShownTopic> {
         let firstHand = tables.sortedTopics()
-        if learnedTable.isEmpty { return ContiguousArray(firstHand.lazy.map { ShownTopic(firstHand: $0) }) }
+        if learnedTable.isEmpty || planted(.learnedTopicsUnlisted) {
+            return ContiguousArray(firstHand.lazy.map { ShownTopic(firstHand: $0) })
+        }
         let learned = learnedTable.sortedTopics()
         var shown: ContiguousArray<ShownTopic> = []
         shown.reserveCapacity(firstHand.count + learned.count)
@@ -365,55 +341,6 @@ extension BrokerRegistry {
             if !isExcluded(shownGroup(entry.group)) { groups.append(shownGroup(entry.group)) }
         }
         return groups
-    }
-
-    /// The topic of this name, if it has a broker.
-    func routedTopic(named name: UnsafeRawBufferPointer) -> ShownTopic? {
-        let topic = ShownTopic(
-            firstHand: tables.topicNames.lookup(name),
-            learned: learnedTable.isEmpty ? nil : learnedTable.topic(named: name))
-        return isShown(topic) ? topic : nil
-    }
-
-    /// What static topics map to, by broker name, unless their broker is excluded; nil for none.
-    func shownMappings(
-        of topic: ShownTopic, showsExcluded: Bool
-    ) -> [(brokerName: String, info: TopicQueueMappingInfo)]? {
-        var shown: [(brokerName: String, info: TopicQueueMappingInfo)] = []
-        for mapping in topic.firstHand.flatMap({ tables.mappings[$0] }) ?? []
-        where excludesNobody || showsExcluded || !isExcluded(shownGroup(mapping.owner)) {
-            shown.append((mapping.brokerName, mapping.info))
-        }
-        guard let learned = topic.learned else { return shown.isEmpty ? nil : shown }
-        for queue in learnedTable.topics[learned.index] {
-            guard let info = learnedTable.entries[queue.replica.index]?.mappings[learned]?.info, let name = info.bname
-            else {
-                continue
-            }
-            let group = shownGroup(learnedTable.group(of: queue.replica))
-            guard contributor(to: group) == queue.replica, showsExcluded || !isExcluded(group),
-                !shown.contains(where: { $0.brokerName == name })
-            else { continue }
-            shown.append((name, info))
-        }
-        return shown.isEmpty ? nil : shown.sorted { $0.brokerName.precedes($1.brokerName) }
-    }
-
-    /// Whether the group's smallest slave is shown as its master (2.6 step 5): the master is gone, the slave may act for
-    /// it, and the topic cannot be written to, so nobody would send to the slave.
-    func hasActingMaster(_ queue: ShownQueue, _ topic: ShownTopic) -> Bool {
-        properties.supportActingMaster && !queue.isWritable && actsAsMaster(queue.group) && !hasMaster(queue.group)
-            && !name(of: topic).starts(with: "rmq_sys_SYNC_BROKER_MEMBER_".utf8)
-    }
-
-    /// Whether the failure detector has drained the group's master.
-    func isAutoDrained(_ group: ShownGroup) -> Bool {
-        if let id = group.firstHand, let slot = tables.groups[id.index].slot(0) {
-            return tables.live(cluster: slot.cluster, address: slot.address, group: id)
-                .map { detector.isDrained(.firstHand($0)) } ?? false
-        }
-        return group.learned.flatMap { learnedTable.groups[$0.index].slot(0) }
-            .map { detector.isDrained(.learned($0.replica)) } ?? false
     }
 
     /// The broker name as text.

@@ -19,7 +19,7 @@ struct CachedRoutes {
 struct RouteCache: ~Copyable {
     struct Slot {
         var bytes: UnsafeMutableRawBufferPointer
-        var topic: TopicID
+        var topic: ShownTopic
         var dialect: JSONDialect
         var view: ViewIndex
         /// The topic's number in the `CallerLog`, so that a cached answer need not look it up.
@@ -45,7 +45,7 @@ struct RouteCache: ~Copyable {
 
     /// The slot's body, if it is this topic's in this dialect and view.
     @inline(__always)
-    func body(at index: Int32, topic: TopicID, dialect: JSONDialect, view: ViewIndex = .mainPort)
+    func body(at index: Int32, topic: ShownTopic, dialect: JSONDialect, view: ViewIndex = .mainPort)
         -> (bytes: UnsafeRawBufferPointer, goodAt: UInt64, asked: AskedID)?
     {
         guard index >= 0, let slot = slots[Int(index)], slot.topic == topic, slot.dialect == dialect, slot.view == view
@@ -62,7 +62,7 @@ struct RouteCache: ~Copyable {
 
     /// Keeps a copy of the body; gives its slot, or nil when it is too large to be worth it.
     mutating func store(
-        _ body: UnsafeRawBufferPointer, topic: TopicID, dialect: JSONDialect, view: ViewIndex = .mainPort,
+        _ body: UnsafeRawBufferPointer, topic: ShownTopic, dialect: JSONDialect, view: ViewIndex = .mainPort,
         asked: AskedID, replacing old: Int32, goodAt tick: UInt64
     ) -> Int32? {
         if self.body(at: old, topic: topic, dialect: dialect, view: view) != nil { drop(Int(old)) }

@@ -45,19 +45,17 @@ extension NameServer {
     {
         var effect = DrainEffect()
         for topic in topics {
-            var queues = registry.shownQueues(of: topic, zone: nil)
-            guard let own = queues.firstIndex(where: { registry.name(of: $0.group).isSame(as: broker) }),
-                queues[own].isWritable
+            var entries = responder.route(of: topic, for: Audience(), marks: marks, registry, keyValues).shown
+            guard let own = entries.firstIndex(where: { $0.group.served.name == broker }),
+                entries.remove(at: own).undrainedPermission & PermissionBits.write != 0
             else { continue }
             let name = String(decoding: registry.name(of: topic), as: UTF8.self)
             effect.writable.insert(name)
-            drain(&queues, by: marks)
-            queues.remove(at: own)
-            if !queues.contains(where: { $0.isWritable && registry.hasMaster($0.group) }) { effect.last.append(name) }
+            if !entries.contains(where: \.takesSends) { effect.last.append(name) }
             if properties.orderMessageEnable, keyValues[KeyValueStore.orderTopicNamespace, name] != nil {
                 effect.ordered.append(name)
             }
-            if registry.shownMappings(of: topic, showsExcluded: true) != nil { effect.mapped.append(name) }
+            if registry.shownMappings(of: topic, showsExcluded: { _ in true }) != nil { effect.mapped.append(name) }
         }
         return effect
     }
@@ -88,7 +86,10 @@ extension NameServer {
     /// The brokers that are drained because their master is silent, by name.
     public var autoDrainedBrokers: [String] {
         detector.drainedCount == 0
-            ? [] : registry.sortedShownGroups().filter { registry.isAutoDrained($0) }.map { registry.text(of: $0) }
+            ? []
+            : registry.sortedShownGroups().filter { registry.served($0).master?.isSilent == true }.map {
+                registry.text(of: $0)
+            }
     }
 
     /// Adds the members `drained`, `autoDrained` and `wiped`, each if there is any.

@@ -11,8 +11,7 @@ extension NameServer {
 
     /// Whether routes and cluster views name the replica at this address, first-hand or learned.
     public func serves(_ replica: ReplicaIdentity) -> Bool {
-        guard let group = replica.name.withBytes({ registry.shownGroup(named: $0) }) else { return false }
-        return registry.shownSlots(of: group).contains { $0.brokerID == replica.id && $0.address == replica.address }
+        registry.includedReplicas(of: replica.name).contains { $0.id == replica.id && $0.address == replica.address }
     }
 
     /// Whether the broker's first-hand queues of the topic may be written to.
@@ -31,13 +30,12 @@ extension NameServer {
     /// Every replica that routes and cluster views name, as `name:id at address`, by group name and id.
     public var served: [String] {
         registry.sortedShownGroups().flatMap { group in
-            let name = String(decoding: registry.name(of: group), as: UTF8.self)
-            return registry.shownSlots(of: group).map { "\(name):\($0.brokerID) at \($0.address)" }
+            registry.served(group).included.map { "\(registry.text(of: group)):\($0.id) at \($0.address)" }
         }
     }
 
     /// Grows with every change of what is served; a repeated heartbeat changes nothing.
-    public var tableTick: UInt64 { registry.tableTick }
+    public var tableTick: UInt64 { registry.now }
 
     /// The same of one topic.
     public func inspectIsNamed(topic: String) -> Bool { registry.inspectIsNamed(topic: topic) }

@@ -36,7 +36,8 @@ extension NameServer {
         var broken: [(topic: String, missing: [String])] = []
         for (name, order) in orders {
             guard let topic = name.withBytes({ registry.routedTopic(named: $0) }) else { continue }
-            let routed = Set(registry.shownQueues(of: topic, zone: nil).map { registry.text(of: $0.group) })
+            let routed = Set(
+                responder.route(of: topic, for: Audience(), registry, keyValues).shown.map(\.group.served.name))
             let listed = Set(order.split(separator: ";").map { String($0.prefix { $0 != ":" }) })
             if !listed.isSubset(of: routed) { broken.append((name, listed.subtracting(routed).sorted())) }
         }
@@ -54,8 +55,7 @@ extension NameServer {
 
     /// Whether clients are sent to a broker with this name and id.
     public func serves(_ name: String, id: Int64) -> Bool {
-        guard let group = name.withBytes({ registry.shownGroup(named: $0) }) else { return false }
-        return registry.shownSlots(of: group).contains { $0.brokerID == id }
+        registry.includedReplicas(of: name).contains { $0.id == id }
     }
 
     /// Adds the member `brokenOrders`, if there are any.

@@ -51,17 +51,11 @@ extension NameServer {
 
     /// Appends the topic's route as a client gets it in the standard dialect, if there is one.
     public func encodeRoute(of topic: String, now: Instant, into output: inout ByteWriter) -> RouteView {
-        if readiness.isFilling || waitForService(now: now) != nil { return .notReady }
-        if topic.withBytes({ refusesDefaultTopic($0) }) { return .notReady }
-        let shown = topic.withBytes { name in
-            ShownTopic(
-                firstHand: registry.tables.topicNames.lookup(name),
-                learned: registry.learnedTable.isEmpty ? nil : registry.learnedTable.topic(named: name))
-        }
-        guard shown.firstHand != nil || shown.learned != nil, registry.isShown(shown) else {
+        if topic.withBytes({ refusesLookup(of: $0, now: now) }) { return .notReady }
+        guard let shown = topic.withBytes({ registry.routedTopic(named: $0) }) else {
             return refusesUnknownTopics ? .notReady : .missing
         }
-        encodeRoute(of: shown, dialect: .standard, zone: nil, view: .mainPort, into: &output)
+        responder.route(of: shown, for: Audience(), registry, keyValues).encode(.standard, registry, keyValues, &output)
         return .route
     }
 

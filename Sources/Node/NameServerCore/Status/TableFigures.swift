@@ -44,8 +44,9 @@ extension NameServer {
             clusters: registry.tables.clusterCount, learned: learnedCount, held: liveness.leased,
             longestHold: liveness.oldestLease.map { now - $0 } ?? .zero, closing: liveness.inDoubt,
             aside: detector.excludedCount, contested: registry.contested.count,
-            pendingRegistrations: registrations.count, routeCacheBytes: cache.byteCount,
-            routeCacheLimit: cache.limit, keyValueBytes: keyValues.byteCount, lastEvent: registry.events.lastSequence)
+            pendingRegistrations: registrations.count, routeCacheBytes: responder.cache.byteCount,
+            routeCacheLimit: responder.cache.limit, keyValueBytes: keyValues.byteCount,
+            lastEvent: registry.events.lastSequence)
     }
 
     /// Requests by their code, those that came at all.

@@ -23,12 +23,12 @@ extension NameServer {
     }
 
     private func encodeObstacles(of topic: ShownTopic, to json: inout JSONWriter) {
-        let queues = clientQueues(of: topic, zone: nil, view: .mainPort)
+        let queues = responder.route(of: topic, for: Audience(), registry, keyValues).shown
         let wiped = wipedBrokers
         let obstacles = queues.compactMap { queue -> String? in
-            let name = registry.text(of: queue.group)
-            if !registry.hasMaster(queue.group) { return "\(name) has no master" }
-            if queue.isWritable { return queue.writeQueues > 0 ? nil : "\(name) has 0 write queues" }
+            let name = queue.group.served.name
+            if !queue.hasMaster { return "\(name) has no master" }
+            if queue.takesSends { return queue.queues.writeQueues > 0 ? nil : "\(name) has 0 write queues" }
             if wiped.contains(name) { return "the write permission of \(name) is wiped" }
             return keyValues.drains[name] != nil ? "\(name) is drained" : "\(name) registered it as read-only"
         }

@@ -4,26 +4,12 @@ import Basics
 import Remoting
 
 extension NameServer {
-    mutating func routeInView(_ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter) {
-        let name = header.string("view") ?? ""
-        guard let index = views.firstIndex(where: { $0.name == name }) else {
-            let known =
-                views.isEmpty ? "this node has no views" : "this node has \(views.map(\.name).joined(separator: ", "))"
-            requestCounters.errors += 1
-            return output.answer(arrival, code: ResponseCode.queryNotFound, remark: "no such view; \(known)")
-        }
-        var arrival = arrival
-        arrival.caller = Caller()
-        arrival.caller.view = ViewIndex(index)
-        routeInfo(header, arrival, &output)
-    }
-
     /// For each view, the replicas without an outer address and the outer addresses that lead to the wrong broker.
     public var viewFaults: [(view: AddressView, unmapped: [String], clashes: [String])] {
         if views.isEmpty { return [] }
         let replicas = registry.sortedShownGroups().flatMap { group in
-            registry.shownSlots(of: group).map {
-                (name: registry.text(of: group), id: $0.brokerID, address: $0.address)
+            registry.served(group).included.map {
+                (name: registry.text(of: group), id: $0.id, address: $0.address)
             }
         }
         return views.map { view in

@@ -76,7 +76,7 @@ extension RouteTables {
         groups[id.index] = BrokerGroup()
         groups[id.index].exists = true
         groups[id.index].cluster = cluster
-        groups[id.index].changedAt = tick
+        (groups[id.index].changedAt, groupsChangedAt) = (tick, now)
         groups[id.index].revisedAt = tick
         groupNames.retain(id)
         clusterNames.retain(cluster)
@@ -97,7 +97,7 @@ extension RouteTables {
         removeMappings(registeredBy: id, at: tick)
         let home = groups[id.index].cluster
         groups[id.index] = BrokerGroup()
-        groups[id.index].changedAt = tick
+        (groups[id.index].changedAt, groupsChangedAt) = (tick, now)
         groupCount -= 1
         if let cluster { unlist(id, from: cluster) }
         clusterNames.release(home)
@@ -114,6 +114,7 @@ extension RouteTables {
             clusterCount += 1
         }
         clusters[cluster.index].groups.insert(group, at: place)
+        groupsChangedAt = tick()
         groupNames.retain(group)
     }
 
@@ -166,7 +167,7 @@ extension RouteTables {
 
     /// A change that routes show: addresses, acting master, zone, filter servers.
     mutating func groupChanged(_ id: GroupID, at tick: UInt64) {
-        groups[id.index].changedAt = tick
+        (groups[id.index].changedAt, groupsChangedAt) = (tick, now)
         groups[id.index].revisedAt = tick
     }
 
@@ -176,7 +177,7 @@ extension RouteTables {
         if exists(group), groups[group.index].slots.contains(where: { $0.cluster == cluster }) { return }
         guard isListed(group, in: cluster) else { return }
         unlist(group, from: cluster)
-        _ = tick()
+        groupsChangedAt = tick()
     }
 
     /// Changes the permission of every queue entry of the group; says how many there are, changed or not.

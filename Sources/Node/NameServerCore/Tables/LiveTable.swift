@@ -132,7 +132,6 @@ extension RouteTables {
         for other in entry.others { forget(other, asOtherOf: id) }
         silence?.remove(id)
         setTopics(RegisteredTopics(), of: id)
-        if !entry.filterServers.isEmpty { filterServerCount -= 1 }
         if liveByAddress[entry.address.index] == id {
             liveByAddress[entry.address.index] = entry.nextWithAddress
         } else {

@@ -50,9 +50,8 @@ struct RouteTables: ~Copyable {
     var topicCount = 0
     var groupCount = 0
     var clusterCount = 0
-    /// How many live entries announced filter servers; usually none, and then no route looks for them.
-    var filterServerCount = 0
-
+    /// The tick of the last change of any group or cluster, apart from their topics.
+    var groupsChangedAt: UInt64 = 0
     private var ticks: UInt64 = 0
     private let inPlace = InPlace()
 

@@ -31,13 +31,12 @@ struct KeptEntry {
     var settings: SettingsID
 }
 
-/// A topic: who serves it, and where its encoded route lies in the cache.
+/// A topic: who serves it.
 struct Topic {
     /// Ordered by group number; at most one per group. No topic without at least one.
     var entries: ContiguousArray<KeptEntry> = []
     /// The tick of the last change to `entries`.
     var changedAt: UInt64 = 0
-    var cachedRoutes = CachedRoutes()
 
     func position(of group: GroupID) -> Int? {
         let place = place(of: group)

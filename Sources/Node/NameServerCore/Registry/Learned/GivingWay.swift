@@ -25,6 +25,7 @@ extension BrokerRegistry {
             if learned.isGivingWay { continue }
             detect(.removed(.learned(id)), arrival, &directives)
             learnedTable.beginGivingWay(id, end: arrival.now.advanced(byNanoseconds: window))
+            stamp(group: replica.name)
             noteDrop(of: learned.replica, LearnedDrop.heardFirstHand.rawValue, arrival, &directives)
             directives.append(.learnedDropped(replica, .heardFirstHand))
         }
@@ -74,7 +75,6 @@ extension BrokerRegistry {
     }
 
     mutating func endGivingWay(_ id: LearnedID) {
-        learnedTable.remove(id)
-        _ = tables.tick()
+        stamp(group: learnedTable.remove(id).summary.identity.name)
     }
 }

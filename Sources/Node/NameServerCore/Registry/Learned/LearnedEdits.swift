@@ -50,7 +50,7 @@ extension BrokerRegistry {
         }
         guard !groups.isEmpty else { return }
         removals.record(text, .init(cause: .deleted, at: arrival.wallTime))
-        _ = tables.tick()
+        for group in groups.sorted() { stamp(group: learnedTable.groupNames.text(of: group)) }
         events.note(
             .topicDeleted, nil, "topic \(text) deleted from \(groups.count) learned broker groups by request", arrival,
             &directives)
@@ -69,7 +69,7 @@ extension BrokerRegistry {
             learnedTable.changePermissions(of: id, by: permission, hash: hash)
             count = max(count, learnedTable[id].places.count)
         }
-        _ = tables.tick()
+        stamp(group: learnedTable.groupNames.text(of: group))
         return count
     }
 

@@ -29,6 +29,12 @@ struct LearnedQueue {
 
     /// As a route shows it: without the write bit when an acting master brought it (protocol.md 2.5 step 10b).
     var permission: Int32 { isReadOnly ? topic.permission & ~PermissionBits.write : topic.permission }
+
+    var settings: QueueSettings {
+        QueueSettings(
+            readQueues: topic.readQueues, writeQueues: topic.writeQueues, permission: permission,
+            systemFlag: topic.systemFlag)
+    }
 }
 
 /// One learned replica.

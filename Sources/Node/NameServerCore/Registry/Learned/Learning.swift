@@ -38,6 +38,7 @@ extension BrokerRegistry {
         if exceedsTopicLimits(image) { return .limit }
         let known = removeRivals(of: identity, arrival, &directives)
         let id = learnedTable.add(replica, image)
+        stamp(group: identity.name)
         if let known { keep(known.edits, on: id) }
         watch(.learned(id), at: identity.address, arrival, &directives)
         if known?.learnedHash != summary.registrationHash {
@@ -71,6 +72,7 @@ extension BrokerRegistry {
             let id = BrokerID.learned(LearnedID(number: UInt32(number)))
             detect(.removed(id), now: now, wallTime: wallTime, directives: &directives)
         }
+        for case let entry? in learnedTable.entries { stamp(group: entry.identity.name) }
         learnedTable = LearnedTable()
         guard count > 0 else { return }
         events.note(
@@ -102,7 +104,7 @@ extension BrokerRegistry {
             readQueues: queue.readQueueNums, writeQueues: queue.writeQueueNums, permission: queue.perm,
             systemFlag: queue.topicSysFlag)
         learnedTable.put(topic, named: name, on: replica, hash: hash)
-        _ = tables.tick()
+        stamp(group: queue.brokerName)
     }
 
     // MARK: May it be learned?
@@ -214,6 +216,7 @@ extension BrokerRegistry {
     ) {
         detect(.removed(.learned(id)), arrival, &directives)
         recordRemovals(ofLearned: id, at: arrival.wallTime)
+        stamp(group: learnedTable[id].identity.name)
         noteDrop(of: learnedTable.remove(id), cause, arrival, &directives)
     }
 

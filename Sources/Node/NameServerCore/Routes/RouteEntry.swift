@@ -1,0 +1,57 @@
+import Basics
+import Remoting
+
+/// One broker group in the route of one topic. `RouteResponder.route` sets the flags, and the rest follows from them.
+struct RouteEntry {
+    /// Why clients do not get the entry.
+    enum Omission {
+        case excluded, otherZone, noOuterAddress
+    }
+
+    let group: ClientGroup
+    /// The queues as the registry has them.
+    let queues: QueueSettings
+    /// Whether this route may show a slave as the group's master.
+    let allowsActingMaster: Bool
+    var isInOtherZone = false
+    /// Whether excluded replicas are shown.
+    var showsExcluded = false
+    /// An operator's drain.
+    var mark: DrainMark?
+    /// Whether the automatic drain applies.
+    var isSilent = false
+    /// Whether it keeps the write bit although it is drained.
+    var ignoresDrain = false
+
+    var hasMaster: Bool { group.hasMaster && (showsExcluded || !group.isMasterExcluded) }
+
+    /// A zone omits only groups with a master or an acting master (protocol.md 2.7).
+    var omission: Omission? {
+        if group.isExcluded, !showsExcluded { return .excluded }
+        if isInOtherZone, hasMaster || hasActingMaster(undrainedPermission) { return .otherZone }
+        return group.addresses(showsExcluded: showsExcluded).isEmpty ? .noOuterAddress : nil
+    }
+
+    /// The permission that clients get.
+    var permission: Int32 {
+        let isDrained = (mark != nil || isSilent) && !ignoresDrain
+        return isDrained ? undrainedPermission & ~PermissionBits.write : undrainedPermission
+    }
+
+    /// Whether a producer can send here.
+    var takesSends: Bool { hasMaster && permission & PermissionBits.write != 0 && omission == nil }
+
+    /// Whether the smallest slave is shown under id 0.
+    var promotesSlave: Bool { hasActingMaster(permission) }
+
+    /// Where a slave acts for an excluded master, the group is read-only, as it is after a master has left (protocol.md 4.8).
+    var undrainedPermission: Int32 {
+        let isActing = group.isMasterExcluded && !showsExcluded && group.served.actsAsMaster
+        return isActing ? queues.permission & ~PermissionBits.write : queues.permission
+    }
+
+    /// A slave is shown as master only where nobody would send to it (protocol.md 2.6 step 5).
+    private func hasActingMaster(_ permission: Int32) -> Bool {
+        allowsActingMaster && !hasMaster && group.served.actsAsMaster && permission & PermissionBits.write == 0
+    }
+}

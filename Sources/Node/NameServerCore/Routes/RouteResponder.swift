@@ -1,0 +1,207 @@
+import Basics
+import Remoting
+
+/// Turns the registry's content into the answers to 105, 106, 304 and 901, and caches them.
+///
+/// It never changes the registry: tables and gossip hold no outer address, and a drained broker's entries stay as registered.
+struct RouteResponder: ~Copyable {
+    /// What is cached for the main port or for one view.
+    private struct Port {
+        let groups: ClientGroups
+        /// Where the routes are in the cache, by `ShownTopic.index`.
+        var routes: ContiguousArray<CachedRoutes> = []
+        /// The last answer to 106, which every 5.x broker requests every five seconds.
+        var clusterBody: (goodAt: UInt64, bytes: [UInt8])?
+    }
+
+    private(set) var views: [AddressView] = []
+    private(set) var cache: RouteCache
+    /// The main port, and then the views.
+    private var ports: ContiguousArray<Port> = [Port(groups: ClientGroups(view: nil))]
+
+    init(cacheBytes: Int) { cache = RouteCache(limit: cacheBytes) }
+
+    // MARK: What clients get
+
+    /// Decides the route of a topic. Lookups and all reports about routes come from here.
+    ///
+    /// - Parameter marks: the drain marks to assume; nil for those in force.
+    func route(
+        of topic: ShownTopic, for audience: Audience, marks: [String: DrainMark]? = nil,
+        _ registry: borrowing BrokerRegistry, _ keyValues: KeyValueStore
+    ) -> Route {
+        let (marks, zone) = (marks ?? keyValues.drains, audience.zone?.lowercased())
+        let groups = ports[Int(audience.view) + 1].groups
+        // Brokers read the real ids of their group from this topic.
+        let allowsActingMaster =
+            registry.properties.supportActingMaster
+            && !registry.name(of: topic).starts(with: "rmq_sys_SYNC_BROKER_MEMBER_".utf8)
+        var entries = registry.queues(of: topic).map { queue in
+            // View: the group has its outer addresses, and is omitted without them.
+            let group = groups.group(queue.group, registry)
+            var entry = RouteEntry(group: group, queues: queue.settings, allowsActingMaster: allowsActingMaster)
+            // Zone: masters of other zones are omitted.
+            entry.isInOtherZone = zone != nil && group.zoneKey != zone
+            // Exclusion: unreachable replicas are omitted.
+            entry.showsExcluded = false
+            // Drain: the group loses the write bit. The automatic drain spares topics whose order could break.
+            if !marks.isEmpty { entry.mark = marks[group.served.name] }
+            entry.isSilent =
+                group.isMasterSilent && !registry.mayBeOrdered(topic)
+                && keyValues[KeyValueStore.orderTopicNamespace, registry.text(of: topic)] == nil
+            return entry
+        }
+        // Guard: exclusion leaves a route, and a drain leaves a writable broker.
+        if entries.allSatisfy({ $0.omission == .excluded || $0.omission == .otherZone }), !planted(.lastRouteExcluded) {
+            for index in entries.indices { entries[index].showsExcluded = true }
+        }
+        Self.keepWritable(&entries)
+        return Route(topic: topic, view: audience.view, entries: entries)
+    }
+
+    private static func keepWritable(_ entries: inout [RouteEntry]) {
+        if entries.contains(where: \.takesSends) { return }
+        var candidates = entries.indices.filter {
+            var entry = entries[$0]
+            entry.ignoresDrain = true
+            return entry.takesSends && entry.mark?.isForced != true
+        }
+        if candidates.allSatisfy({ entries[$0].isSilent }) {
+            for index in entries.indices { entries[index].isSilent = false }
+        }
+        if entries.contains(where: \.takesSends) { return }
+        candidates.removeAll { entries[$0].isSilent }
+        let last = candidates.map { (entries[$0].mark?.since.milliseconds ?? 0, $0) }.max(by: <)
+        if let last { entries[last.1].ignoresDrain = true }
+    }
+
+    /// The groups and clusters that the clients of a view get, by name.
+    private func clusters(in view: ViewIndex, _ registry: borrowing BrokerRegistry) -> (
+        groups: [ClientGroup], clusters: [(name: String, groups: [String])]
+    ) {
+        let all = registry.sortedShownGroups().map { ports[Int(view) + 1].groups.group($0, registry) }
+        if view == .mainPort { return (all, registry.sortedShownClusters()) }
+        let groups = all.filter { !$0.addresses().isEmpty }
+        let names = Set(groups.map(\.served.name))
+        let clusters = registry.sortedShownClusters().map { (name: $0.name, groups: $0.groups.filter(names.contains)) }
+        return (groups, clusters.filter { !$0.groups.isEmpty })
+    }
+
+    // MARK: Requests
+
+    /// Answers GET_ROUTEINFO_BY_TOPIC (105) for a topic that has a broker. Routes for a zone are not cached.
+    mutating func answerRoute(
+        of topic: ShownTopic, _ header: borrowing CommandHeader, _ arrival: Arrival,
+        _ registry: borrowing BrokerRegistry, _ keyValues: KeyValueStore, _ callers: inout CallerLog,
+        _ counters: inout Counters, _ output: inout ByteWriter
+    ) {
+        let (view, zone, dialect) = (arrival.caller.view, header.wantedZone, header.routeDialect)
+        let (port, index) = (Int(view) + 1, topic.index)
+        let isCacheable = !registry.isTouchedByHearsay(topic)
+        let slot =
+            isCacheable && zone == nil && index < ports[port].routes.count ? ports[port].routes[index][dialect] : -1
+        let mark = output.beginAnswer(arrival)
+        defer { ResponseFrame.end(&output, mark) }
+        if let (body, goodAt, asked) = cache.body(at: slot, topic: topic, dialect: dialect, view: view),
+            registry.isUnchanged(topic, since: goodAt)
+        {
+            cache.used(slot, goodAt: registry.now)
+            counters.cachedRoutes += 1
+            callers.asked(for: asked, by: arrival.caller.slot, now: arrival.now)
+            return output.append(body)
+        }
+        let (asked, start) = (callers.id(ofRouted: registry.name(of: topic)), output.count)
+        callers.asked(for: asked, by: arrival.caller.slot, now: arrival.now)
+        route(of: topic, for: Audience(view: view, zone: zone), registry, keyValues).encode(
+            dialect, registry, keyValues, &output)
+        guard zone == nil || !isCacheable else { return }
+        counters.encodedRoutes += 1
+        guard isCacheable else { return }
+        let body = UnsafeRawBufferPointer(rebasing: output.bytes[start...])
+        let stored = cache.store(
+            body, topic: topic, dialect: dialect, view: view, asked: asked, replacing: slot, goodAt: registry.now)
+        while ports[port].routes.count <= index { ports[port].routes.append(CachedRoutes()) }
+        ports[port].routes[index][dialect] = stored ?? -1
+    }
+
+    /// Answers GET_BROKER_CLUSTER_INFO (106), always in the legacy dialect (protocol.md 2.8).
+    mutating func answerClusters(_ arrival: Arrival, _ registry: borrowing BrokerRegistry, _ output: inout ByteWriter) {
+        let mark = output.beginAnswer(arrival)
+        defer { ResponseFrame.end(&output, mark) }
+        let port = Int(arrival.caller.view) + 1
+        if let kept = ports[port].clusterBody, registry.areGroupsUnchanged(since: kept.goodAt) {
+            return output.append(kept.bytes)
+        }
+        let (shown, start) = (clusters(in: arrival.caller.view, registry), output.count)
+        output.appendObject(.legacy) { json in
+            json.member("brokerAddrTable") { json in
+                for group in shown.groups {
+                    json.key(group.served.name)
+                    json.add { group.encode(.legacy, &$0) }
+                }
+            }
+            json.member("clusterAddrTable") { json in
+                for cluster in shown.clusters {
+                    json.key(cluster.name)
+                    json.array(cluster.groups) { $0.add($1) }
+                }
+            }
+        }
+        ports[port].clusterBody = (registry.now, Array(output.bytes[start...]))
+    }
+
+    /// Answers GET_BROKER_MEMBER_GROUP (901) with the group's inner addresses, whatever its cluster (protocol.md 2.10).
+    func answerMembers(
+        _ header: borrowing CommandHeader, _ arrival: Arrival, _ registry: borrowing BrokerRegistry,
+        _ output: inout ByteWriter
+    ) {
+        let (name, cluster) = (header.field("brokerName"), header.field("clusterName"))
+        let group = name.flatMap { registry.shownGroup(named: $0) }.map { ports[0].groups.group($0, registry) }
+        let mark = output.beginAnswer(arrival, remark: "not set any response code")
+        output.appendObject(.legacy) { json in
+            json.member("brokerMemberGroup") { json in
+                json.name("brokerAddrs")
+                json.add { ClientGroup.encode(group?.addresses() ?? [], .legacy, &$0) }
+                if let name { json.member("brokerName", utf8: name) }
+                if let cluster { json.member("cluster", utf8: cluster) }
+            }
+        }
+        ResponseFrame.end(&output, mark)
+    }
+
+    /// Answers GET_SYSTEM_TOPIC_LIST_FROM_NS (304), which lists the names of clusters and groups, and one broker's address.
+    func answerSystemTopics(_ arrival: Arrival, _ registry: borrowing BrokerRegistry, _ output: inout ByteWriter) {
+        let shown = clusters(in: arrival.caller.view, registry)
+        let names = Set(shown.clusters.flatMap { [$0.name] + $0.groups })
+        let mark = output.beginAnswer(arrival)
+        output.appendObject(.legacy) { json in
+            json.member("brokerAddr", shown.groups.first?.addresses().first?.address)
+            json.member("topicList", names.sorted { $0.precedes($1) })
+        }
+        ResponseFrame.end(&output, mark)
+    }
+
+    // MARK: Settings
+
+    /// The view with this name.
+    func view(named name: String) throws(RequestError) -> ViewIndex {
+        if let index = views.firstIndex(where: { $0.name == name }) { return ViewIndex(index) }
+        let known = views.isEmpty ? "no views" : views.map(\.name).joined(separator: ", ")
+        throw RequestError("no such view; this node has \(known)", code: ResponseCode.queryNotFound)
+    }
+
+    mutating func change(views new: [AddressView]) {
+        guard new != views else { return }
+        views = new
+        ports.replaceSubrange(1..., with: new.map { Port(groups: ClientGroups(view: $0)) })
+        cache.removeAll()
+    }
+
+    mutating func change(cacheBytes: Int) {
+        cache.limit = cacheBytes
+        if cache.byteCount > cache.limit { cache.removeAll() }
+    }
+
+    /// Empties the cache, after a change of a setting that routes depend on.
+    mutating func forgetRoutes() { cache.removeAll() }
+}
