@@ -47,13 +47,3 @@ extension ByteWriter {
             &self, code: ResponseCode.success, opaque: arrival.opaque, remark: remark, fields: fields)
     }
 }
-
-extension NameServer {
-    /// Answers code 1: the request was wrong or refused, and changed nothing.
-    mutating func fail(
-        _ remark: String, _ arrival: Arrival, fields: ResponseFields = .absent, _ output: inout ByteWriter
-    ) {
-        requestCounters.errors += 1
-        output.answer(arrival, code: ResponseCode.systemError, remark: remark, fields: fields)
-    }
-}

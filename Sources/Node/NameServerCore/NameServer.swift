@@ -4,7 +4,8 @@
 //     closed connection ─────────────▶ connectionClosed     │
 //     timer ─────────────────────────▶ scan                 └──▶ directives: close, notify, persist, log
 //
-// One file per kind of request; the tables they work on are in RouteTables.swift and its neighbours.
+// `NameServer` only dispatches. `RegistrationPipeline` takes the brokers' requests into the `BrokerRegistry`, `RouteResponder`
+// answers clients from it, and `KeyValueStore` has the key-values. The directory Interface has the other public members.
 
 import Basics
 import FailureDetector
@@ -113,7 +114,9 @@ public struct NameServer: ~Copyable {
             output.truncate(to: start)
         } else if length > limits.answerBytes {
             output.truncate(to: start)
-            fail("the answer of \(length) bytes is longer than the \(limits.answerBytes) of a frame", arrival, &output)
+            fail(
+                RequestError("the answer of \(length) bytes is longer than the \(limits.answerBytes) of a frame"),
+                arrival, &output)
         }
     }
 
@@ -147,19 +150,16 @@ public struct NameServer: ~Copyable {
         case RequestCode.getKVConfig: try keyValues.answerValue(header, arrival, &output)
         case RequestCode.deleteKVConfig: return keyValues.write(deleting: header, arrival, &output)
         case RequestCode.getKVListByNamespace: try keyValues.answerList(header, arrival, &output)
-        case RequestCode.updateNameServerConfig: updateProperties(body, arrival, &output, &directives)
+        case RequestCode.updateNameServerConfig: try updateProperties(body, arrival, &output, &directives)
         case RequestCode.getNameServerConfig: printProperties(arrival, &output)
-        case RequestCode.getNodeStatus: nodeStatus(header, arrival, &output)
-        case RequestCode.getDrain: drainReport(header, arrival, &output)
-        case RequestCode.getCallers: callerList(header, arrival, &output)
+        case RequestCode.getNodeStatus: StatusReport.answer(header, arrival, &self, &output)
+        case RequestCode.getDrain: try DrainReport.answer(header, arrival, &self, &output)
+        case RequestCode.getCallers: CallerReport.answer(header, arrival, &self, &output)
         case RequestCode.getRouteInView: try routeInView(header, arrival, &output)
-        case RequestCode.explainTopic: explainTopic(header, arrival, &output)
+        case RequestCode.explainTopic: try TopicExplanation.answer(header, arrival, self, &output)
         default:
             requestCounters.unknownRequests += 1
-            requestCounters.errors += 1
-            output.answer(
-                arrival, code: ResponseCode.requestCodeNotSupported,
-                remark: " request type \(header.code) not supported")
+            throw RequestError(" request type \(header.code) not supported", code: ResponseCode.requestCodeNotSupported)
         }
         return .done
     }
@@ -209,6 +209,6 @@ public struct NameServer: ~Copyable {
 
     private mutating func refuseLookup(_ arrival: Arrival, _ output: inout ByteWriter) {
         requestCounters.refusedLookups += 1
-        fail("name server not ready", arrival, &output)
+        fail(RequestError("name server not ready"), arrival, &output)
     }
 }

@@ -54,4 +54,14 @@ extension NameServer {
     public func hasTopics(ofBroker name: String) -> Bool {
         registry.hasTopics(ofBroker: name, entering: registrations.entering)
     }
+
+    /// When service begins that `needWaitForService` puts off; nil when it has begun.
+    public func waitForService(now: Instant) -> Duration? {
+        guard properties.needWaitForService, !readiness.hasHeardOfAll else { return nil }
+        let rest = Duration.seconds(Int64(properties.waitSecondsForService)) - (now - startedAt)
+        return rest > .zero ? rest : nil
+    }
+
+    /// The names of all brokers that have topics here, first-hand or learned, in no particular order.
+    public var brokersWithTopics: [String] { registry.brokersWithTopics }
 }

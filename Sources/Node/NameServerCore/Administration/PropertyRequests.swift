@@ -16,20 +16,18 @@ extension NameServer {
     mutating func updateProperties(
         _ body: UnsafeRawBufferPointer, _ arrival: Arrival, _ output: inout ByteWriter,
         _ directives: inout [Directive]
-    ) {
+    ) throws(RequestError) {
         if body.isEmpty { return output.answer(arrival) }
         let text: PropertiesText
         do throws(RemotingError) {
             text = try PropertiesText(decodingRequest: body)
         } catch {
-            return fail("string2Properties error", arrival, &output)
+            throw RequestError("string2Properties error")
         }
         if text.entries.contains(where: { refusedKeys.contains($0.key) }) {
-            requestCounters.errors += 1
-            return output.answer(
-                arrival, code: ResponseCode.noPermission, remark: "Can not update config in black list.")
+            throw RequestError("Can not update config in black list.", code: ResponseCode.noPermission)
         }
-        if let fault = NamesrvProperties.fault(in: text) { return fail("\(fault); nothing changed", arrival, &output) }
+        if let fault = NamesrvProperties.fault(in: text) { throw RequestError("\(fault); nothing changed") }
         let before = properties
         var changed = before
         changed.update(text)
@@ -37,9 +35,9 @@ extension NameServer {
         let later = changes.filter { $0.effect == .afterRestart }.map(\.name)
         if properties.configStorePath.isEmpty, let origin = properties.origin, !later.isEmpty {
             let names = later.joined(separator: ", ")
-            return fail(
+            throw RequestError(
                 "\(names) would take effect only after a restart, but this node does not store the change: "
-                    + "\(origin.advice(for: later)); nothing changed", arrival, &output)
+                    + "\(origin.advice(for: later)); nothing changed")
         }
         let remark = remark(on: changes)
         if changed != properties {
@@ -94,7 +92,7 @@ extension NameServer {
         propertiesChanged()
         registry.events.note(
             .propertiesChanged, nil, "the settings change was rolled back: \(refusal)", write.arrival, &directives)
-        fail("nothing changed: \(refusal)", write.arrival, &output)
+        fail(RequestError("nothing changed: \(refusal)"), write.arrival, &output)
     }
 
     /// Takes over settings that the operator changed in a file, as far as they count while the node runs.

@@ -24,7 +24,7 @@ extension NameServer {
         do throws(RemotingError) {
             queues = body.isEmpty ? [] : try TopicRouteData.decode(body)?.queueDatas ?? []
         } catch {
-            return fail("\(error)", arrival, &output)
+            throw RequestError("\(error)")
         }
         guard let name = header.field("topic"), !queues.isEmpty else { return output.answer(arrival) }
         try registry.registerTopic(name, queues, arrival, &directives)

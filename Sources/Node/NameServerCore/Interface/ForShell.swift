@@ -138,4 +138,24 @@ extension NameServer {
 
     /// `KeyValueChange.replaced` for a write that is about to go to the disk, when all before it are in force.
     public func replaced(by write: KeyValueWrite) -> UInt64 { keyValues.replaced(by: write) }
+
+    // MARK: Callers
+
+    /// Begins to count the lookups of a connection. Returns `Caller.slot`, or 0 if there is no room.
+    public mutating func addCaller(at address: Address, language: UInt8, version: Int32, view: ViewIndex, now: Instant)
+        -> UInt32
+    {
+        let name = view == .mainPort ? nil : views[Int(view)].name
+        return callers.add(.init(address: address, language: language, version: version, view: name), now: now)
+    }
+
+    /// The caller's connection has closed.
+    public mutating func callerClosed(_ caller: Caller) { callers.closed(caller.slot) }
+
+    private mutating func sweepCallers(now: Instant) {
+        guard callers.isSweepDue(now: now) else { return }
+        for id in callers.sweep(now: now) where registry.routedTopic(named: callers.names.bytes(of: id)) == nil {
+            callers.forget(id)
+        }
+    }
 }

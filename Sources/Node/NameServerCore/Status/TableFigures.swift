@@ -34,33 +34,3 @@ public struct TableFigures: Hashable, Sendable {
     /// The last event's number.
     public var lastEvent: UInt64
 }
-
-extension NameServer {
-    /// The figures now.
-    public func figures(now: Instant) -> TableFigures {
-        let liveness = detector.figures
-        return TableFigures(
-            brokers: registry.tables.liveCount, groups: registry.tables.groupCount, topics: registry.tables.topicCount,
-            clusters: registry.tables.clusterCount, learned: learnedCount, held: liveness.leased,
-            longestHold: liveness.oldestLease.map { now - $0 } ?? .zero, closing: liveness.inDoubt,
-            aside: detector.excludedCount, contested: registry.contested.count,
-            pendingRegistrations: registrations.count, routeCacheBytes: responder.cache.byteCount,
-            routeCacheLimit: responder.cache.limit, keyValueBytes: keyValues.byteCount,
-            lastEvent: registry.events.lastSequence)
-    }
-
-    /// Requests by their code, those that came at all.
-    public var requestCounts: [RequestCount] { requests.all }
-
-    /// How often each kind of event happened, in the order of the kinds.
-    public var eventCounts: [(kind: TableEvent.Kind, count: Int)] {
-        TableEvent.Kind.allCases.map { ($0, registry.events.counts[$0, default: 0]) }
-    }
-
-    /// When service begins that `needWaitForService` puts off; nil when it has begun.
-    public func waitForService(now: Instant) -> Duration? {
-        guard properties.needWaitForService, !readiness.hasHeardOfAll else { return nil }
-        let rest = Duration.seconds(Int64(properties.waitSecondsForService)) - (now - startedAt)
-        return rest > .zero ? rest : nil
-    }
-}

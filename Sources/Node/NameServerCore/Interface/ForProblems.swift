@@ -47,7 +47,8 @@ extension NameServer {
     /// The topics that clients keep requesting although they have no route. The oldest come first, so that the front of
     /// the list does not change with every request.
     public func missingTopicNames(now: Instant) -> [String] {
-        missingTopics(now: now).sorted { ($0.misses.first, $0.name) < ($1.misses.first, $1.name) }.map(\.name)
+        CallerReport.missingTopics(now: now, self).sorted { ($0.misses.first, $0.name) < ($1.misses.first, $1.name) }
+            .map(\.name)
     }
 
     /// Whether the topic has a route.
@@ -58,15 +59,55 @@ extension NameServer {
         registry.includedReplicas(of: name).contains { $0.id == id }
     }
 
-    /// Adds the member `brokenOrders`, if there are any.
-    func encodeBrokenOrders(to json: inout JSONWriter) {
-        let broken = brokenOrders
-        if broken.isEmpty { return }
-        json.member("brokenOrders", broken) { json, order in
-            json.object { json in
-                json.member("topic", order.topic)
-                json.member("missing", order.missing)
+    /// How many groups nobody can write to though they are there for that, and how many brokers left without a goodbye within
+    /// the last hour and have not come back. Looks at every group.
+    public func troubles(at wallTime: WallTime) -> (masterless: Int, lost: Int) {
+        (registry.masterless().count { $0.why == .lost }, registry.events.lost.missed(at: wallTime).count)
+    }
+
+    /// How many brokers are marked as drained.
+    public var drainedCount: Int { keyValues.drains.count }
+
+    /// The brokers that are drained because their master is silent, by name.
+    public var autoDrainedBrokers: [String] {
+        detector.drainedCount == 0
+            ? []
+            : registry.sortedShownGroups().filter { registry.served($0).master?.isSilent == true }.map {
+                registry.text(of: $0)
+            }
+    }
+
+    /// For each view, the replicas without an outer address and the outer addresses that lead to the wrong broker.
+    public var viewFaults: [(view: AddressView, unmapped: [String], clashes: [String])] {
+        if views.isEmpty { return [] }
+        let replicas = registry.sortedShownGroups().flatMap { group in
+            registry.served(group).included.map {
+                (name: registry.text(of: group), id: $0.id, address: $0.address)
             }
         }
+        return views.map { view in
+            let outer = replicas.map {
+                (
+                    label: "\($0.name):\($0.id)",
+                    address: view.outerAddress(name: $0.name, id: $0.id, advertised: $0.address)
+                )
+            }
+            let clashes = AddressView.clashes(outer.compactMap { one in one.address.map { (one.label, $0) } })
+            return (view, outer.filter { $0.address == nil }.map(\.label), clashes)
+        }
     }
+
+    /// The first-hand brokers whose last heartbeat is older than 5/8 of their timeout, as `hearsay status` defines silence.
+    public func silentBrokers(now: Instant) -> [(broker: ReplicaIdentity, silence: Duration)] {
+        registry.silentBrokers(now: now)
+    }
+
+    /// The first-hand brokers that are excluded from routes.
+    public var excludedBrokers: [ReplicaIdentity] { registry.excludedBrokers }
+
+    /// Whether a broker with this name and id is registered first-hand.
+    public func isRegistered(_ name: String, id: Int64) -> Bool { registry.isRegistered(name, id: id) }
+
+    /// The brokers whose write permission is wiped (205): most of their topics, since later ones may be writable.
+    public var wipedBrokers: [String] { registry.wipedBrokers }
 }

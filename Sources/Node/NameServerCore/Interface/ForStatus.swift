@@ -1,7 +1,8 @@
-// A node's account of itself as JSON, in parts: GET_NODE_STATUS (NodeStatus.swift) puts them together, the HTTP port gives
+// A node's account of itself as JSON, in parts: GET_NODE_STATUS (StatusReport.swift) puts them together, the HTTP port gives
 // each by itself.
 
 import Basics
+import FailureDetector
 import Remoting
 
 extension NameServer {
@@ -78,6 +79,69 @@ extension NameServer {
         json.member("topics", page) { $0.add(utf8: registry.name(of: $1)) }
         json.member("total", topics.count)
         if page.count < rest.count, let last = page.last { json.member("next", utf8: registry.name(of: last)) }
+    }
+
+    /// Adds one event as an object.
+    public func encodeEvent(_ event: TableEvent, to json: inout JSONWriter) {
+        json.object { json in
+            json.member("sequence", event.sequence)
+            json.member("wallMillis", event.wallTime.milliseconds)
+            json.member("kind", event.kind.rawValue)
+            if let broker = event.broker {
+                json.member("broker", broker.name)
+                json.member("id", broker.id)
+                json.member("cluster", broker.cluster)
+                json.member("address", broker.address)
+            }
+            json.member("text", event.text)
+        }
+    }
+
+    /// Adds the members `brokers` and, if there are any, `learned` and `contested`, by cluster, broker name and id.
+    ///
+    /// - Parameter name: only replicas of this group; nil for all.
+    public func encodeBrokers(named name: String? = nil, now: Instant, to json: inout JSONWriter) {
+        registry.encodeBrokers(named: name, now: now, to: &json)
+    }
+
+    /// Adds the elements of `brokers` from a place in the table on.
+    ///
+    /// - Returns: the place to go on from; nil at the end.
+    public func encodeBrokers(from place: Int, limit: Int, now: Instant, to json: inout JSONWriter) -> Int? {
+        registry.encodeBrokers(from: place, limit: limit, now: now, to: &json)
+    }
+
+    /// Adds the members `learned` and `contested`, each if there is any such replica.
+    public func encodeLearned(named name: String? = nil, now: Instant, to json: inout JSONWriter) {
+        registry.encodeLearned(named: name, now: now, to: &json)
+    }
+
+    /// Calls `body` with the age of each first-hand replica from a place in the table on, in no particular order.
+    ///
+    /// - Returns: the place to go on from; nil at the end.
+    public func forEachBroker(
+        from place: Int, limit: Int, now: Instant, _ body: (ReplicaIdentity, Duration) -> Void
+    ) -> Int? { registry.forEachBroker(from: place, limit: limit, now: now, body) }
+
+    /// The figures now.
+    public func figures(now: Instant) -> TableFigures {
+        let liveness = detector.figures
+        return TableFigures(
+            brokers: registry.tables.liveCount, groups: registry.tables.groupCount, topics: registry.tables.topicCount,
+            clusters: registry.tables.clusterCount, learned: learnedCount, held: liveness.leased,
+            longestHold: liveness.oldestLease.map { now - $0 } ?? .zero, closing: liveness.inDoubt,
+            aside: detector.excludedCount, contested: registry.contested.count,
+            pendingRegistrations: registrations.count, routeCacheBytes: responder.cache.byteCount,
+            routeCacheLimit: responder.cache.limit, keyValueBytes: keyValues.byteCount,
+            lastEvent: registry.events.lastSequence)
+    }
+
+    /// Requests by their code, those that came at all.
+    public var requestCounts: [RequestCount] { requests.all }
+
+    /// How often each kind of event happened, in the order of the kinds.
+    public var eventCounts: [(kind: TableEvent.Kind, count: Int)] {
+        TableEvent.Kind.allCases.map { ($0, registry.events.counts[$0, default: 0]) }
     }
 }
 

@@ -1,0 +1,96 @@
+// GET_DRAIN (29005), a request of ours: what a drain of one broker does or would do, as JSON.
+//
+//     brokerName    the broker
+//     mark          a `DrainMark` to assume for it; without it, the marks in force count
+//     sinceUptime   also list the callers that have not asked again since this node was so many milliseconds old
+
+import Basics
+import FailureDetector
+import Remoting
+
+/// The answer to GET_DRAIN.
+enum DrainReport {
+    static func answer(
+        _ header: borrowing CommandHeader, _ arrival: Arrival, _ node: inout NameServer, _ output: inout ByteWriter
+    ) throws(RequestError) {
+        guard let broker = header.string("brokerName") else { throw RequestError("brokerName is missing") }
+        var marks = node.keyValues.drains
+        if let assumed = header.string("mark") { marks[broker] = DrainMark(value: assumed) }
+        let group = broker.withBytes { node.registry.shownGroup(named: $0) }
+        let topics = node.registry.shownTopics(of: group.map { [$0] } ?? [])
+        let effect = effect(of: marks, on: topics, at: broker, node)
+        let mark = output.beginAnswer(arrival)
+        output.appendObject { json in
+            json.member("uptimeMillis", arrival.now.milliseconds(since: node.startedAt))
+            json.member("isKnown", group != nil)
+            json.member("mark", node.keyValues[DrainMark.namespace, broker])
+            json.member("topicCount", effect.writable.count)
+            json.member("lastWritable", Array(effect.last.prefix(CallerReport.listLimit)))
+            json.member("ordered", Array(effect.ordered.prefix(CallerReport.listLimit)))
+            json.member("staticTopics", Array(effect.mapped.prefix(CallerReport.listLimit)))
+            guard let uptime = header.integer("sinceUptime") else { return }
+            encodeStaleCallers(of: effect.writable, before: uptime, now: arrival.now, node, to: &json)
+        }
+        ResponseFrame.end(&output, mark)
+    }
+
+    private struct DrainEffect {
+        /// The topics that the broker registered as writable.
+        var writable: Set<String> = []
+        /// Those of them that no other broker takes sends for.
+        var last: [String] = []
+        /// Those whose senders ignore the write bit.
+        var ordered: [String] = []
+        var mapped: [String] = []
+    }
+
+    private static func effect(
+        of marks: [String: DrainMark], on topics: ContiguousArray<ShownTopic>, at broker: String,
+        _ node: borrowing NameServer
+    )
+        -> DrainEffect
+    {
+        var effect = DrainEffect()
+        for topic in topics {
+            var entries = node.responder.route(of: topic, for: Audience(), marks: marks, node.registry, node.keyValues)
+                .shown
+            guard let own = entries.firstIndex(where: { $0.group.served.name == broker }),
+                entries.remove(at: own).undrainedPermission & PermissionBits.write != 0
+            else { continue }
+            let name = String(decoding: node.registry.name(of: topic), as: UTF8.self)
+            effect.writable.insert(name)
+            if !entries.contains(where: \.takesSends) { effect.last.append(name) }
+            if node.properties.orderMessageEnable, node.keyValues[KeyValueStore.orderTopicNamespace, name] != nil {
+                effect.ordered.append(name)
+            }
+            if node.registry.shownMappings(of: topic, showsExcluded: { _ in true }) != nil {
+                effect.mapped.append(name)
+            }
+        }
+        return effect
+    }
+
+    /// Adds how many pairs of connection and topic are polling, how many of them have an older route, and the first of those.
+    private static func encodeStaleCallers(
+        of topics: Set<String>, before uptime: Int64, now: Instant, _ node: borrowing NameServer,
+        to json: inout JSONWriter
+    ) {
+        var ids: Set<AskedID> = []
+        for topic in topics {
+            if let id = topic.withBytes({ node.callers.names.lookup($0) }) { ids.insert(id) }
+        }
+        var (polling, stale) = (0, [(address: Address, topic: AskedID)]())
+        for lookup in node.callers.lookups
+        where now - lookup.at < CallerReport.pollingWindow && ids.contains(lookup.topic) {
+            guard let connection = node.callers.connections[Int(lookup.slot)], connection.isOpen else { continue }
+            polling += 1
+            if lookup.at.milliseconds(since: node.startedAt) < uptime {
+                stale.append((connection.address, lookup.topic))
+            }
+        }
+        json.member("polling", polling)
+        json.member("stale", stale.count)
+        json.member("staleExample", stale.first.map { "\($0.address) for \(node.callers.names.text(of: $0.topic))" })
+        json.member("isFull", node.callers.fullAt.map { now - $0 < CallerReport.pollingWindow } ?? false)
+    }
+}

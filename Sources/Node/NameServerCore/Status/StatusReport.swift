@@ -1,0 +1,111 @@
+import Basics
+import FailureDetector
+import Remoting
+
+// GET_NODE_STATUS (29001), a request of ours: one node's account of itself as JSON. Apache's NameServer answers code 3 to
+// it, which tells the two apart. Ext field `sinceEvent`: only events with a larger number are wanted.
+
+/// The answer to GET_NODE_STATUS.
+enum StatusReport {
+    static func answer(
+        _ header: borrowing CommandHeader, _ arrival: Arrival, _ node: inout NameServer, _ output: inout ByteWriter
+    ) {
+        let since = UInt64(max(header.integer("sinceEvent") ?? 0, 0))
+        // `totals.topics` counts first-hand topics only.
+        let servedTopics = node.registry.servedTopicCount()
+        let mark = output.beginAnswer(arrival)
+        output.appendObject { json in
+            node.encodeSummary(now: arrival.now, wallTime: arrival.wallTime, to: &json)
+            json.member("servedTopics", servedTopics)
+            node.encodeBrokers(now: arrival.now, to: &json)
+            encodeTroubles(at: arrival.wallTime, node, to: &json)
+            encodeDrains(at: arrival.wallTime, node, to: &json)
+            encodeViews(node, to: &json)
+            encodeBrokenOrders(node, to: &json)
+            CallerReport.encodeMissingTopics(now: arrival.now, node, to: &json)
+            node.encodeEvents(since: since, to: &json)
+        }
+        ResponseFrame.end(&output, mark)
+    }
+
+    /// Adds the members `masterless`, `lost` and `warnings`, each if there is any.
+    private static func encodeTroubles(at wallTime: WallTime, _ node: borrowing NameServer, to json: inout JSONWriter) {
+        if !node.warnings.isEmpty {
+            json.member("warnings", node.warnings) { json, warning in
+                json.object { json in
+                    json.member("reason", warning.reason)
+                    json.member("text", warning.text)
+                }
+            }
+        }
+        let groups = node.registry.masterless().map {
+            (node.registry.tables.groupNames.text(of: $0.group), $0.group, $0.why)
+        }
+        if !groups.isEmpty {
+            json.member("masterless", groups.sorted { $0.0 < $1.0 }) { json, group in
+                json.object { json in
+                    json.member(
+                        "cluster",
+                        node.registry.tables.clusterNames.text(of: node.registry.tables.groups[group.1.index].cluster))
+                    json.member("name", group.0)
+                    json.member("why", group.2.rawValue)
+                }
+            }
+        }
+        let lost = node.registry.events.lost.missed(at: wallTime)
+        if lost.isEmpty { return }
+        json.member("lost", lost) { json, entry in
+            json.object { json in
+                json.member("cluster", entry.replica.cluster)
+                json.member("name", entry.replica.name)
+                json.member("id", entry.replica.id)
+                json.member("address", entry.replica.address)
+                json.member("sinceMillis", max(0, wallTime.milliseconds - entry.at.milliseconds))
+            }
+        }
+    }
+
+    /// Adds the members `drained`, `autoDrained` and `wiped`, each if there is any.
+    private static func encodeDrains(at wallTime: WallTime, _ node: borrowing NameServer, to json: inout JSONWriter) {
+        if !node.keyValues.drains.isEmpty {
+            json.member("drained", node.keyValues.drains.sorted { $0.key < $1.key }.prefix(node.limits.brokers)) {
+                json, drain in
+                json.object { json in
+                    json.member("name", drain.key)
+                    json.member("isForced", drain.value.isForced)
+                    let since = drain.value.since.milliseconds
+                    if since > 0 { json.member("sinceMillis", max(0, wallTime.milliseconds - since)) }
+                }
+            }
+        }
+        let (silent, wiped) = (node.autoDrainedBrokers, node.wipedBrokers)
+        if !silent.isEmpty { json.member("autoDrained", silent) }
+        if !wiped.isEmpty { json.member("wiped", wiped) }
+    }
+
+    /// Adds the member `views`, if there are any.
+    private static func encodeViews(_ node: borrowing NameServer, to json: inout JSONWriter) {
+        if node.views.isEmpty { return }
+        json.member("views", node.viewFaults) { json, faults in
+            json.object { json in
+                json.member("name", faults.view.name)
+                json.member("port", faults.view.port)
+                json.member("rules", faults.view.rules)
+                json.member("unmapped", faults.unmapped)
+                json.member("clashes", faults.clashes)
+            }
+        }
+    }
+
+    /// Adds the member `brokenOrders`, if there are any.
+    private static func encodeBrokenOrders(_ node: borrowing NameServer, to json: inout JSONWriter) {
+        let broken = node.brokenOrders
+        if broken.isEmpty { return }
+        json.member("brokenOrders", broken) { json, order in
+            json.object { json in
+                json.member("topic", order.topic)
+                json.member("missing", order.missing)
+            }
+        }
+    }
+}
