@@ -58,6 +58,9 @@ extension FailureDetector {
         excludedCount > 0 && brokers.contains(id) && brokers[id].isExcluded
     }
 
+    /// The brokers that are left out of answers.
+    package var excluded: [BrokerID] { excludedCount == 0 ? [] : brokers.ids.filter { brokers[$0].isExcluded } }
+
     /// Whether the broker has been silent for `DetectorTimeouts.drain`, so that producers should send to other brokers.
     public func isDrained(_ id: BrokerID) -> Bool { drainedCount > 0 && brokers.contains(id) && brokers[id].isDrained }
 

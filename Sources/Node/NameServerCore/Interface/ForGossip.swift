@@ -140,8 +140,6 @@ extension NameServer {
     public mutating func applyKeyValues(
         _ writes: [KVOperation], now: Instant, wallTime: WallTime, directives: inout [Directive]
     ) {
-        let drains = keyValues.drains
-        defer { if drains != keyValues.drains { responder.forgetRoutes() } }
         keyValues.applyKeyValues(writes, now: now, wallTime: wallTime, &registry, directives: &directives)
     }
 }

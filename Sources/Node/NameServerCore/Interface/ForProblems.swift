@@ -7,9 +7,7 @@ import Remoting
 extension NameServer {
     /// The broker groups that have no master, sorted.
     public var masterlessGroups: [(name: String, why: MasterAbsence)] {
-        registry.masterless().map { (name: registry.tables.groupNames.text(of: $0.group), why: $0.why) }.sorted {
-            $0.name < $1.name
-        }
+        registry.masterless().map { ($0.group.name, $0.why) }
     }
 
     /// The brokers that disappeared without unregistering in the last hour, in the order in which they did.
@@ -102,7 +100,7 @@ extension NameServer {
         registry.silentBrokers(now: now)
     }
 
-    /// The first-hand brokers that are excluded from routes.
+    /// The brokers that are excluded from routes.
     public var excludedBrokers: [ReplicaIdentity] { registry.excludedBrokers }
 
     /// Whether a broker with this name and id is registered first-hand.

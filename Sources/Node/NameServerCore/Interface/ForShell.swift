@@ -123,8 +123,6 @@ extension NameServer {
         _ write: KeyValueWrite, refusal: String? = nil, output: inout ByteWriter, directives: inout [Directive]
     ) {
         let (start, errors) = (output.count, requestCounters.errors)
-        let drains = keyValues.drains
-        defer { if drains != keyValues.drains { responder.forgetRoutes() } }
         keyValues.finish(write, isStored: refusal == nil, &registry, &directives)
         if let refusal { fail(RequestError(refusal), write.arrival, &output) } else { output.answer(write.arrival) }
         requests.add(

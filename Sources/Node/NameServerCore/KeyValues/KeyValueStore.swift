@@ -226,7 +226,7 @@ struct KeyValueStore {
         if old == nil, new == nil { return false }
         if namespace == DrainMark.namespace {
             drains[key] = new.map(DrainMark.init(value:))
-            _ = registry.tables.tick()
+            registry.stamp(group: key)
         }
         // The topic's routes show its order configuration.
         if namespace == Self.orderTopicNamespace { registry.stamp(topic: key) }

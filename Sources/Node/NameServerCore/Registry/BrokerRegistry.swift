@@ -22,7 +22,7 @@ struct BrokerRegistry: ~Copyable {
     /// Counts only what brokers do. `NameServer.counters` adds the rest.
     var counters = Counters()
 
-    /// The tick of the last change of a learned replica.
+    /// No learned replica has changed after this tick.
     private(set) var learnedChangedAt: UInt64 = 0
 
     // MARK: Change stamps

@@ -114,12 +114,8 @@ extension BrokerRegistry {
         return silent
     }
 
-    /// The first-hand brokers that are excluded from routes.
-    var excludedBrokers: [ReplicaIdentity] {
-        if excludesNobody { return [] }
-        return tables.live.indices.filter { tables.live[$0].isInUse }.map { LiveID(number: UInt32($0)) }
-            .filter { detector.isExcluded(.firstHand($0)) }.map { tables.identity(of: $0) }
-    }
+    /// The brokers that are excluded from routes.
+    var excludedBrokers: [ReplicaIdentity] { detector.excluded.map { identity(of: $0) } }
 
     /// Whether a broker with this name and id is registered first-hand.
     func isRegistered(_ name: String, id: Int64) -> Bool {
@@ -137,24 +133,29 @@ extension BrokerRegistry {
         return names
     }
 
-    /// Groups of which this node hears slaves, and whose master it could not send anybody to.
-    func masterless() -> [(group: GroupID, why: MasterAbsence)] {
-        tables.groups.indices.compactMap { index in
-            let group = tables.groups[index]
-            guard group.exists, group.smallestID != 0 || !excludesNobody else { return nil }
-            let id = GroupID(number: UInt32(index))
-            let shown = shownGroup(id)
-            guard !isExcluded(shown), served(shown).master?.isExcluded != false else { return nil }
-            return (id, group.actsAsMaster ? .acting : isReadOnly(id) ? .readOnly : .lost)
+    /// The served groups whose master is missing or excluded, by name.
+    func masterless() -> [(group: ServedGroup, why: MasterAbsence)] {
+        let candidates = sortedShownGroups { group in
+            !excludesNobody || group.firstHand.map { tables.groups[$0.index].smallestID } != 0
+        }
+        return candidates.compactMap { shown in
+            let group = served(shown)
+            if group.master?.isExcluded == false { return nil }
+            return (group, group.actsAsMaster ? .acting : isReadOnly(shown) ? .readOnly : .lost)
         }
     }
 
-    private func isReadOnly(_ id: GroupID) -> Bool {
-        let group = tables.groups[id.index]
-        return group.topicCount > 0
-            && group.topics.allSatisfy { topic in
-                tables.entry(of: id, in: topic).map { $0.settings.permission & PermissionBits.write == 0 } ?? true
+    /// Whether the group has topics, and none with the write bit.
+    private func isReadOnly(_ group: ShownGroup) -> Bool {
+        var permissions: [Int32] = []
+        if let id = contributor(to: group) {
+            permissions = learnedTable[id].places.map {
+                learnedTable.topics[$0.topic.index][Int($0.position)].permission
             }
+        } else if let id = group.firstHand {
+            permissions = tables.groups[id.index].topics.compactMap { tables.entry(of: id, in: $0)?.permission }
+        }
+        return !permissions.isEmpty && permissions.allSatisfy { $0 & PermissionBits.write == 0 }
     }
 
     /// The same of one topic.

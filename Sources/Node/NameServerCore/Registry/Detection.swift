@@ -112,7 +112,7 @@ extension BrokerRegistry {
         events.note(kind, broker, "\(broker.label) \(text)", arrival, &directives)
     }
 
-    private func identity(of id: BrokerID) -> ReplicaIdentity {
+    func identity(of id: BrokerID) -> ReplicaIdentity {
         id.isLearned ? learnedTable[id.entry].identity : tables.identity(of: id.entry)
     }
 

@@ -94,13 +94,6 @@ extension BrokerRegistry {
 
     // MARK: Queues
 
-    /// Whether anything learned could show in the topic's route.
-    func isTouchedByHearsay(_ topic: ShownTopic) -> Bool {
-        if topic.learned != nil { return true }
-        guard let id = topic.firstHand, id.index < tables.topics.count else { return false }
-        return tables.topics[id.index].entries.contains { shownGroup($0.group).learned != nil }
-    }
-
     /// The learned replica whose topics are the group's, if it has one.
     func contributor(to group: ShownGroup) -> LearnedID? {
         guard let id = group.learned else { return nil }
@@ -286,8 +279,8 @@ extension BrokerRegistry {
 
     // MARK: Lists
 
-    /// All groups, by name.
-    func sortedShownGroups() -> [ShownGroup] {
+    /// The groups that are not excluded, by name.
+    func sortedShownGroups(where isWanted: (ShownGroup) -> Bool = { _ in true }) -> [ShownGroup] {
         var groups: [ShownGroup] = []
         for index in tables.groups.indices where tables.groups[index].exists {
             groups.append(shownGroup(GroupID(number: UInt32(index))))
@@ -296,7 +289,7 @@ extension BrokerRegistry {
             let group = shownGroup(LearnedGroupID(number: UInt32(index)))
             if group.firstHand == nil { groups.append(group) }
         }
-        if !excludesNobody { groups.removeAll { isExcluded($0) } }
+        groups.removeAll { !isWanted($0) || isExcluded($0) }
         groups.sort { precedes($0, $1) }
         return groups
     }

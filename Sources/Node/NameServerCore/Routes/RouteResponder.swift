@@ -97,9 +97,8 @@ struct RouteResponder: ~Copyable {
     ) {
         let (view, zone, dialect) = (arrival.caller.view, header.wantedZone, header.routeDialect)
         let (port, index) = (Int(view) + 1, topic.index)
-        let isCacheable = !registry.isTouchedByHearsay(topic)
         let slot =
-            isCacheable && zone == nil && index < ports[port].routes.count ? ports[port].routes[index][dialect] : -1
+            zone == nil && index < ports[port].routes.count ? ports[port].routes[index][dialect] : -1
         let mark = output.beginAnswer(arrival)
         defer { ResponseFrame.end(&output, mark) }
         if let (body, goodAt, asked) = cache.body(at: slot, topic: topic, dialect: dialect, view: view),
@@ -114,9 +113,8 @@ struct RouteResponder: ~Copyable {
         callers.asked(for: asked, by: arrival.caller.slot, now: arrival.now)
         route(of: topic, for: Audience(view: view, zone: zone), registry, keyValues).encode(
             dialect, registry, keyValues, &output)
-        guard zone == nil || !isCacheable else { return }
+        guard zone == nil else { return }
         counters.encodedRoutes += 1
-        guard isCacheable else { return }
         let body = UnsafeRawBufferPointer(rebasing: output.bytes[start...])
         let stored = cache.store(
             body, topic: topic, dialect: dialect, view: view, asked: asked, replacing: slot, goodAt: registry.now)

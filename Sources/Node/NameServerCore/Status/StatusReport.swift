@@ -38,17 +38,13 @@ enum StatusReport {
                 }
             }
         }
-        let groups = node.registry.masterless().map {
-            (node.registry.tables.groupNames.text(of: $0.group), $0.group, $0.why)
-        }
+        let groups = node.registry.masterless()
         if !groups.isEmpty {
-            json.member("masterless", groups.sorted { $0.0 < $1.0 }) { json, group in
+            json.member("masterless", groups) { json, entry in
                 json.object { json in
-                    json.member(
-                        "cluster",
-                        node.registry.tables.clusterNames.text(of: node.registry.tables.groups[group.1.index].cluster))
-                    json.member("name", group.0)
-                    json.member("why", group.2.rawValue)
+                    json.member("cluster", entry.group.cluster)
+                    json.member("name", entry.group.name)
+                    json.member("why", entry.why.rawValue)
                 }
             }
         }
