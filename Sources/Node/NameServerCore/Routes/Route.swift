@@ -35,7 +35,9 @@ struct Route {
         output.append(",\"queueDatas\":[")
         output.appendList(shown) { encodeQueueData($0, dialect, &$1) }
         output.append(ascii: "]")
-        let mappings = registry.shownMappings(of: topic) { _ in shown.first?.showsExcluded == true }
+        let mappings = registry.shownMappings(of: topic) { name in
+            entries.contains { $0.showsExcluded && $0.group.served.name == name }
+        }
         if var mappings {
             if view != .mainPort {
                 mappings.removeAll { mapping in !shown.contains { $0.group.served.name == mapping.brokerName } }

@@ -38,8 +38,21 @@ struct RouteEntry {
         return isDrained ? undrainedPermission & ~PermissionBits.write : undrainedPermission
     }
 
-    /// Whether a producer can send here.
-    var takesSends: Bool { hasMaster && permission & PermissionBits.write != 0 && omission == nil }
+    /// Whether a producer can send here: there is a master, the write bit and a write queue.
+    var takesSends: Bool {
+        hasMaster && permission & PermissionBits.write != 0 && queues.writeQueues > 0 && omission == nil
+    }
+
+    /// The entry with its master, and without a drain.
+    var restored: RouteEntry {
+        var entry = self
+        (entry.showsExcluded, entry.ignoresDrain) = (showsExcluded || group.isMasterExcluded, true)
+        return entry
+    }
+
+    /// The guard restores the lowest rank: a living master before a silent one before an excluded one, and among these one that
+    /// no operator has drained.
+    var fallbackRank: Int { (group.isMasterExcluded ? 4 : isSilent ? 2 : 0) + (mark == nil ? 0 : 1) }
 
     /// Whether the smallest slave is shown under id 0.
     var promotesSlave: Bool { hasActingMaster(permission) }

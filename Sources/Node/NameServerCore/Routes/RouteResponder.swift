@@ -51,28 +51,26 @@ struct RouteResponder: ~Copyable {
                 && keyValues[KeyValueStore.orderTopicNamespace, registry.text(of: topic)] == nil
             return entry
         }
-        // Guard: exclusion leaves a route, and a drain leaves a writable broker.
-        if entries.allSatisfy({ $0.omission == .excluded || $0.omission == .otherZone }), !planted(.lastRouteExcluded) {
-            for index in entries.indices { entries[index].showsExcluded = true }
-        }
-        Self.keepWritable(&entries)
+        // Guard: neither exclusion nor a drain without force takes the last broker.
+        if !entries.contains(where: \.takesSends) { Self.restoreLastBrokers(&entries) }
         return Route(topic: topic, view: audience.view, entries: entries)
     }
 
-    private static func keepWritable(_ entries: inout [RouteEntry]) {
-        if entries.contains(where: \.takesSends) { return }
-        var candidates = entries.indices.filter {
-            var entry = entries[$0]
-            entry.ignoresDrain = true
-            return entry.takesSends && entry.mark?.isForced != true
+    /// Restores the best of the brokers that would take sends without exclusion and drain. Of those that an operator has drained,
+    /// only the one that was drained last is restored.
+    private static func restoreLastBrokers(_ entries: inout [RouteEntry]) {
+        if planted(.lastRouteExcluded), entries.contains(where: \.group.isMasterExcluded) { return }
+        // A client that gets no route cannot even try, so a doubtful route is better than none.
+        if entries.allSatisfy({ $0.omission != nil }) {
+            for index in entries.indices { entries[index].showsExcluded = true }
         }
-        if candidates.allSatisfy({ entries[$0].isSilent }) {
-            for index in entries.indices { entries[index].isSilent = false }
+        let candidates = entries.indices.filter {
+            entries[$0].restored.takesSends && entries[$0].mark?.isForced != true
         }
-        if entries.contains(where: \.takesSends) { return }
-        candidates.removeAll { entries[$0].isSilent }
-        let last = candidates.map { (entries[$0].mark?.since.milliseconds ?? 0, $0) }.max(by: <)
-        if let last { entries[last.1].ignoresDrain = true }
+        guard let best = candidates.map({ entries[$0].fallbackRank }).min() else { return }
+        let equals = candidates.filter { entries[$0].fallbackRank == best }
+        let lastDrained = equals.compactMap { index in entries[index].mark.map { ($0.since, index) } }.max(by: <)
+        for index in lastDrained.map({ [$0.1] }) ?? equals { entries[index] = entries[index].restored }
     }
 
     /// The groups and clusters that the clients of a view get, by name.
@@ -179,7 +177,7 @@ struct RouteResponder: ~Copyable {
         ResponseFrame.end(&output, mark)
     }
 
-    // MARK: Settings
+    // MARK: Views and settings
 
     /// The view with this name.
     func view(named name: String) throws(RequestError) -> ViewIndex {
@@ -202,4 +200,12 @@ struct RouteResponder: ~Copyable {
 
     /// Empties the cache, after a change of a setting that routes depend on.
     mutating func forgetRoutes() { cache.removeAll() }
+
+    /// The main port and every view, each for all zones and for these.
+    func audiences(zones: [String]) -> [Audience] {
+        (.mainPort..<ViewIndex(views.count)).flatMap { view in ([nil] + zones).map { Audience(view: view, zone: $0) } }
+    }
+
+    /// The name of a view; nil for the main port.
+    func name(of view: ViewIndex) -> String? { view == .mainPort ? nil : views[Int(view)].name }
 }
