@@ -10,10 +10,21 @@ extension ViewIndex {
 }
 
 /// The clients that an answer is for.
-struct Audience {
+struct Audience: Equatable {
     var view = ViewIndex.mainPort
     /// The zone whose brokers they want (protocol.md 2.7); nil for all zones.
     var zone: String?
+
+    /// Whether `other` gets the same brokers or fewer, so that a report about this audience also covers it.
+    func includes(_ other: Audience) -> Bool {
+        (view == .mainPort || view == other.view) && (zone == nil || zone == other.zone)
+    }
+
+    /// Adds the members `view` and `zone`, each if it is set.
+    func encode(_ responder: borrowing RouteResponder, to json: inout JSONWriter) {
+        json.member("view", responder.name(of: view))
+        json.member("zone", zone)
+    }
 }
 
 extension CommandHeader {

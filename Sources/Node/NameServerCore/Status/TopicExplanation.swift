@@ -1,18 +1,27 @@
-// EXPLAIN_TOPIC (29008), a request of ours: why a topic has no route or no writable queue, as JSON. Ext field `topic`.
+// EXPLAIN_TOPIC (29008), a request of ours: why a topic has no route or no writable queue, as JSON. Ext fields: `topic`, and
+// optionally the `view` and the `zone` of the clients.
 
 import Basics
 import Remoting
 
 /// The answer to EXPLAIN_TOPIC.
 enum TopicExplanation {
+    /// Zones that one answer checks. Real clusters have a few, and each costs one route for each view.
+    private static let zoneLimit = 64
+
     static func answer(
         _ header: borrowing CommandHeader, _ arrival: Arrival, _ node: borrowing NameServer, _ output: inout ByteWriter
     ) throws(RequestError) {
         guard let name = header.field("topic") else { throw RequestError("topic is missing") }
+        var audience = Audience(zone: header.string("zone"))
+        if let view = header.string("view") { audience.view = try node.responder.view(named: view) }
         let mark = output.beginAnswer(arrival)
         output.appendObject { json in
             json.member("uptimeMillis", arrival.now.milliseconds(since: node.startedAt))
-            if let topic = node.registry.routedTopic(named: name) { return encodeObstacles(of: topic, node, to: &json) }
+            audience.encode(node.responder, to: &json)
+            if let topic = node.registry.routedTopic(named: name) {
+                return encodeObstacles(of: topic, for: audience, node, to: &json)
+            }
             guard let removal = node.registry.removals[String(decoding: name, as: UTF8.self)] else {
                 let isNotReady = node.readiness.isFilling || node.refusesUnknownTopics
                 return json.member(
@@ -26,17 +35,52 @@ enum TopicExplanation {
         ResponseFrame.end(&output, mark)
     }
 
-    private static func encodeObstacles(of topic: ShownTopic, _ node: borrowing NameServer, to json: inout JSONWriter) {
-        let queues = node.responder.route(of: topic, for: Audience(), node.registry, node.keyValues).shown
-        let wiped = node.wipedBrokers
-        let obstacles = queues.compactMap { queue -> String? in
-            let name = queue.group.served.name
-            if !queue.hasMaster { return "\(name) has no master" }
-            if queue.takesSends { return queue.queues.writeQueues > 0 ? nil : "\(name) has 0 write queues" }
-            if wiped.contains(name) { return "the write permission of \(name) is wiped" }
-            return node.keyValues.drains[name] != nil ? "\(name) is drained" : "\(name) registered it as read-only"
+    private static func encodeObstacles(
+        of topic: ShownTopic, for audience: Audience, _ node: borrowing NameServer, to json: inout JSONWriter
+    ) {
+        let entries = node.responder.route(of: topic, for: audience, node.registry, node.keyValues).entries
+        let isWritable = entries.contains(where: \.takesSends)
+        json.member("state", isWritable ? "writable" : "notWritable")
+        json.member("obstacles", obstacles(in: entries, for: audience, node))
+        guard isWritable, audience == Audience() else { return }
+
+        let zones = Set(entries.compactMap(\.group.served.zone)).sorted().prefix(zoneLimit)
+        var blocked: [(audience: Audience, obstacles: [String])] = []
+        for other in node.responder.audiences(zones: Array(zones))
+        where !blocked.contains(where: { $0.audience.includes(other) }) {
+            let entries = node.responder.route(of: topic, for: other, node.registry, node.keyValues).entries
+            if !entries.contains(where: \.takesSends) {
+                blocked.append((other, obstacles(in: entries, for: other, node)))
+            }
         }
-        json.member("state", obstacles.count < queues.count ? "writable" : "notWritable")
-        json.member("obstacles", obstacles)
+        if blocked.isEmpty { return }
+        json.member("notWritableIn", blocked) { json, entry in
+            json.object { json in
+                entry.audience.encode(node.responder, to: &json)
+                json.member("obstacles", entry.obstacles)
+            }
+        }
+    }
+
+    /// One sentence for each group that takes no sends. Groups of other zones come last.
+    private static func obstacles(in entries: [RouteEntry], for audience: Audience, _ node: borrowing NameServer)
+        -> [String]
+    {
+        let (wiped, view) = (node.wipedBrokers, node.responder.name(of: audience.view))
+        let sorted = entries.filter { !$0.isInOtherZone } + entries.filter(\.isInOtherZone)
+        return sorted.filter { !$0.takesSends }.map { entry in
+            let name = entry.group.served.name
+            switch entry.omission {
+            case .excluded: return "\(name) is excluded from routes"
+            case .otherZone: return "\(name) is not in zone \(audience.zone ?? "")"
+            case .noOuterAddress: return "\(name) has no outer address in view \(view ?? "")"
+            case nil: break
+            }
+            if !entry.hasMaster { return "\(name) has no master" }
+            if entry.permission & PermissionBits.write != 0 { return "\(name) has 0 write queues" }
+            if wiped.contains(name) { return "the write permission of \(name) is wiped" }
+            return entry.permission != entry.undrainedPermission
+                ? "\(name) is drained" : "\(name) registered it as read-only"
+        }
     }
 }
