@@ -34,6 +34,14 @@ public struct AddressView: Hashable, Sendable {
         return Address(text)
     }
 
+    /// Whether the broker's outer address depends on its id, now or when it becomes the master.
+    package func mapsByID(name: String, id: Int64, advertised: String) -> Bool {
+        if addresses["\(name):\(id)"] != nil || addresses["\(name):0"] != nil { return true }
+        return addresses[advertised] == nil
+            && outerAddress(name: name, id: 0, advertised: advertised)
+                != outerAddress(name: name, id: 1, advertised: advertised)
+    }
+
     private static func isBrace(_ character: Character) -> Bool { character == "{" || character == "}" }
 
     /// The rules as one line, equal for equal rules. The port is left out: nodes of one host need different ones.

@@ -108,4 +108,16 @@ extension NameServer {
 
     /// The brokers whose write permission is wiped (205): most of their topics, since later ones may be writable.
     public var wipedBrokers: [String] { registry.wipedBrokers }
+
+    /// The views that map a group by id although its ids have changed, so that clients may be sent to the wrong replica.
+    package var viewsWithChangedIDs: [(view: String, groups: [String])] {
+        views.compactMap { view in
+            let groups = registry.groupsWithChangedIDs.sorted().filter { name in
+                registry.includedReplicas(of: name).contains {
+                    view.mapsByID(name: name, id: $0.id, advertised: $0.address)
+                }
+            }
+            return groups.isEmpty ? nil : (view.name, groups)
+        }
+    }
 }

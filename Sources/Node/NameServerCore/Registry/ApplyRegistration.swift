@@ -16,6 +16,7 @@ extension BrokerRegistry {
         counters.changedRegistrations += 1
         let request = registration.request
         let names = registration.names
+        if standing.holder != names.address { noteID(of: request.identity) }
         giveWay(to: request.identity, registration.arrival, &directives)
         let tick = tables.tick()
         let mark = firstHand?.firstHandMark(of: standing.live, tables)

@@ -17,6 +17,8 @@ struct BrokerRegistry: ~Copyable {
     /// Decides which brokers are in the routes, and when they leave the tables.
     var detector: FailureDetector
     var contested = ContestedPlaces()
+    /// The groups in which an address has changed its broker id, as it does at an election.
+    var groupsWithChangedIDs: Set<String> = []
     var removals = TopicRemovals()
     var events = EventLog()
     /// Counts only what brokers do. `NameServer.counters` adds the rest.
@@ -24,6 +26,14 @@ struct BrokerRegistry: ~Copyable {
 
     /// No learned replica has changed after this tick.
     private(set) var learnedChangedAt: UInt64 = 0
+
+    /// Notes whether the replica that is about to be added had another id before.
+    mutating func noteID(of replica: ReplicaIdentity) {
+        guard let group = replica.name.withBytes({ knownGroup(named: $0) }),
+            served(group).replicas.contains(where: { $0.address == replica.address && $0.id != replica.id })
+        else { return }
+        groupsWithChangedIDs.insert(replica.name)
+    }
 
     // MARK: Change stamps
 

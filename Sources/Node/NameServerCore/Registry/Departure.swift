@@ -82,6 +82,7 @@ extension BrokerRegistry {
         let arrival = Arrival(now: now, wallTime: wallTime)
         removeDue(arrival, &directives)
         endLearnedDeletions(now: now, &directives)
+        groupsWithChangedIDs = groupsWithChangedIDs.filter { $0.withBytes { knownGroup(named: $0) != nil } }
         settleContests(arrival, &directives)
     }
 

@@ -20,11 +20,17 @@ import Remoting
 extension BrokerRegistry {
     // MARK: Groups
 
-    /// The group of that name; nil when neither table has one to show.
-    func shownGroup(named name: UnsafeRawBufferPointer) -> ShownGroup? {
+    /// The group with this name, even if it is excluded.
+    func knownGroup(named name: UnsafeRawBufferPointer) -> ShownGroup? {
         let group = ShownGroup(
             firstHand: tables.group(named: name), learned: learnedTable.isEmpty ? nil : learnedTable.group(named: name))
-        return (group.firstHand == nil && group.learned == nil) || isExcluded(group) ? nil : group
+        return group.firstHand == nil && group.learned == nil ? nil : group
+    }
+
+    /// The group with this name, unless it is excluded.
+    func shownGroup(named name: UnsafeRawBufferPointer) -> ShownGroup? {
+        guard let group = knownGroup(named: name), !isExcluded(group) else { return nil }
+        return group
     }
 
     func shownGroup(_ id: GroupID) -> ShownGroup {

@@ -82,6 +82,7 @@ enum StatusReport {
     /// Adds the member `views`, if there are any.
     private static func encodeViews(_ node: borrowing NameServer, to json: inout JSONWriter) {
         if node.views.isEmpty { return }
+        let changed = node.viewsWithChangedIDs
         json.member("views", node.viewFaults) { json, faults in
             json.object { json in
                 json.member("name", faults.view.name)
@@ -89,6 +90,9 @@ enum StatusReport {
                 json.member("rules", faults.view.rules)
                 json.member("unmapped", faults.unmapped)
                 json.member("clashes", faults.clashes)
+                if let entry = changed.first(where: { $0.view == faults.view.name }) {
+                    json.member("changedIDs", entry.groups)
+                }
             }
         }
     }
