@@ -35,6 +35,8 @@ struct Broker {
     /// When the unanswered probe on the registration connection was sent.
     private var askedAt: Instant?
     private var doubt: OpenDoubt?
+    /// Set while another broker may be the one that answers at its address: since when, and when that makes it unreachable.
+    private var reuse: (since: Instant, deadline: Instant)?
     private var consultedAt = Instant.never
     /// The end of the pause after which it was last asked.
     private var askedAfterPause = Instant.never
@@ -79,7 +81,9 @@ struct Broker {
     /// Takes a heartbeat if it changes nothing but the time stamp. Returns false if `heartbeatReceived` must follow.
     @inline(__always)
     mutating func takeRoutineHeartbeat(overdueAfter: Int64, at now: Instant) -> Bool {
-        guard state == .alive, doubt == nil, leasedSince == nil, !port.wantsRetry(at: now) else { return false }
+        guard state == .alive, doubt == nil, reuse == nil, leasedSince == nil, !port.wantsRetry(at: now) else {
+            return false
+        }
         heartbeat = max(heartbeat, now)
         self.overdueAfter = overdueAfter
         return true
@@ -87,7 +91,7 @@ struct Broker {
 
     mutating func heartbeatReceived(overdueAfter: Int64, _ step: inout Step) {
         heartbeat = max(heartbeat, step.now <= step.pause.backlogEnd ? step.pause.start : step.now)
-        self.overdueAfter = overdueAfter
+        (self.overdueAfter, reuse) = (overdueAfter, nil)
         clearDoubt(&step)
         if port.wantsRetry(at: step.now) { port.probe(&step) }
     }
@@ -115,10 +119,17 @@ struct Broker {
             }
             raise(.closed, isOwn: true, &step)
             doubt?.isUnreportedClose = true
-        case .registrationAnswered: if let sentAt = askedAt.take() { answered(sentAt, &step) }
+        case .addressReused: addressReused(&step)
+        case .registrationAnswered:
+            guard let sentAt = askedAt.take() else { return }
+            settleReuse(bySignAt: sentAt)
+            answered(sentAt, &step)
+            if reuse != nil { askOverRegistration(&step) }
         case .probeOpened(let serial): port.opened(serial, now: step.now)
         case .probeAnswered(let serial, let isAccessDenied):
-            guard let sentAt = port.answered(serial, isAccessDenied: isAccessDenied, &step) else { return }
+            guard let sentAt = port.answered(serial, isAccessDenied: isAccessDenied, &step), reuse == nil else {
+                return
+            }
             doubt?.isRefusedHere = false
             answered(sentAt, &step)
             // A late answer shows life only at the time of its probe.
@@ -154,9 +165,10 @@ struct Broker {
         case .heartbeat(let instant):
             guard accepts || planted(.observeHolds) else { return }
             peerHeartbeat = instant ?? .never
+            settleReuse(bySignAt: peerHeartbeat)
             settleDoubt(bySignAt: peerHeartbeat, &step)
         case .sign(let instant, let portAnswer):
-            if portAnswer != nil { peerProbedAt = step.now }
+            if portAnswer != nil { peerProbedAt = step.now } else { settleReuse(bySignAt: instant) }
             peerSign = max(peerSign, instant)
             peerPortAnswer = max(peerPortAnswer, portAnswer ?? .never)
             if accepts { settleDoubt(bySignAt: instant, &step) }
@@ -170,7 +182,11 @@ struct Broker {
     /// Asks the broker at its listen port, and over its registration connection where the port is of no use.
     mutating func ask(_ step: inout Step) {
         if doubt?.isRefusedHere != true { port.askIfIdle(&step) }
-        guard isConnected, askedAt == nil, !isProbeable || doubt?.isRefused == true else { return }
+        if !isProbeable || doubt?.isRefused == true { askOverRegistration(&step) }
+    }
+
+    private mutating func askOverRegistration(_ step: inout Step) {
+        guard isConnected, askedAt == nil else { return }
         askedAt = step.now
         step.effects.append(.askOverRegistration(id))
     }
@@ -218,11 +234,27 @@ struct Broker {
         if !isConnected, isRefusedEverywhere { return true }
         guard step.now >= max(deadline, step.pause.graceEnd) else { return false }
         // An open probe connection shows that the process exists. If it is paused for long, it becomes unreachable.
-        let exists = protects && isProbeable && port.isOpen(dialledSince: open.isRefused ? open.since : .never)
+        // A proxy also accepts connections for a dead broker, so without a registration connection it must be one that has answered.
+        let isOpen = port.isOpen(dialledSince: open.isRefused ? open.since : .never, mustHaveAnswered: !isConnected)
+        let exists = protects && isProbeable && isOpen
         if !exists, open.isRefused || !isConnected { return true }
         if open.isUnreportedClose { step.effects.append(.survivedClose(id)) }
         doubt = OpenDoubt(since: open.since, latest: open.latest, isRefused: open.isRefused)
         return false
+    }
+
+    /// The answer to a probe names no broker, so from now on only heartbeats and the registration connection count.
+    private mutating func addressReused(_ step: inout Step) {
+        if step.policy != .protect, !isConnected, port.answeredAt != .never { diedWithConnection = true }
+        guard step.policy.isWatching, reuse == nil else { return }
+        reuse = (step.now, state == .unreachable ? step.now : step.now + step.timeouts.doubt)
+        answer = .never
+        askOverRegistration(&step)
+    }
+
+    /// The sign must be one that no other broker can have given.
+    private mutating func settleReuse(bySignAt instant: Instant) {
+        if let reuse, instant >= reuse.since { self.reuse = nil }
     }
 
     // MARK: State
@@ -246,16 +278,19 @@ struct Broker {
         if mayJudge, !hasExpired { updateLease(&step) }
 
         let silentSince = step.policy.isWatching ? silentSince(step) : .distantFuture
-        let suspectAt = silentSince + step.timeouts.suspect
-        let drainAt = step.timeouts.drain.map { silentSince + $0 } ?? .distantFuture
-        var unreachableAt = planted(.excludesEarly) ? suspectAt : silentSince + step.timeouts.unreachable
+        let reusedAt = reuse?.deadline ?? .distantFuture
+        let suspectAt = min(reusedAt, silentSince + step.timeouts.suspect)
+        let drainAt = step.timeouts.drain.map { min(reusedAt, silentSince + $0) } ?? .distantFuture
+        var unreachableAt = planted(.excludesEarly) ? suspectAt : min(reusedAt, silentSince + step.timeouts.unreachable)
         if planted(.excludesLate) { unreachableAt = unreachableAt + .seconds(3) }
         isSilent = now >= suspectAt && (mayJudge || isSilent)
+        // A firewall may drop the probes and let the registration connection pass.
+        if isSilent { askOverRegistration(&step) }
         isDrainDue = now >= drainAt && (mayJudge || isDrainDue)
         if now >= unreachableAt, mayJudge || state == .unreachable {
             state = .unreachable
         } else {
-            state = doubt?.deadline != nil ? .inDoubt : isSilent ? .suspect : .alive
+            state = doubt?.deadline != nil || reuse != nil ? .inDoubt : isSilent ? .suspect : .alive
         }
         next.add(suspectAt)
         next.add(drainAt)
@@ -301,7 +336,7 @@ struct Broker {
         if !isWanted || !isRegular { port.closeIdle(&step) }
         guard step.policy.isWatching else { return }
 
-        let isInDoubt = doubt?.deadline != nil && step.policy == .protect
+        let isInDoubt = (doubt?.deadline != nil || now < reuse?.deadline ?? .never) && step.policy == .protect
         let interval = isInDoubt ? timeouts.doubtInterval : timeouts.probeInterval
         // A broker that only a peer can probe may become unreachable before its heartbeat is overdue here.
         let overdueHere = min(ownSign.advanced(byNanoseconds: overdueAfter), silentSince(step))

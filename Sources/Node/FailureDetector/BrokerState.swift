@@ -8,6 +8,7 @@
 /// | `suspect`, `unreachable`, `inDoubt` | `alive` | a newer heartbeat or answer at any node |
 /// | `inDoubt`, `unreachable` | `dead` | a doubt was not cleared within `closeGrace`, and nothing shows that its process exists |
 /// | `inDoubt` | `alive`, `suspect` | a doubt was not cleared, but a connection to it is still open |
+/// | `inDoubt` | `unreachable` | another broker has its address, and it did not answer for itself within `closeGrace` |
 /// | any | `expired` | no node has had a heartbeat for its timeout |
 ///
 /// `dead` and `expired` are final. The broker leaves the tables, and its next registration makes it a new one.

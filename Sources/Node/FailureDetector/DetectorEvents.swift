@@ -63,6 +63,8 @@ public enum BrokerEvent: Sendable {
     case connected(ProbeTarget?)
     /// Another broker has begun, or ceased, to have the same probe address.
     case targetShared(Bool)
+    /// A broker with another name has registered with the same advertised address.
+    case addressReused
     /// The connection of its last registration closed.
     case disconnected
     /// It answered `DetectorEffect.askOverRegistration`.

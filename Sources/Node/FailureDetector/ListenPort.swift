@@ -77,8 +77,10 @@ struct ListenPort {
         return Instant(nanoseconds: earliest + interval - (earliest + interval - offset) % interval)
     }
 
-    func isOpen(dialledSince instant: Instant) -> Bool {
-        [older, newer].contains { $0.map { $0.isOpen && $0.dialledAt >= instant } ?? false }
+    func isOpen(dialledSince instant: Instant, mustHaveAnswered: Bool) -> Bool {
+        [older, newer].contains {
+            $0.map { $0.isOpen && $0.dialledAt >= instant && ($0.hasAnswered || !mustHaveAnswered) } ?? false
+        }
     }
 
     // MARK: The target

@@ -59,6 +59,8 @@ import Testing
         case "close": bench.send(.disconnected)
         case "probe close": bench.end(.closed)
         case "registration answer": bench.send(.registrationAnswered)
+        case "reuse": bench.send(.addressReused)
+        case "peer registration answer": bench.send(.peer(.sign(bench.now, portAnswer: nil)))
         case "peer close": bench.send(.peer(.doubt(.closed)))
         case "peer refusal": bench.send(.peer(.doubt(.refused)))
         case "peer heartbeat": bench.send(.peer(.heartbeat(bench.now)))

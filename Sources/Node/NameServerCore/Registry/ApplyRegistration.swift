@@ -36,7 +36,7 @@ extension BrokerRegistry {
         let formerConnection = tables.live[live.index].connection
         registration.update(
             live, body, timeout: request.timeout(limits), number: number, at: tick, &difference, &tables)
-        if standing.live == nil { watch(.firstHand(live), at: request.address, registration.arrival, &directives) }
+        if standing.live == nil { watch(.firstHand(live), as: request.identity, registration.arrival, &directives) }
         let heartbeat = BrokerEvent.registered(
             timeout: Duration(wholeNanoseconds: tables.live[live.index].timeout),
             overdueAfter: tables.live[live.index].tolerance)

@@ -54,10 +54,20 @@ extension BrokerRegistry {
         token(of: replica).map { .firstHand($0) } ?? learnedTable.entry(of: replica).map { .learned($0) }
     }
 
-    /// Tells the detector of a broker that has entered one of the tables.
-    mutating func watch(_ id: BrokerID, at address: String, _ arrival: Arrival, _ directives: inout [Directive]) {
-        detect(.added(id, host: Address(address)?.host ?? address), arrival, &directives)
+    /// Reports a new broker to the detector, and raises a doubt about the brokers of other names at its address.
+    mutating func watch(_ id: BrokerID, as broker: ReplicaIdentity, _ arrival: Arrival, _ directives: inout [Directive])
+    {
+        detect(.added(id, host: Address(broker.address)?.host ?? broker.address), arrival, &directives)
+        // Of two learned brokers, this node cannot tell which one came later.
+        let learned = id.isLearned ? [] : learnedTable.entries(at: broker.address)
+        let others = tables.live(at: broker.address).map(BrokerID.firstHand) + learned.map(BrokerID.learned)
+        for other in others.prefix(Self.sharedAddressLimit) where identity(of: other).name != broker.name {
+            detect(.broker(other, .addressReused), arrival, &directives)
+        }
     }
+
+    /// Brokers at one address that a newcomer puts in doubt, the newest first. Only a load test has more than two.
+    private static let sharedAddressLimit = 8
 
     /// The entry is bound to a new connection, from which the shell derives where to probe it.
     func reportConnection(of id: LiveID, _ directives: inout [Directive]) {

@@ -263,4 +263,15 @@ extension RouteTables {
         let youngest = entry.others.reduce(entry.connection, max)
         return carriedRegistration && arrival.connection < youngest
     }
+
+    /// The live entries with this advertised address, the newest first.
+    func live(at address: String) -> [LiveID] {
+        guard let id = address.withBytes({ addressNames.lookup($0) }), id.index < liveByAddress.count else { return [] }
+        var (found, next) = ([LiveID](), liveByAddress[id.index])
+        while let entry = next {
+            found.append(entry)
+            next = live[entry.index].nextWithAddress
+        }
+        return found
+    }
 }

@@ -105,6 +105,7 @@ struct LearnedTable: ~Copyable {
     private(set) var groups: ContiguousArray<LearnedGroup> = []
     /// How many learned replicas registered under each cluster name.
     private(set) var clusters: [String: Int] = [:]
+    private var byAddress: [String: [LearnedID]] = [:]
     private var expiry = ExpiryQueue()
     private(set) var topicCount = 0
     private var directory = TopicDirectory<LearnedTopicKind>()
@@ -146,13 +147,13 @@ struct LearnedTable: ~Copyable {
         return groups[group.index].slots.first { self[$0.replica].identity == identity }?.replica
     }
 
-    /// The replica of that broker name and address, whatever its cluster and id.
+    /// The replica with this broker name and address, whatever its cluster and id.
     func entry(name: String, address: String) -> LearnedID? {
-        guard let group = name.withBytes({ groupNames.lookup($0) }) else { return nil }
-        return groups[group.index].slots.first {
-            self[$0.replica].identity.address == address && !self[$0.replica].isGivingWay
-        }?.replica
+        entries(at: address).first { self[$0].identity.name == name }
     }
+
+    /// The replicas with this advertised address.
+    func entries(at address: String) -> [LearnedID] { byAddress[address, default: []].filter { !self[$0].isGivingWay } }
 
     /// All that cannot stand beside `identity`, itself included: the same id or the same address in the group.
     func entries(excludedBy identity: ReplicaIdentity) -> [LearnedID] {
@@ -175,6 +176,7 @@ struct LearnedTable: ~Copyable {
         entries[id.index] = LearnedEntry(replica: replica, group: group, learnedHash: replica.summary.registrationHash)
         count += 1
         clusters[identity.cluster, default: 0] += 1
+        byAddress[identity.address, default: []].append(id)
         putQueues(of: id, image)
         let slot = LearnedGroup.Slot(
             brokerID: identity.id, replica: id, mayAct: replica.summary.actingMaster != nil)
@@ -332,6 +334,8 @@ struct LearnedTable: ~Copyable {
         } else {
             clusters[identity.cluster] = nil
         }
+        byAddress[identity.address]?.removeAll { $0 == id }
+        if byAddress[identity.address]?.isEmpty == true { byAddress[identity.address] = nil }
         groupNames.release(entry.group)
         expiry.remove(id)
         entries[id.index] = nil

@@ -41,7 +41,7 @@ extension BrokerRegistry {
         let id = learnedTable.add(replica, image)
         stamp(group: identity.name)
         if let known { keep(known.edits, on: id) }
-        watch(.learned(id), at: identity.address, arrival, &directives)
+        watch(.learned(id), as: identity, arrival, &directives)
         if known?.learnedHash != summary.registrationHash {
             events.note(
                 .learned, identity,
