@@ -236,6 +236,23 @@ struct FirstHandTracking {
         if let next { unconfirmed.set(live, due: next) } else { unconfirmed.remove(live) }
         return hasChanged
     }
+
+    /// Moves an image out, with its references to topic names.
+    mutating func takeImage(of live: LiveID) -> RegistrationImage {
+        defer { images[live.index] = RegistrationImage() }
+        return images[live.index]
+    }
+
+    /// Replaces the image of a new entry by one from `takeImage`. The key may have changed meanwhile.
+    mutating func restore(_ image: RegistrationImage, of live: LiveID, now: Instant, _ tables: inout RouteTables) {
+        let contributes = images[live.index].contributes
+        remove(live, &tables)
+        images[live.index] = image
+        images[live.index].contributes = contributes
+        images[live.index].rehash(registrationFields(of: live, zone: image.zone, tables), tables.topicNames, hash)
+        _ = expireTopics(of: live, now: now, &tables.topicNames)
+        images[live.index].countPresent(in: tables, group: tables.live[live.index].group)
+    }
 }
 
 /// What the gossip layer knew of an entry before a registration.

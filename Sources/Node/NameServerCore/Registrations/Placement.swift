@@ -104,6 +104,7 @@ extension IncomingRegistration {
         tables.live[id.index].actingMaster = request.actingMaster
         tables.live[id.index].givenTimeout = request.timeoutMillis
         tables.live[id.index].haAddress = request.haAddress
+        tables.live[id.index].zone = request.zone
         tables.live[id.index].body = nil
         tables.live[id.index].pieces = []
         tables.live[id.index].underWay = number

@@ -123,7 +123,7 @@ struct RegisteredTopics {
 
     fileprivate func has(_ topic: TopicID) -> Bool { current.ids.contains(topic) || earlier.ids.contains(topic) }
 
-    fileprivate func forEach(_ body: (TopicID) -> Void) {
+    func forEach(_ body: (TopicID) -> Void) {
         current.ids.forEach(body)
         earlier.ids.forEach(body)
     }

@@ -184,18 +184,18 @@ struct RegistrationPipeline: ~Copyable {
 
     /// 904: moves the time stamp of a known replica; an unknown one is no error (protocol.md 2.12). Of two brokers at one
     /// address only the one that speaks is heard.
-    func brokerHeartbeat(
+    mutating func brokerHeartbeat(
         _ header: borrowing CommandHeader, _ arrival: Arrival, _ registry: inout BrokerRegistry,
         _ output: inout ByteWriter,
         _ directives: inout [Directive]
     ) throws(RequestError) {
         let beat = try LightHeartbeat(header)
-        _ = registry.lightHeartbeat(beat, arrival, &directives)
+        if registry.lightHeartbeat(beat, arrival, &directives) == nil { restore(beat, arrival, &registry, &directives) }
         output.answer(arrival)
     }
 
     /// 322: says whether the broker's DataVersion is the registered one, and moves the time stamp in any case (2.11).
-    func queryDataVersion(
+    mutating func queryDataVersion(
         _ header: borrowing CommandHeader, _ body: UnsafeRawBufferPointer, _ arrival: Arrival,
         _ registry: inout BrokerRegistry, _ output: inout ByteWriter, _ directives: inout [Directive]
     ) throws(RequestError) {
@@ -207,11 +207,22 @@ struct RegistrationPipeline: ~Copyable {
             throw RequestError("\(error)")
         }
         guard let known = registry.queryDataVersion(version, beat, arrival, &directives) else {
+            restore(beat, arrival, &registry, &directives)
             return output.answer(arrival, fields: .one("changed", "true"))
         }
         let mark = output.beginAnswer(arrival, fields: .one("changed", known == version ? "false" : "true"))
         known.encode(into: &output)
         ResponseFrame.end(&output, mark)
+    }
+
+    /// Registers the sender of a light heartbeat again if it has only missed its own short timeout.
+    private mutating func restore(
+        _ beat: LightHeartbeat, _ arrival: Arrival, _ registry: inout BrokerRegistry, _ directives: inout [Directive]
+    ) {
+        guard let broker = registry.lapsed.take(beat, now: arrival.now) else { return }
+        completeSteps(of: broker.request.name, &registry, &directives)
+        lastTicket += 1
+        registry.restore(broker, number: lastTicket, topicsToCome: topicsToCome, arrival, &directives)
     }
 
     mutating func unregisterBroker(

@@ -15,7 +15,8 @@ struct RegistrationNames {
 struct IncomingRegistration {
     var request: RegistrationRequest
     var names: RegistrationNames
-    var fingerprint: BodyFingerprint
+    /// Nil for the registration of a lapsed broker, which has no request body.
+    var fingerprint: BodyFingerprint?
     var arrival: Arrival
 
     func standing(in tables: borrowing RouteTables) -> RegistrationStanding {

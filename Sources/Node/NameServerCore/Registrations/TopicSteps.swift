@@ -191,7 +191,7 @@ struct RegistrationUnderWay {
         // A body without a time stamp was given the time of its arrival and equals no other, not even itself (3.3).
         let isRepeatable = body.dataVersion.timestamp != registration.arrival.wallTime.milliseconds
         tables.live[index].body =
-            isRepeatable ? RememberedBody(registration.fingerprint, unread: body.unreadDigits) : nil
+            isRepeatable ? registration.fingerprint.map { RememberedBody($0, unread: body.unreadDigits) } : nil
         tables.live[index].pieces = isPiece ? pieces : []
         tables.live[index].underWay = 0
     }

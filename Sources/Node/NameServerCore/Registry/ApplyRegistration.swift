@@ -16,7 +16,7 @@ extension BrokerRegistry {
         counters.changedRegistrations += 1
         let request = registration.request
         let names = registration.names
-        if standing.holder != names.address { noteID(of: request.identity) }
+        if standing.holder != names.address { willTakePlace(request.identity) }
         giveWay(to: request.identity, registration.arrival, &directives)
         let tick = tables.tick()
         let mark = firstHand?.firstHandMark(of: standing.live, tables)
@@ -80,8 +80,9 @@ extension BrokerRegistry {
             step, removesUnnamed: properties.deleteTopicWithBrokerRegistration, limits, &tables, &directives)
 
         if standing.live == nil {
+            let verb = registration.fingerprint == nil ? "is back with a light heartbeat" : "registered"
             events.note(
-                .registered, request.identity, "\(request.label) registered, \(body.topicCount) topics",
+                .registered, request.identity, "\(request.label) \(verb), \(body.topicCount) topics",
                 registration.arrival, &directives)
         } else if let text = step.difference.text(about: request) {
             events.note(
@@ -137,5 +138,48 @@ extension BrokerRegistry {
             events.note(
                 .conflict, request.identity, "\(request.label) not registered: \(cause)", arrival, &directives)
         }
+    }
+
+    /// A replica is about to take a place that it did not have. That ends the claims of lapsed brokers, and may show an election.
+    ///
+    /// - Parameter learnedHash: the registration hash of a learned replica. Its own lapsed entry stays if it has the same one.
+    mutating func willTakePlace(_ replica: ReplicaIdentity, learnedHash: UInt64? = nil) {
+        lapsed.forget(from: replica.name, &tables) { broker in
+            let isSame =
+                learnedHash != nil && broker.request.identity == replica
+                && broker.image?.registrationHash == learnedHash
+            return !isSame && (broker.request.brokerID == replica.id || broker.request.address == replica.address)
+        }
+        guard let group = replica.name.withBytes({ knownGroup(named: $0) }),
+            served(group).replicas.contains(where: { $0.address == replica.address && $0.id != replica.id })
+        else { return }
+        groupsWithChangedIDs.insert(replica.name)
+    }
+
+    /// Applies the last registration of a lapsed broker again, unless a limit has been reached meanwhile.
+    mutating func restore(
+        _ broker: LapsedBroker, number: UInt64, topicsToCome: Int, _ arrival: Arrival, _ directives: inout [Directive]
+    ) {
+        let names = tables.retainNames(of: broker.request)
+        defer { tables.release(names) }
+        let registration = IncomingRegistration(
+            request: broker.request, names: names, fingerprint: nil, arrival: arrival)
+        let standing = registration.standing(in: tables)
+        guard registration.exceededLimit(broker.body, standing, tables, limits, topicsToCome: topicsToCome) == nil
+        else { return broker.release(&tables) }
+        var step = start(registration, broker.body, nil, standing, number: number, &directives)
+        step.applyTopics(atMost: .max, &tables)
+        complete(&step, &directives)
+
+        // The body came from the tables. Reports and gossip must show what the broker itself has registered, and when.
+        tables.setTopics(RegisteredTopics(), of: step.live)
+        tables.live[step.live.index].topics = broker.topics
+        tables.live[step.live.index].topics.forgetText()
+        tables.live[step.live.index].registeredAt = broker.registeredAt
+        if let image = broker.image { firstHand?.restore(image, of: step.live, now: arrival.now, &tables) }
+        guard standing.contributesTopics else { return }
+        if broker.hasSetPermissions { tables.groups[names.group.index].hasSetPermissions = true }
+        if broker.isAdministered { firstHand?.markAdministered(names.group) }
+        firstHand?.settleAdministration(of: names.group, &tables, &directives)
     }
 }

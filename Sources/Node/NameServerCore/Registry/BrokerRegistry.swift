@@ -19,6 +19,7 @@ struct BrokerRegistry: ~Copyable {
     var contested = ContestedPlaces()
     /// The groups in which an address has changed its broker id, as it does at an election.
     var groupsWithChangedIDs: Set<String> = []
+    var lapsed = LapsedBrokers()
     var removals = TopicRemovals()
     var events = EventLog()
     /// Counts only what brokers do. `NameServer.counters` adds the rest.
@@ -26,14 +27,6 @@ struct BrokerRegistry: ~Copyable {
 
     /// No learned replica has changed after this tick.
     private(set) var learnedChangedAt: UInt64 = 0
-
-    /// Notes whether the replica that is about to be added had another id before.
-    mutating func noteID(of replica: ReplicaIdentity) {
-        guard let group = replica.name.withBytes({ knownGroup(named: $0) }),
-            served(group).replicas.contains(where: { $0.address == replica.address && $0.id != replica.id })
-        else { return }
-        groupsWithChangedIDs.insert(replica.name)
-    }
 
     // MARK: Change stamps
 

@@ -20,6 +20,7 @@ extension BrokerRegistry {
         if firstHand != nil, token(of: broker) == nil, learned(broker) == nil {
             directives.append(.firstHand(.saidGoodbye(broker)))
         }
+        lapsed.forget(from: broker.name, &tables) { $0.request.address == broker.address }
         forgetUnregistered(broker, arrival, &directives)
         unregisterFirstHand(broker, arrival, &directives)
         settleContests(arrival, &directives)
@@ -81,6 +82,7 @@ extension BrokerRegistry {
     mutating func scan(now: Instant, wallTime: WallTime, directives: inout [Directive]) {
         let arrival = Arrival(now: now, wallTime: wallTime)
         removeDue(arrival, &directives)
+        lapsed.forgetOutdated(now: now, &tables)
         endLearnedDeletions(now: now, &directives)
         groupsWithChangedIDs = groupsWithChangedIDs.filter { $0.withBytes { knownGroup(named: $0) != nil } }
         settleContests(arrival, &directives)

@@ -162,6 +162,11 @@ extension BrokerRegistry {
     private mutating func expire(_ id: LiveID, _ arrival: Arrival, _ directives: inout [Directive]) {
         let (connection, lastHeard) = (tables.live[id.index].connection, tables.live[id.index].lastHeard)
         counters.expirations += 1
+        let usualEnd = lastHeard + limits.brokerTimeout
+        let isWhole = tables.isInPlace(id) && tables.live[id.index].underWay == 0
+        if arrival.now < usualEnd, detector.policy != .apache, isWhole, lapsed.count < limits.brokers {
+            lapsed.add(LapsedBroker(id, keptUntil: usualEnd, &tables, &firstHand))
+        }
         remove(id, .expired, "no heartbeat for \(arrival.now.milliseconds(since: lastHeard)) ms", arrival, &directives)
         // Other brokers that registered over the same connection and are not silent would be in doubt if it closed.
         if connection != 0, tables.live(on: connection).isEmpty { directives.append(.close(connection)) }

@@ -11,11 +11,20 @@ struct LightHeartbeat {
     /// Every real broker gives its name.
     let name: UnsafeRawBufferPointer?
 
+    /// Only 322 gives the id.
+    let id: Int64?
+
     init(_ header: borrowing CommandHeader) throws(RequestError) {
         guard let cluster = header.field("clusterName"), let address = header.field("brokerAddr") else {
             throw RequestError("clusterName or brokerAddr is missing")
         }
         (self.cluster, self.address, name) = (cluster, address, header.field("brokerName"))
+        id = header.code == RequestCode.queryDataVersion ? header.integer("brokerId") : nil
+    }
+
+    func isFrom(_ broker: ReplicaIdentity) -> Bool {
+        cluster.isSame(as: broker.cluster) && address.isSame(as: broker.address)
+            && name?.isSame(as: broker.name) != false && (id == nil || id == broker.id)
     }
 }
 

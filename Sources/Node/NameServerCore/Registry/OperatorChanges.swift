@@ -9,6 +9,7 @@ extension BrokerRegistry {
         _ name: UnsafeRawBufferPointer, in cluster: UnsafeRawBufferPointer?, _ arrival: Arrival,
         _ directives: inout [Directive]
     ) {
+        lapsed.deleteTopic(name, in: cluster)
         deleteLearnedTopic(name, in: cluster, arrival, &directives)
         guard let topic = tables.topic(named: name) else { return }
         var groups = tables.topics[topic.index].entries.map(\.group)
@@ -89,14 +90,16 @@ extension BrokerRegistry {
     mutating func setWritePermission(
         of name: String, grants: Bool, _ cause: String, _ arrival: Arrival, _ directives: inout [Directive]
     ) -> Int {
+        func change(_ permission: Int32) -> Int32 {
+            grants ? PermissionBits.read | PermissionBits.write : permission & ~PermissionBits.write
+        }
+        lapsed.changePermissions(of: name, change)
         let firstHandGroup = name.withBytes { tables.group(named: $0) }
         let learnedGroup = learnedTable.isEmpty ? nil : name.withBytes { learnedTable.group(named: $0) }
         guard firstHandGroup != nil || learnedGroup != nil else { return 0 }
         var count = learnedGroup.map { setLearnedPermission(of: $0, grants: grants) } ?? 0
         if let group = firstHandGroup {
-            let changed = tables.changePermissions(of: group, at: tables.tick()) {
-                grants ? PermissionBits.read | PermissionBits.write : $0 & ~PermissionBits.write
-            }
+            let changed = tables.changePermissions(of: group, at: tables.tick(), change)
             count = max(count, changed)
             tables.groups[group.index].hasSetPermissions = true
             firstHand?.markAdministered(group)

@@ -49,6 +49,8 @@ struct LiveEntry {
 
     var registeredAt: Instant = .zero
     var dataVersion = DataVersion.zero
+    /// The replica's own zone. Its group has that of whoever registered last.
+    var zone: String?
     var filterServers: [String] = []
     /// Changed by `RouteTables.setTopics`.
     var topics = RegisteredTopics()

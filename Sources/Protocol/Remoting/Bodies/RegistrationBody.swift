@@ -71,6 +71,17 @@ public struct RegistrationBody: Hashable, Sendable {
     /// The body of a registration that has none: no topics, version zero, no filter servers.
     public init() {}
 
+    /// Adds a topic whose name the body does not have yet.
+    package mutating func append(_ config: TopicConfig, named name: String) {
+        let (start, length) = (UInt32(names.count), UInt32(name.utf8.count))
+        names += name.utf8
+        topics.append(
+            PackedTopic(
+                nameStart: start, nameLength: length, keyStart: start, keyLength: length,
+                readQueueNums: config.readQueueNums, writeQueueNums: config.writeQueueNums, perm: config.perm,
+                topicSysFlag: config.topicSysFlag, order: config.order))
+    }
+
     /// All topics, those that were not read included.
     public var topicCount: Int { kept.reduce(topics.count) { $0 + $1.count } }
 

@@ -36,7 +36,7 @@ extension BrokerRegistry {
         guard let image else { return .malformed }
         if !isImage(image, of: summary) { return .imageMismatch }
         if exceedsTopicLimits(image) { return .limit }
-        noteID(of: identity)
+        willTakePlace(identity, learnedHash: summary.registrationHash)
         let known = removeRivals(of: identity, arrival, &directives)
         let id = learnedTable.add(replica, image)
         stamp(group: identity.name)
