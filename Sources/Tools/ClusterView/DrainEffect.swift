@@ -19,16 +19,28 @@ public struct NodeDrain: Decodable, Sendable {
 
     var topicCount: Int
     var lastWritable: [String]
+    var lastWritableIn: [DrainEffect.Scope]?
     var ordered: [String]
     var staticTopics: [String]
 }
 
 /// What draining a broker does, according to all nodes.
 public struct DrainEffect: Encodable, Sendable {
+    /// The topics whose last writable broker it is for the clients of one view, one zone, or both.
+    struct Scope: Codable, Sendable {
+        var view: String?
+        var zone: String?
+        var topics: [String]
+
+        var clients: String { clientsText(view: view, zone: zone) }
+    }
+
     /// How many writable topics it has.
     public var topicCount: Int
     /// Topics that no other broker takes sends for. RocketMQ's own are left out, except TBW102.
     public var lastWritable: [String]
+    /// Further such topics in views and zones; nil if no node reports any. Nodes of earlier releases never do.
+    var lastWritableIn: [Scope]?
     /// Topics with an `orderTopicConf`, whose senders ignore the write permission.
     public var ordered: [String]
     /// Static topics, whose senders ignore it too.
@@ -37,10 +49,20 @@ public struct DrainEffect: Encodable, Sendable {
     /// Merges the answers.
     public init(_ nodes: [NodeDrain], system: SystemTopics) {
         topicCount = nodes.map(\.topicCount).max() ?? 0
-        lastWritable = Set(nodes.flatMap(\.lastWritable)).filter { $0 == "TBW102" || !system.contains($0) }.sorted()
+        func listed(_ topics: [String]) -> [String] {
+            Set(topics).filter { $0 == "TBW102" || !system.contains($0) }.sorted()
+        }
+        lastWritable = listed(nodes.flatMap(\.lastWritable))
+        let scopes = grouped(nodes.flatMap { $0.lastWritableIn ?? [] }) { [$0.view, $0.zone] }
+            .map { Scope(view: $0[0].view, zone: $0[0].zone, topics: listed($0.flatMap(\.topics))) }
+            .filter { !$0.topics.isEmpty }
+        lastWritableIn = scopes.isEmpty ? nil : scopes.sorted { $0.clients < $1.clients }
         ordered = Set(nodes.flatMap(\.ordered)).sorted()
         staticTopics = Set(nodes.flatMap(\.staticTopics)).sorted()
     }
+
+    /// Whether it is the last writable broker of a listed topic, for any clients.
+    package var isLastWritable: Bool { !lastWritable.isEmpty || lastWritableIn != nil }
 
     /// For people.
     public func lines(broker: String, isForced: Bool) -> [String] {
@@ -49,11 +71,12 @@ public struct DrainEffect: Encodable, Sendable {
         }
         let last =
             isForced
-            ? "It is the last writable broker of these topics. Sends to them will fail:"
-            : "It is the last writable broker of these topics, and stays writable for them (--force drains them too):"
+            ? "the last writable broker of these topics. Sends to them will fail:"
+            : "the last writable broker of these topics, and stays writable for them (--force drains them too):"
+        let scoped = (lastWritableIn ?? []).flatMap { section("For \($0.clients), it is \(last)", $0.topics) }
         let lines =
             ["\(broker) has \(counted(topicCount, "writable topic")), including system topics."]
-            + section(last, lastWritable)
+            + section("It is \(last)", lastWritable) + scoped
             + section("Senders of these topics ignore a drain, because they follow orderTopicConf:", ordered)
             + section("Senders of these static topics ignore a drain:", staticTopics)
             + ["Keys that producers hash over the queues move to other queues, so their order can break."]

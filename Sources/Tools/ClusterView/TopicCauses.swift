@@ -2,11 +2,21 @@ import TerminalText
 
 /// One node's answer to EXPLAIN_TOPIC (29008).
 public struct TopicState: Decodable, Sendable {
+    /// Why the clients of one view, one zone, or both have no writable queue.
+    struct Scope: Codable, Hashable, Sendable {
+        var view: String?
+        var zone: String?
+        var obstacles: [String]
+    }
+
     var uptimeMillis: Int64
     var state: String
     var broker: String?
     var wallMillis: Int64?
     var obstacles: [String]?
+    /// The view that the answer is about. A node of an earlier release ignores the requested view, and answers for its main port.
+    var view: String?
+    var notWritableIn: [Scope]?
 
     var hasRoute: Bool { obstacles != nil }
 }
@@ -19,6 +29,8 @@ public struct TopicCause: Encodable, Hashable, Sendable {
     public var cause: String
     /// In words.
     public var text: String
+    /// The views and zones without a writable queue, although the main port has one; nil if the node reports none.
+    var notWritableIn: [TopicState.Scope]?
 
     /// The causes at all nodes that tell one.
     ///
@@ -28,24 +40,43 @@ public struct TopicCause: Encodable, Hashable, Sendable {
     public static func all(_ answers: [NodeAnswer<TopicState>], nearest: String?, time: (Int64) -> String)
         -> [TopicCause]
     {
+        all(answers, view: nil, nearest: nearest, time: time)
+    }
+
+    /// The same for answers to a request that named `view`.
+    package static func all(
+        _ answers: [NodeAnswer<TopicState>], view: String?, nearest: String?, time: (Int64) -> String
+    )
+        -> [TopicCause]
+    {
         let routing = answers.filter { $0.content?.hasRoute == true }.map(\.node)
         return answers.compactMap { answer in
             guard let state = answer.content else { return nil }
+            if let view, state.view == nil, state.state == "writable" {
+                let text =
+                    "this release cannot explain view \(view); hearsay status lists brokers without an outer address"
+                return TopicCause(node: answer.node, cause: "unknown", text: text)
+            }
             var text = text(of: state, time: time)
             if !state.hasRoute, !routing.isEmpty {
                 text += "; it is missing at this node only, \(enumeration(routing)) can route it"
             } else if !state.hasRoute, state.wallMillis == nil, let nearest {
                 text += "; did you mean '\(nearest)'?"
             }
-            return TopicCause(node: answer.node, cause: state.state, text: text)
+            return TopicCause(node: answer.node, cause: state.state, text: text, notWritableIn: state.notWritableIn)
         }
     }
 
     private static func text(of state: TopicState, time: (Int64) -> String) -> String {
         let (when, broker) = (state.wallMillis.map { " at \(time($0))" } ?? "", state.broker ?? "?")
+        func list(_ obstacles: [String]) -> String { shortened(obstacles).joined(separator: ", ") }
+        let place = state.view.map { " in view \($0)" } ?? ""
+        let exceptions = (state.notWritableIn ?? []).map {
+            "; \(clientsText(view: $0.view, zone: $0.zone)) have none: \(list($0.obstacles))"
+        }
         return switch state.state {
-        case "writable": "it has a route with writable queues"
-        case "notWritable": "it has no writable queue: \(shortened(state.obstacles ?? []).joined(separator: ", "))"
+        case "writable": "it has a route with writable queues\(place)\(exceptions.joined())"
+        case "notWritable": "it has no writable queue\(place): \(list(state.obstacles ?? []))"
         case "deleted": "it was deleted\(when)"
         case "dropped": "its last broker, \(broker), no longer registers it"
         case "brokerLeft": "its last broker, \(broker), left\(when)"
@@ -55,6 +86,11 @@ public struct TopicCause: Encodable, Hashable, Sendable {
         default: "it was never registered, or it was removed so long ago that the node no longer has a record"
         }
     }
+}
+
+/// `clients of view outside in zone beijing`, with the parts that are given.
+func clientsText(view: String?, zone: String?) -> String {
+    "clients\(view.map { " of view \($0)" } ?? "")\(zone.map { " in zone \($0)" } ?? "")"
 }
 
 extension [TopicCause] {

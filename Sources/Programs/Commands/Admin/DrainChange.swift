@@ -26,6 +26,8 @@ struct DrainChange {
     private let readings: [NodeReading]
     private let before: [NodeAnswer<NodeDrain>]
     private var report: Report
+    /// Whether the drain leaves the broker writable for some topics.
+    private var staysWritable = false
 
     /// Ends with exit status 2 if no node knows the broker or has a mark of it.
     init(broker: String, admin: AdminOptions) throws {
@@ -63,6 +65,7 @@ struct DrainChange {
         guard !nodes.isEmpty else { return }
         let effect = DrainEffect(nodes, system: SystemTopics(of: ClusterModel(cluster: "", readings: readings)))
         report.effect = effect
+        staysWritable = effect.isLastWritable && !mark.isForced
         for line in effect.lines(broker: report.broker, isForced: mark.isForced) { say(line) }
     }
 
@@ -141,6 +144,9 @@ struct DrainChange {
                     polling == 0
                         ? "No known client polls this broker's topics."
                         : "Every known client has fetched the new routes (\(polling) in all).")
+                if staysWritable {
+                    say("Producers still send to \(report.broker) where it is the last writable broker.")
+                }
                 if report.effect != nil { say("Retries, delayed messages and sends to named queues still arrive.") }
                 return true
             }

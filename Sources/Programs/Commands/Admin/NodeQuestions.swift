@@ -24,13 +24,14 @@ extension AdminOptions {
         return run.result { survey, finish in survey.read(includesTopics: false, completion: finish) }
     }
 
-    /// Why the topic has no route or no writable queue, at each node that can tell.
-    func causes(ofTopic topic: String) throws -> [TopicCause] {
-        let states: [NodeAnswer<TopicState>] = try ask(
-            RemotingCommand(request: RequestCode.explainTopic, fields: ["topic": topic]))
+    /// Why the topic has no route or no writable queue, at each node that can report it. Without a view, for the main port.
+    func causes(ofTopic topic: String, inView view: String? = nil) throws -> [TopicCause] {
+        var request = RemotingCommand(request: RequestCode.explainTopic, fields: ["topic": topic])
+        request["view"] = view
+        let states: [NodeAnswer<TopicState>] = try ask(request)
         guard let first = states.firstIndex(where: { $0.content != nil }) else { return [] }
         let list = try answers([RemotingCommand(request: RequestCode.getAllTopicListFromNameServer)], at: [first])[0][0]
         let topics = (try? TopicList.decode(list.get().body))?.topicList ?? []
-        return TopicCause.all(states, nearest: nearestName(to: topic, among: topics), time: localTime)
+        return TopicCause.all(states, view: view, nearest: nearestName(to: topic, among: topics), time: localTime)
     }
 }

@@ -14,7 +14,8 @@ struct ExplainCommand: ParsableCommand {
 
             Exits with 0 if every node serves the broker. Exits with 1 if a node does not serve it or does not answer. Exits \
             with 2 for wrong usage, or if no node serves it. With --topic: 0 if every node has a writable queue, 1 if a node \
-            has none, and 2 if no node can explain the topic.
+            has none, and 2 if no node can explain the topic. Views and zones without a writable queue are listed, and do \
+            not change the exit status.
 
               hearsay explain broker-a --config cluster.yaml
               hearsay explain broker-a:1 --namesrv 10.0.0.1:9876,10.0.0.2:9876

@@ -55,7 +55,7 @@ struct RouteCommand: ParsableCommand {
             status = printer.print(survey)
         } else {
             let (route, nameServer) = try view.map { try ask(admin, inView: $0) } ?? ask(addresses, options)
-            if lacksQueues(route) { printer.causes = try admin.causes(ofTopic: topic) }
+            if lacksQueues(route) { printer.causes = try admin.causes(ofTopic: topic, inView: view) }
             status = printer.print(route, from: nameServer)
         }
         if !json { for line in printer.causes?.lines ?? [] { printError("hearsay: at \(line)") } }
