@@ -115,11 +115,12 @@ private final class Stage {
         }
     }
 
+    private static func views(_ stage: Stage, _ rules: String) -> String {
+        "views: [{name: outside, port: \(stage.viewPort.port), \(rules)}]"
+    }
+
     private static func view(_ rules: String) -> Story {
-        func views(_ stage: Stage, _ rules: String) -> String {
-            "views: [{name: outside, port: \(stage.viewPort.port), \(rules)}]"
-        }
-        return Story { stage in
+        Story { stage in
             for id in 0...1 { try stage.register("a", id) }
             try stage.reload(0, more: views(stage, rules))
         } end: {
@@ -167,6 +168,18 @@ private final class Stage {
             Story(
                 begin: { try $0.register("a") { $0.heartbeatTimeoutMillis = "40000" } }, end: { try $0.register("a") })
         case .addressClash: view("default: '{name}.example.com:10911'")
+        case .changedBrokerID:
+            Story { stage in
+                try stage.reload(0, more: views(stage, "default: '{name}-{id}.example.com:10911'"))
+                for id in 0...1 { try stage.register("a", id) }
+                #expect(try !stage.shows(.changedBrokerID))
+                // The slave is elected, and the old master returns as a slave.
+                for id in [1, 0] { try stage.register("a", id) { $0.id = "\(1 - id)" } }
+                let status = try stage.run("status", "--strict")
+                #expect(status.status == .exit(1) && status.output.contains("view outside maps a by"), "\(status)")
+            } end: {
+                try $0.reload(0, more: views($0, "default: 'port-{port}.example.com:10911'"))
+            }
         case .unmappedBroker: view("addresses: {'a:0': 'x:10'}")
         case .orderedTopic:
             Story { stage in

@@ -22,6 +22,8 @@ public struct ClusterFinding: Hashable, Sendable, Encodable {
         case lostBroker
         /// Outer addresses of a view lead clients to the wrong broker.
         case addressClash
+        /// A view maps a group by broker id, and an election has moved an id to another broker.
+        case changedBrokerID
         /// A view has no outer address for a broker.
         case unmappedBroker
         /// The `orderTopicConf` of a topic lists a broker group that is not in the topic's route.
@@ -65,8 +67,8 @@ public struct ClusterFinding: Hashable, Sendable, Encodable {
     public var advice: String
     /// Cluster of the broker it is about; nil for nodes.
     public var cluster: String?
-    /// The list behind the text: the brokers without an outer address, the broker groups that an ordered topic lacks, or the two
-    /// nodes without a gossip connection. Otherwise nil.
+    /// The list behind the text: the brokers without an outer address, the broker groups whose ids have changed or that an
+    /// ordered topic lacks, or the two nodes without a gossip connection. Otherwise nil.
     public var members: [String]?
 
     /// Whether `hearsay diff` tells the same as a difference between nodes.

@@ -118,6 +118,8 @@ public struct NodeStatus: Codable, Hashable, Sendable {
         public var unmapped: [String]
         /// Outer addresses that lead to the wrong broker, one sentence each.
         public var clashes: [String]
+        /// The groups that the view maps by broker id, and in which an address has changed its id; nil if the node reports none.
+        var changedIDs: [String]?
     }
 
     /// A topic that has no route and is asked for again and again.

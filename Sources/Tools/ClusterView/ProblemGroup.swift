@@ -69,7 +69,9 @@ extension ClusterFinding.Kind {
     /// The line for several findings of this kind; nil if each finding keeps its own line.
     func wording(count: Int) -> (headline: String, advice: String)? {
         switch self {
-        case .nodeDown, .nodeHung, .nodeMisfit, .storage, .noBrokers, .oldNodeList, .addressClash, .unmappedBroker: nil
+        case .nodeDown, .nodeHung, .nodeMisfit, .storage, .noBrokers, .oldNodeList, .addressClash, .changedBrokerID,
+            .unmappedBroker:
+            nil
         case .masterless:
             (
                 "\(count) broker groups have no master",

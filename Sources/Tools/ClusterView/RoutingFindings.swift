@@ -52,7 +52,8 @@ extension ClusterJudgement {
     }
 
     private static func views(_ statuses: [NodeStatus]) -> [ClusterFinding] {
-        Dictionary(grouping: statuses.flatMap { $0.views ?? [] }, by: \.name).flatMap { name, views in
+        Dictionary(grouping: statuses.flatMap { $0.views ?? [] }, by: \.name).flatMap {
+            name, views -> [ClusterFinding] in
             let (unmapped, clashes) = (Set(views.flatMap(\.unmapped)).sorted(), Set(views.flatMap(\.clashes)).sorted())
             let omitted = ClusterFinding(
                 kind: .unmappedBroker, subject: "view \(name)",
@@ -64,7 +65,15 @@ extension ClusterJudgement {
             let clash = ClusterFinding(
                 kind: .addressClash, subject: "view \(name)", text: shortened(clashes).joined(separator: "; "),
                 advice: "give each broker its own outer address; on one host, no two ports may be exactly 2 apart")
-            return (unmapped.isEmpty ? [] : [omitted]) + (clashes.isEmpty ? [] : [clash])
+            let groups = Set(views.flatMap { $0.changedIDs ?? [] }).sorted()
+            let changed = ClusterFinding(
+                kind: .changedBrokerID, subject: "view \(name)",
+                text: "view \(name) maps \(enumeration(shortened(groups))) by broker id, but the ids have changed",
+                advice:
+                    "let each of these brokers advertise a stable DNS name (brokerIP1), map it by that host:port instead "
+                    + "of name:id or {id}, and reload the nodes; until then, the view's producers may be sent to a slave",
+                members: groups)
+            return [(omitted, unmapped), (clash, clashes), (changed, groups)].filter { !$0.1.isEmpty }.map(\.0)
         }
     }
 

@@ -10,7 +10,7 @@ import Platform
 /// `autoUndrained`.
 enum NodeProblem: String {
     case nodeHung, nodeMisfit, storage, noBrokers
-    case masterless, silentBroker, lostBroker, addressClash, unmappedBroker, orderedTopic
+    case masterless, silentBroker, lostBroker, addressClash, changedBrokerID, unmappedBroker, orderedTopic
     case actingMaster, drained, wiped, missingTopic
 
     static let began = "problemBegan"
@@ -80,6 +80,10 @@ enum NodeProblem: String {
                 found.append(addressClash.entry("in view \(view.name), \(list(clashes))", subject: view.name))
             }
         }
+        for (view, groups) in tables.viewsWithChangedIDs where !groups.isEmpty {
+            let text = "view \(view) maps \(list(groups)) by broker id, but the ids have changed"
+            found.append(changedBrokerID.entry(text, subject: view))
+        }
         for (topic, missing) in tables.brokenOrders {
             let text = "the order of topic \(topic) lists \(list(missing)), which its route lacks"
             found.append(orderedTopic.entry(text, subject: topic))
@@ -87,9 +91,10 @@ enum NodeProblem: String {
         return found
     }
 
-    /// The event for a problem that is no longer found.
-    func end(of topic: HistoryEntry.Topic, _ tables: borrowing NameServer, peers: [GossipFigures.Peer]) -> HistoryEntry
-    {
+    /// The event for a problem that is no longer found. `isInherited` means that it was last found before the node restarted.
+    func end(
+        of topic: HistoryEntry.Topic, isInherited: Bool, _ tables: borrowing NameServer, peers: [GossipFigures.Peer]
+    ) -> HistoryEntry {
         let (name, id, subject) = (topic.broker, topic.id ?? 0, topic.subject)
         func ended(_ text: String) -> HistoryEntry { HistoryEntry(kind: Self.ended, topic: topic, text: text) }
         func closed(_ text: String) -> HistoryEntry { HistoryEntry(kind: Self.closed, topic: topic, text: text) }
@@ -113,6 +118,11 @@ enum NodeProblem: String {
             if tables.serves(name, id: id) { return ended("\(name):\(id) has returned") }
             return closed("\(name):\(id) has not returned, and is no longer reported as lost")
         case .addressClash: return ended("the outer addresses of view \(subject) no longer clash")
+        case .changedBrokerID:
+            if isInherited {
+                return closed("this node has restarted, and no longer knows which ids changed in view \(subject)")
+            }
+            return ended("view \(subject) no longer serves a broker by an id that has changed")
         case .unmappedBroker: return ended("view \(subject) no longer lacks an outer address")
         case .orderedTopic:
             if tables.hasRoute(subject) { return ended("the order of topic \(subject) matches its route again") }

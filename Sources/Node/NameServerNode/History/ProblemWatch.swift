@@ -67,9 +67,9 @@ struct ProblemWatch {
             let isAboutTables = topic.cause != NodeProblem.storage.rawValue
             if inherited.contains(topic), isAboutTables, now - startedAt < Self.settling { continue }
             open.remove(topic)
-            inherited.remove(topic)
+            let isInherited = inherited.remove(topic) != nil
             guard let problem = NodeProblem(rawValue: topic.cause) else { continue }
-            changes.append(node.inspectTables { problem.end(of: topic, $0, peers: peers) })
+            changes.append(node.inspectTables { problem.end(of: topic, isInherited: isInherited, $0, peers: peers) })
         }
         young = young.filter { found.contains($0.key) }
         for entry in current where !open.contains(entry.topic) {

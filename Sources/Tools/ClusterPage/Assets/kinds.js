@@ -9,7 +9,7 @@ import { fill, language, listed } from "./language.js";
 const text = (key, values = {}) => language === "zh-CN" && Object.hasOwn(chinese, key) ? fill(chinese[key], values) : undefined;
 
 /// These kinds have a noun before the name in their subject, as in "view office".
-const prefixedKinds = ["addressClash", "unmappedBroker", "orderedTopic", "missingTopic"];
+const prefixedKinds = ["addressClash", "changedBrokerID", "unmappedBroker", "orderedTopic", "missingTopic"];
 
 /// The values for a line's placeholders. A line has a subject unless it is about several members, or about the nodes themselves.
 const values = (line, kind, nodes) => {
