@@ -1,4 +1,5 @@
 import Basics
+import TestSupport
 import Testing
 
 @testable import ClusterConfiguration
@@ -22,6 +23,25 @@ import Testing
         let settings = try NodeSettings(
             nodes: [("b", cluster.nodes[1].listen)], source: nil, node: "b", overrides: overrides)
         #expect(settings.cluster.views == cluster.views && settings.sources["views"] == "HEARSAY_VIEWS")
+    }
+
+    /// `margin` is what precedes each line of the example in its file.
+    @Test(arguments: [("docs/routing.md", "  "), ("deploy/kubernetes/chart/values.yaml", "  # ")])
+    func theRecipeSurvivesANewAddressAndAnElection(file: String, margin: String) throws {
+        let lines = try #require(text(of: Repository.path(file))).split(separator: "\n")
+        let example = lines.drop { $0 != "\(margin)views:" }.prefix { $0.hasPrefix(margin) }
+        let views = example.map { $0.dropFirst(margin.count) }.joined(separator: "\n")
+        let cluster = try ClusterConfiguration.parse(
+            bytes: Array("nodes: [{name: a, listen: '127.0.0.1:9876'}]\n\(views)".utf8), fileName: file)
+        let view = try #require(cluster.views.first).view(at: cluster.nodes[0])
+        for host in ["10.0.0.1", "10.0.0.2"] {
+            #expect(view.outerAddress(name: "broker-a", id: 0, advertised: "\(host):10911")?.port == 30_911)
+        }
+        for id: Int64 in [2, 0] {
+            #expect(
+                view.outerAddress(name: "broker-b", id: id, advertised: "broker-b-1.broker-b.mq.svc:10911")?.port
+                    == 30_941)
+        }
     }
 
     @Test(arguments: [

@@ -59,6 +59,17 @@ configuration:
     shutdownWaitTimeSeconds: 5
   log:
     format: json
+  # Broker addresses for clients outside of the cluster. Each outer address must lead to one pod.
+  # views:
+  #   - name: outside
+  #     port: 19876
+  #     addresses:
+  #       # Map a group with fixed roles by name:id, which survives a new pod address.
+  #       "broker-a:0": "k8s.example.com:30911"
+  #       "broker-a:1": "k8s.example.com:30921"
+  #       # With a controller or DLedger, ids move between pods. Set brokerIP1 to each pod's DNS name, and map that.
+  #       "broker-b-0.broker-b.mq.svc:10911": "k8s.example.com:30931"
+  #       "broker-b-1.broker-b.mq.svc:10911": "k8s.example.com:30941"
 
 # The volume of each node, for the key-values.
 storage:
