@@ -42,9 +42,7 @@ public struct Gossip: ~Copyable {
     var learned: [UInt64: ServedHearsay] = [:]
     var consultations = Consultations()
 
-    /// Writes that are replicated, and the clock that stamps them.
-    var operations = OperationLog()
-    var clock = HybridClock()
+    var writes: WriteReplication
 
     var keyValueDigest: UInt64 = 0
     var administrationDigest: UInt64 = 0
@@ -80,6 +78,7 @@ public struct Gossip: ~Copyable {
         random = SeededGenerator(seed: seed)
         own = FirstHandSet(hash: settings.hash)
         divergences = DivergenceTable(persistence: settings.persistence)
+        writes = WriteReplication(settings)
         nextHousekeeping = now
         for name in settings.peers {
             peers.append(Peer(name: name, isListed: true, now: now))

@@ -11,12 +11,12 @@ extension Gossip {
         case .registered(let replica): registered(replica, tables: tables, now: now)
         case .removed(let replica, let identity, let cause):
             removed(replica, cause, now: now)
-            replicaLeft(broker: identity.name, tables: tables)
+            writes.replicaLeft(broker: identity.name, tables: tables)
         case .saidGoodbye(let identity): saidGoodbye(identity, now: now)
         case .administered:
             keyValueDigest = tables.keyValueDigest(hash: settings.hash)
             administrationDigest = tables.administrationDigest(hash: settings.hash)
-        case .wrote(let write): wrote(write, wallTime: wallTime)
+        case .wrote(let write): writes.wrote(write, wallTime: wallTime, peers: peers, &outbox)
         }
     }
 

@@ -144,10 +144,7 @@ extension Gossip {
     /// for a while. (Its place may have been taken, and become free.)
     public mutating func refusedToLearn(_ identity: ReplicaIdentity, now: Instant) {
         let replica = settings.hash.replica(identity)
-        // A replicated permission must be applied again to whatever takes the learned replica's place.
-        if operations.permissions[identity.name]?.standing == .inForce {
-            operations.set(.pending, ofPermission: identity.name)
-        }
+        writes.reapplyPermission(of: identity.name)
         guard let item = learned.removeValue(forKey: replica)?.item else { return }
         for peer in peers.indices { peers[peer].session.remote[item]?.restsUntil = now + settings.refusalMemory }
     }

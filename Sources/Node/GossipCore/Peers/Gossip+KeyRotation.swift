@@ -68,10 +68,7 @@ extension Gossip {
     public mutating func switchKey(tables: inout some RehashableTables & ~Copyable, now: Instant) {
         guard let next = keySwitch.take() else { return }
         let renamed = replicaHashes(under: next.key.hash, tables)
-        let permissions = operations.permissions.filter {
-            $0.value.standing == .inForce
-                && tables.permissionBasis(ofGroup: $0.key) == $0.value.operation.registrationHash
-        }
+        let brokers = writes.brokersWithPermission(tables)
         reconnect(keeping: next.handshake?.link, now: now)
         (settings.hash, settings.salt) = (next.key.hash, next.key.salt)
         keepsKeyUntil = now + settings.keySwitchInterval
@@ -84,9 +81,7 @@ extension Gossip {
         departures.rename(renamed)
         rehashLearned(tables)
         consultations = Consultations()
-        var bases: [String: UInt64] = [:]
-        for broker in permissions.keys { bases[broker] = tables.permissionBasis(ofGroup: broker) }
-        operations.rebasePermissions(bases)
+        writes.rebasePermissions(of: brokers, tables)
         keyValueDigest = tables.keyValueDigest(hash: settings.hash)
         administrationDigest = tables.administrationDigest(hash: settings.hash)
 

@@ -181,6 +181,7 @@ extension Gossip {
     /// The stamp of each key-value known, by `namespace/key`.
     public var inspectedStamps: [String: UInt64] {
         var stamps: [String: UInt64] = [:]
+        let operations = writes.inspectedLog
         for key in operations.sortedKeys { stamps["\(key.namespace)/\(key.key)"] = operations[key]?.stamp }
         return stamps
     }
