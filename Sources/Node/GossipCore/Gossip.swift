@@ -39,7 +39,7 @@ public struct Gossip: ~Copyable {
 
     /// Replicas that have been silent for unusually long, by token.
     var late: Set<UInt32> = []
-    var learned: [UInt64: ServedHearsay] = [:]
+    var learned = LearnedBrokers()
     var consultations = Consultations()
 
     var writes: WriteReplication

@@ -138,9 +138,9 @@ extension HostilePeers {
     }
 
     private func image(for peer: Session, as liar: HostilePeer) -> GossipMessage? {
-        guard let pull = peer.imagePull, let record = liar.record(of: pull.item) else { return nil }
+        guard let pull = peer.images.request, let record = liar.record(of: pull.item) else { return nil }
         let bytes = [UInt8](repeating: 1, count: 1 + below(40))
-        let offset = pull.bytes.count
+        let offset = peer.images.offset
         let total = offset + bytes.count + (below(3) > 0 ? 0 : below(GossipLimits.imageBytes))
         return .item(
             .init(

@@ -272,7 +272,7 @@ final class HostilePeers {
             #expect(peer.session.remote.count <= GossipLimits.namedDifferences + GossipLimits.itemsAsked)
             #expect(peer.session.signsRounds.count <= GossipLimits.signsRounds)
             #expect(peer.session.unnamed.count <= GossipLimits.namedDifferences)
-            #expect((peer.session.imagePull?.bytes.count ?? 0) <= GossipLimits.imageBytes)
+            #expect(peer.session.images.offset <= GossipLimits.imageBytes)
         }
         #expect(core.own.count == tables.rows.count)
         for entry in core.own.all {

@@ -32,7 +32,7 @@ extension Gossip {
         peers[peer].stalledAt = now
         peers[peer].clock.untold += loss
         if !planted(.ignorePeerStalls) { evidence.age(by: loss, from: peer) }
-        ageHandedOn(by: loss, from: peer)
+        learned.age(by: loss, from: peer)
         let text = "the clock of \(peers[peer].name) paused for up to \(loss.wholeMilliseconds) ms, or runs slow"
         note(
             .clock, peer: peer, text: text,
@@ -50,7 +50,7 @@ extension Gossip {
         // And so is what is read in the next moments: it waited meanwhile.
         stalls.note(loss, by: observer, at: now + settings.readingOut)
         if !planted(.ignoreOwnStalls) { evidence.age(by: loss, from: nil) }
-        ageHandedOn(by: loss, from: nil)
+        learned.age(by: loss, from: nil)
         // A clock that runs slow loses a little at every exchange: that is one alarm, as for a peer's clock.
         let isNews = stallAlarmedAt.map { now - $0 >= DivergenceTable.alarmInterval } ?? true
         if isNews || loss >= Self.longStall {

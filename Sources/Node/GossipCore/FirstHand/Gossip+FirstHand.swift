@@ -38,7 +38,7 @@ extension Gossip {
         own.set(replica, summary)
         guard let entry = own[replica] else { return }
         departures.returned(entry.hash, at: hearing.registeredAt)
-        learned[entry.hash] = nil
+        learned.remove(entry.hash)
     }
 
     /// The replica's entry is gone.
@@ -64,7 +64,7 @@ extension Gossip {
         let timeout = learned[hash]?.timeout ?? settings.expiry
         departures.unregistered(hash, timeout: timeout, at: now)
         tellGoodbyes(now: now)
-        learned[hash] = nil
+        learned.remove(hash)
     }
 
     private mutating func forget(_ old: FirstHandSet.Replica, now: Instant) {

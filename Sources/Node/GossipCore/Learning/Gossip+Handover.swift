@@ -4,13 +4,6 @@ import Basics
 // the last sign of life can be at the most. That age travels on and only grows, so a broker that died ends everywhere when its
 // timeout has passed, however many nodes hand it on. It is no evidence: it puts no removal off and is told to nobody who asks.
 
-/// A sign of life that a peer told of: one that it heard, or that it was told of itself.
-struct HandedOn {
-    var life: AgeBound
-    /// The peer; its clock measured the age.
-    var teller: Int
-}
-
 /// An image that is sent in parts: made once, and sent to its end though the replica may register anew meanwhile.
 struct ServedImage {
     let item: UInt64
@@ -89,7 +82,7 @@ extension Gossip {
             guard let known = learned[replica], known.usableUntil > now else { return nil }
             item = known.item
         }
-        guard let latest = latestLife(of: replica, handedOn: learned[replica]?.handedOn) else { return nil }
+        guard let latest = learned.latestLife(of: replica, peerReports(at: now)) else { return nil }
         // Older by what this node's clock may have lost since, as all that it reports.
         let age =
             planted(.handoverRenews)
@@ -98,7 +91,7 @@ extension Gossip {
             item: item,
             record: ReplicaRecord(
                 summary: served.summary, hearing: ReportedHearing(age: age, registrationAge: age, isConnected: false)),
-            origin: peers[latest.teller].name)
+            origin: peers[latest.reporter].name)
     }
 
     private mutating func sendPart(
@@ -128,28 +121,6 @@ extension Gossip {
                 .init(
                     echo: request.nonce, clock: now, nextCursor: tables.served(from: next) == nil ? 0 : next,
                     entries: [entry], images: [], part: part)), to: peer)
-    }
-
-    // MARK: What was handed on
-
-    /// The newest sign of life of a replica that a peer told of, proof or not: how long it may be served provisionally, and how
-    /// old it is when this node hands it on.
-    func latestLife(of replica: UInt64, handedOn: HandedOn?) -> HandedOn? {
-        var lives = evidence.evidence(of: replica).filter { peers[$0.peer].duplicateUntil == nil }
-            .map { HandedOn(life: $0.evidence.life, teller: $0.peer) }
-        if let handedOn { lives.append(handedOn) }
-        return lives.filter {
-            !departures.covers($0.life, of: replica, isRegistration: false)
-                && !departures.isBelowFloor($0.life, of: replica)
-        }.max { $0.life.earliest < $1.life.earliest }
-    }
-
-    /// A clock stood still: what was handed on is older by that, as evidence is. Nil: it was this node's own clock.
-    mutating func ageHandedOn(by loss: Duration, from peer: Int?) {
-        for (replica, known) in learned {
-            guard let teller = known.handedOn?.teller, peer == nil || peer == teller else { continue }
-            learned[replica]?.handedOn?.life.age(by: loss)
-        }
     }
 }
 

@@ -224,44 +224,14 @@ extension Gossip {
                     clock: clock, now: now)
             } else {
                 let life = life(age: entry.record.hearing.age, from: peer, round, clock: clock, now: now)
-                handedOn = life.map { HandedOn(life: $0, teller: peer) }
+                handedOn = life.map { HandedOn(life: $0, reporter: peer) }
             }
-            batch.append(provisional(entry, replica, handedOn: handedOn, from: peer, now: now))
+            batch.append(
+                learned.takeOver(
+                    entry, of: replica, handedOn: handedOn, from: peers[peer], own: own, peerReports(at: now), &counters
+                ))
         }
         outbox.append(.learn(batch, images: images))
-    }
-
-    /// What is to be served of an entry; when that is nothing, its time is over at once, and the tables drop it.
-    private mutating func provisional(
-        _ entry: HandoverEntry, _ replica: UInt64, handedOn new: HandedOn?, from peer: Int, now: Instant
-    ) -> LearnedReplica {
-        let summary = entry.record.summary
-        let timeout = Self.grantedTimeout(summary)
-        let known = learned[replica]
-        var handedOn = known?.handedOn
-        if let new, handedOn.map({ $0.life.earliest < new.life.earliest }) ?? true { handedOn = new }
-        let proven = provenUntil(of: replica, timeout: timeout, now: now)
-        var until = proven ?? provisionalUntil(of: replica, timeout: timeout, handedOn: handedOn) ?? .zero
-        // What was handed on never takes the place of what is known better.
-        if entry.origin != nil, let known, known.usableUntil >= until { until = .zero }
-        if own.replica(hash: replica) == nil, until > now {
-            counters.learned += 1
-            learned[replica] = ServedHearsay(
-                identity: summary.identity, item: entry.item, timeout: timeout, isProvisional: proven == nil,
-                usableUntil: until, handedOn: handedOn,
-                handedItem: settings.hash.item(replica: replica, registration: summary.registrationHash))
-        }
-        return LearnedReplica(
-            summary: summary, origin: peers[peer].name, originSource: entry.origin,
-            isProvisional: proven == nil, usableUntil: until)
-    }
-
-    /// On word that does not count otherwise: of an event from before our first contact with the peer's clock, or handed on. A
-    /// source whose clock stood still before we met does harm until every broker had a second chance at the most.
-    func provisionalUntil(of replica: UInt64, timeout: Duration, handedOn: HandedOn?) -> Instant? {
-        latestLife(of: replica, handedOn: handedOn).map {
-            min($0.life.usableUntil(timeout: timeout), warmUp.provisionalEnd)
-        }
     }
 
     // MARK: Being a source

@@ -22,7 +22,7 @@ extension Gossip {
                 wanted.append((askedAt, hash))
             }
         }
-        for (hash, replica) in learned {
+        for (hash, replica) in learned.all {
             // What no peer lists any more has probably left; what is old may be dead.
             let isListed = peers.contains { $0.session.remote[replica.item] != nil }
             guard !isListed || replica.wantsEvidence(at: now) else { continue }
@@ -46,9 +46,8 @@ extension Gossip {
         for peer in peers {
             for remote in peer.session.remote.values
             where remote.restsUntil <= now && own.replica(hash: remote.replica) == nil {
-                let timeout = Self.grantedTimeout(remote.summary)
                 // Evidence from before an eviction here proves nothing, fresh as it may be.
-                if learned[remote.replica] == nil, provenUntil(of: remote.replica, timeout: timeout, now: now) == nil {
+                if learned[remote.replica] == nil, usableUntil(remote, now: now) == nil {
                     unproven.insert(remote.replica)
                 }
             }

@@ -262,7 +262,7 @@ extension Gossip {
         guard isSameLife else { return evidence.disconnected(replica, at: peer) }
         evidence.remove(replica, from: peer)
         // What others handed on of it is older than that.
-        learned[replica]?.handedOn = nil
+        learned.discardHandedOn(of: replica)
     }
 
     /// Takes in one age of an answer to our own request; the bound charges it with the whole round trip.

@@ -79,7 +79,7 @@ extension Gossip {
         for token in tokens { if let summary = tables.summary(of: token) { own.set(token, summary) } }
         evidence.rename(renamed)
         departures.rename(renamed)
-        rehashLearned(tables)
+        learned.rehash(with: settings.hash, tables)
         consultations = Consultations()
         writes.rebasePermissions(of: brokers, tables)
         keyValueDigest = tables.keyValueDigest(hash: settings.hash)
@@ -94,24 +94,12 @@ extension Gossip {
     private func replicaHashes(under hash: KeyedHash, _ tables: borrowing some FirstHandTables & ~Copyable) -> [UInt64:
         UInt64]
     {
-        var identities = learned.values.map(\.identity)
+        var identities = learned.all.map(\.value.identity)
         for entry in own.all {
             if let summary = tables.summary(of: entry.token) { identities.append(summary.identity) }
         }
         for peer in peers { identities += peer.session.remote.values.map(\.summary.identity) }
         return Dictionary(identities.map { (settings.hash.replica($0), hash.replica($0)) }) { first, _ in first }
-    }
-
-    private mutating func rehashLearned(_ tables: borrowing some HandoverTables & ~Copyable) {
-        learned = Dictionary(learned.values.map { (settings.hash.replica($0.identity), $0) }) { first, _ in first }
-        var number: UInt64 = 0
-        while !learned.isEmpty, let served = tables.served(from: number) {
-            number = served.number + 1
-            let replica = settings.hash.replica(served.summary.identity)
-            let item = settings.hash.item(replica: replica, registration: served.summary.registrationHash)
-            learned[replica]?.item = item
-            learned[replica]?.handedItem = nil
-        }
     }
 
     private mutating func reconnect(keeping kept: LinkID?, now: Instant) {

@@ -185,7 +185,7 @@ extension Gossip {
         _ answer: GossipMessage.Item, from peer: Int, _ tables: borrowing some FirstHandTables & ~Copyable,
         _ now: Instant
     ) {
-        if peers[peer].session.imagePull?.round.nonce == answer.echo {
+        if peers[peer].session.images.request?.round.nonce == answer.echo {
             return receivedImage(answer, from: peer, now: now)
         }
         guard let round = peers[peer].session.itemRound, round.nonce == answer.echo else {
@@ -301,7 +301,7 @@ extension Gossip {
         peers[peer].session.itemRound = nil
         peers[peer].session.unnamed = []
         peers[peer].session.compared = nil
-        peers[peer].session.imagePull = nil
+        peers[peer].session.images.cancel()
         peers[peer].session.operationsAskedAt = nil
         // A snapshot goes on from where it was, with the next period.
         peers[peer].session.snapshot?.isWaiting = true

@@ -49,9 +49,7 @@ struct Session {
     var quarantined: [OperationLog.Key: KVOperation] = [:]
 
     // Learning
-    var imagePull: ImagePull?
-    /// Items whose images may be worth pulling, as of the last exchange; the next one is at the end.
-    var pullable: [UInt64] = []
+    var images = ImagePuller()
     var snapshot: SnapshotPull?
     /// All that it serves was taken over.
     var hasHandedOver = false

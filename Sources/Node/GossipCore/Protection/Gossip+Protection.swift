@@ -8,7 +8,7 @@ extension Gossip {
     mutating func answered(
         _ report: AgeReport, by peer: Int, _ tables: borrowing some FirstHandTables & ~Copyable, now: Instant
     ) {
-        if learned[report.replica] != nil { refresh(report.replica, now: now) }
+        refresh(report.replica, now: now)
         guard let entry = own.replica(hash: report.replica), let hearing = tables.hearing(of: entry.token) else {
             return
         }
@@ -47,7 +47,7 @@ extension Gossip {
     /// Gives the failure detector the newest heartbeat that `witnesses` peers have received, or takes it back.
     mutating func reconsider(_ entry: FirstHandSet.Replica, _ hearing: Hearing, now: Instant) {
         guard settings.mode >= .protect || planted(.observeHolds) else { return }
-        let lives = usableLives(of: entry.hash, timeout: hearing.timeout, now: now)
+        let lives = peerReports(at: now).usableLives(of: entry.hash, timeout: hearing.timeout)
         let wanted = planted(.oneWitness) ? 1 : settings.witnesses
         var until = lives.count >= wanted ? lives[wanted - 1].life.usableUntil(timeout: hearing.timeout) : nil
         if until ?? .never <= hearing.lastHeard + hearing.timeout { until = nil }
@@ -57,25 +57,16 @@ extension Gossip {
         outbox.append(.evidence(entry.token, .heartbeat(until.map { $0 + (.zero - hearing.timeout) })))
     }
 
-    /// The trusted signs of life that are still of use, those that last longest first.
-    func usableLives(
-        of replica: UInt64, timeout: Duration, now: Instant
-    ) -> [(peer: Int, life: AgeBound)] {
-        var lives: [(peer: Int, life: AgeBound)] = []
-        for (peer, known) in evidence.evidence(of: replica) {
-            guard let life = known.trusted, peers[peer].duplicateUntil == nil,
-                life.usableUntil(timeout: timeout) > now,
-                !departures.covers(life, of: replica, isRegistration: false)
-            else { continue }
-            lives.append((peer, life))
-        }
-        return lives.sorted { ($1.life.earliest, $0.peer) < ($0.life.earliest, $1.peer) }
+    func peerReports(at now: Instant) -> PeerReports {
+        PeerReports(
+            peers: peers, evidence: evidence, departures: departures, witnesses: settings.witnesses,
+            provisionalEnd: warmUp.provisionalEnd, now: now)
     }
 
     /// Something that holds rest on has changed: a clock, a witness, a goodbye. Looks at every hold again at the next turn.
     mutating func reconsiderAll(now: Instant) {
         mustReconsider = true
-        for hash in learned.keys.sorted() { refresh(hash, now: now) }
+        for hash in learned.all.map(\.key).sorted() { refresh(hash, now: now) }
     }
 
     mutating func reconsiderHolds(_ tables: borrowing some FirstHandTables & ~Copyable, now: Instant) {
@@ -123,7 +114,7 @@ extension Gossip {
             guard
                 departures.heardOfGoodbye(goodbye.replica, age: goodbye.age, timeout: timeout, at: now)
             else { continue }
-            if learned[goodbye.replica] != nil { refresh(goodbye.replica, now: now) }
+            refresh(goodbye.replica, now: now)
             if let entry = own.replica(hash: goodbye.replica), let hearing = tables.hearing(of: entry.token) {
                 reconsider(entry, hearing, now: now)
             }

@@ -138,11 +138,12 @@ extension Gossip {
                     evidence: testimonies(of: entry.hash, now: now), signs: signs(of: entry.hash, now: now))
             )
         }
-        for (hash, known) in learned {
+        for (hash, known) in learned.all {
             replicas.append(
                 GossipStatus.Replica(
                     identity: known.identity, source: .learned, age: nil,
-                    oldest: latestLife(of: hash, handedOn: known.handedOn)?.life.ageHi(at: now), timeout: known.timeout,
+                    oldest: learned.latestLife(of: hash, peerReports(at: now))?.life.ageHi(at: now),
+                    timeout: known.timeout,
                     remaining: known.usableUntil - now, isProvisional: known.isProvisional,
                     evidence: testimonies(of: hash, now: now), signs: signs(of: hash, now: now)))
         }

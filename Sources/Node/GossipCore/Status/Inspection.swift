@@ -168,7 +168,7 @@ extension Gossip {
         if let nonce = peer.session.round?.nonce { body(nonce) }
         if let nonce = peer.session.answer?.nonce { body(nonce) }
         if let nonce = peer.session.itemRound?.nonce { body(nonce) }
-        if let nonce = peer.session.imagePull?.round.nonce { body(nonce) }
+        if let nonce = peer.session.images.request?.round.nonce { body(nonce) }
         if let nonce = peer.session.snapshot?.round.nonce { body(nonce) }
     }
 
@@ -190,7 +190,7 @@ extension Gossip {
     public var inspectedLearned: [InspectedLearned] {
         learned.isEmpty
             ? []
-            : learned.sorted { $0.key < $1.key }.map {
+            : learned.all.sorted { $0.key < $1.key }.map {
                 InspectedLearned(
                     identity: $0.value.identity, isProvisional: $0.value.isProvisional,
                     usableUntil: $0.value.usableUntil)
@@ -247,7 +247,7 @@ extension Gossip {
     /// For `PlantedBug.learnedInDigest`: the root with everything learned.
     var rootWithHearsay: SketchSymbol {
         var sketch = own.sketch
-        for item in learned.values.map(\.item).sorted() { sketch.insert(item) }
+        for item in learned.all.map(\.value.item).sorted() { sketch.insert(item) }
         return sketch.root
     }
 }
