@@ -24,6 +24,8 @@ public enum FirstHandRemoval: UInt8, Hashable, Sendable, CaseIterable {
     case connectionClosed
     /// Others know better: another address holds its id with a newer state, or it said goodbye to another node, which tells so itself.
     case conflict
+    /// It was late, and a later registration that peers received has replaced it.
+    case replaced
 }
 
 /// What an administrator wrote at a node.

@@ -21,6 +21,8 @@ public struct Hearing: Hashable, Sendable {
     public var aside: AsideReason?
     /// Until when a peer's newer heartbeat keeps it; nil if there is none.
     public var heldUntil: Instant?
+    /// Where this node probes it; nil if it has no address that it may dial.
+    package var probeTarget: ProbeEndpoint?
 
     /// Puts the parts together.
     public init(

@@ -5,6 +5,9 @@ import Basics
 public protocol FirstHandTables: ~Copyable {
     /// Nil when the replica has no live entry.
     func hearing(of replica: ReplicaToken) -> Hearing?
+    /// What this node itself received from a learned broker; nil when the broker is not learned. Only `lastSign` (`.never` if there
+    /// was none), `portAnswer` and `probeTarget` are meaningful.
+    func hearing(ofLearned replica: ReplicaIdentity) -> Hearing?
     /// Nil when the replica has no live entry.
     func summary(of replica: ReplicaToken) -> RegistrationSummary?
     /// Those that have been silent for `Silence.unusual` or longer, in any order; cheap when they are few, however many others there are.
@@ -22,4 +25,9 @@ public protocol FirstHandTables: ~Copyable {
     func keyValueDigest(hash: KeyedHash) -> UInt64
     /// A digest of what administrators changed in topics and permissions, under this hash.
     func administrationDigest(hash: KeyedHash) -> UInt64
+}
+
+extension FirstHandTables where Self: ~Copyable {
+    /// Nil, for tables that do not probe learned brokers.
+    public func hearing(ofLearned replica: ReplicaIdentity) -> Hearing? { nil }
 }

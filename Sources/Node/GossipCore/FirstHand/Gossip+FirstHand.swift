@@ -50,6 +50,7 @@ extension Gossip {
         case .unregistered:
             departures.unregistered(old.hash, timeout: timeout, at: now)
             tellGoodbyes(now: now)
+        case .replaced: break
         case .expired, .connectionClosed, .conflict:
             // An expired replica was last heard a timeout ago or earlier; a closed one may have been heard just now.
             var event = AgeBound(heardAt: cause == .expired ? now + (.zero - timeout) : now)
