@@ -37,6 +37,8 @@ extension GossipSettings {
     var clockMemory: Duration { heartbeat * 2 }
     /// How long something is not tried again that did not work (20 s): the next heartbeat may change it.
     var refusalMemory: Duration { heartbeat * 2 / 3 }
+    /// How long a peer's evidence outlasts its entry while this node fetches the entry's successor (10 s).
+    var successorWait: Duration { period * 10 }
     /// How long the proof may take that the clock which measured a goodbye's age ran all the while (10 s).
     var goodbyeProofLimit: Duration { period * 10 }
 }

@@ -23,12 +23,12 @@ public struct RegistrationSummary: Hashable, Sendable {
     public var haAddress: String?
     /// RocketMQ's `__ZONE_NAME`; nil when not given.
     public var zone: String?
-    /// `enableActingMaster` as given: nil marks a 4.x broker.
-    public var actingMaster: Bool?
     /// Milliseconds of silence it is granted, its own `heartbeatTimeoutMillis` or the node's default.
     public var timeoutMillis: Int64
     /// Explains a difference, decides none.
     public var version: RegistrationVersion
+    /// `enableActingMaster` as given: nil marks a 4.x broker.
+    public var actingMaster: Bool?
     /// Keyed hash of the registration image: topics as registered and the fields above but for the version.
     public var registrationHash: UInt64
     /// Topics in the image.

@@ -72,11 +72,13 @@ final class CoreCluster {
 
     /// The broker registers with a node.
     func register(
-        _ broker: Int, at node: CoreNode, content: UInt64 = 1, counter: Int64 = 1, timeout: Duration = .seconds(120)
+        _ broker: Int, at node: CoreNode, content: UInt64 = 1, counter: Int64 = 1, timeout: Duration = .seconds(120),
+        as identity: ReplicaIdentity? = nil, stateVersion: Int64 = 0
     ) {
         let summary = RegistrationSummary(
-            identity: Self.identity(broker), timeoutMillis: timeout.wholeMilliseconds,
-            version: RegistrationVersion(stateVersion: 0, timestamp: 1, counter: counter), registrationHash: content,
+            identity: identity ?? Self.identity(broker), timeoutMillis: timeout.wholeMilliseconds,
+            version: RegistrationVersion(stateVersion: stateVersion, timestamp: 1, counter: counter),
+            registrationHash: content,
             topicCount: 1)
         let at = clock(node)
         let isRepeated = node.tables.rows[UInt32(broker)]?.summary == summary
@@ -206,6 +208,14 @@ final class CoreCluster {
         case .learn(let batch, let images):
             node.images = images
             for replica in batch where replica.usableUntil > clock(node) {
+                for old in replica.replaces {
+                    if let row = node.tables.rows.first(where: { $0.value.summary.identity == old }) {
+                        leave(Int(row.key), at: node, .replaced)
+                    }
+                    if node.learned.removeValue(forKey: old) != nil, old != replica.summary.identity {
+                        node.core.refusedToLearn(old, now: clock(node))
+                    }
+                }
                 node.learned[replica.summary.identity] = replica
             }
         case .extend(let identity, let until, let isProvisional):

@@ -28,10 +28,10 @@ struct GossipReplicateTests {
         #expect(cluster.clock(a) <= last + .seconds(122) && cluster.clock(a) > last + .seconds(118))
     }
 
-    /// The DataVersion that the second peer has heard, and what is served then.
+    /// The counter of the later registration does not matter.
     @Test(
-        "of two registrations that peers hold the newer one is learned, and stays", arguments: [(1, 1), (2, 1), (3, 2)])
-    func peersDiffer(counter: Int64, served: UInt64) {
+        "of two registrations that peers hold the later one is learned, and stays", arguments: [1, 2, 3])
+    func peersDiffer(counter: Int64) {
         let cluster = CoreCluster(["a", "b", "c"], mode: .replicate)
         let a = cluster["a"]
         cluster.run(.seconds(3))
@@ -39,8 +39,8 @@ struct GossipReplicateTests {
         cluster.run(.seconds(8))
         cluster.register(1, at: cluster["c"], content: 2, counter: counter)
         cluster.run(.seconds(30))
-        #expect(a.learned[CoreCluster.identity(1)]?.summary.registrationHash == served)
-        #expect(a.core.counters.learned == Int(served))
+        #expect(a.learned[CoreCluster.identity(1)]?.summary.registrationHash == 2)
+        #expect(a.core.counters.learned == 2)
         cluster.leave(1, at: cluster["b"], .expired)
         cluster.run(.seconds(8))
         #expect(a.learned[CoreCluster.identity(1)]?.summary.registrationHash == 2)

@@ -16,6 +16,8 @@ struct HandTables: RehashableTables {
     var wiped: [String: Bool] = [:]
 
     func hearing(of replica: ReplicaToken) -> Hearing? { rows[replica.number]?.hearing }
+    var learnedHearing: Hearing?
+    func hearing(ofLearned replica: ReplicaIdentity) -> Hearing? { learnedHearing }
     func lateReplicas(at now: Instant) -> [ReplicaToken] {
         rows.filter { $0.value.hearing.lastHeard + Gossip.lateAfter($0.value.hearing) <= now }.keys.map {
             ReplicaToken(number: $0)

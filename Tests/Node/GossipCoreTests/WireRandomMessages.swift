@@ -178,7 +178,14 @@ struct RandomMessages {
         return ReplicaRecord(summary: summary, hearing: hearing())
     }
 
-    mutating func entry() -> ItemEntry { ItemEntry(item: word(), record: chance() ? record() : nil) }
+    mutating func probedRecord() -> ReplicaRecord {
+        var record = record()
+        let address = Address(host: chance() ? "10.0.0.1" : "fd00::1", port: chance() ? 1 : .max)
+        if chance() { record.probeTarget = ProbeEndpoint(address, isSecure: chance()) }
+        return record
+    }
+
+    mutating func entry() -> ItemEntry { ItemEntry(item: word(), record: chance() ? probedRecord() : nil) }
 
     private mutating func item() -> GossipMessage.Item {
         if chance() { return .init(echo: word(), clock: clock(), entries: (0..<number(4)).map { _ in entry() }) }
@@ -197,7 +204,7 @@ struct RandomMessages {
     }
 
     mutating func handoverEntry() -> HandoverEntry {
-        HandoverEntry(item: word(), record: record(), origin: chance() ? text(1...WireLimits.nodeBytes) : nil)
+        HandoverEntry(item: word(), record: probedRecord(), origin: chance() ? text(1...WireLimits.nodeBytes) : nil)
     }
 
     private mutating func handover() -> GossipMessage.Handover {
@@ -214,7 +221,9 @@ struct RandomMessages {
 
     private mutating func tombstone() -> TombstoneReport {
         TombstoneReport(
-            replica: word(), reason: FirstHandRemoval.allCases.randomElement(using: &generator)!, sequence: word(),
+            replica: word(),
+            reason: FirstHandRemoval.allCases.filter { $0 != .replaced }.randomElement(using: &generator)!,
+            sequence: word(),
             age: span(), timeoutMillis: signed())
     }
 

@@ -6,6 +6,8 @@ import Basics
 struct FirstHandSet {
     struct Replica {
         let token: ReplicaToken
+        /// A short hash of its broker name.
+        fileprivate let group: UInt32
         /// `KeyedHash.replica` of its identity.
         let hash: UInt64
         var registration: UInt64
@@ -24,6 +26,8 @@ struct FirstHandSet {
     private var replicas: ContiguousArray<Replica?> = []
     private var byHash: [UInt64: ReplicaToken] = [:]
     private var byItem: [UInt64: ReplicaToken] = [:]
+    /// Sorted by group and token. An array takes a tenth of the memory of a dictionary of lists.
+    private var byGroup: [(group: UInt32, token: UInt32)] = []
     private var sorted: (epoch: UInt32, items: [UInt64]) = (0, [])
 
     init(hash: KeyedHash) {
@@ -39,6 +43,15 @@ struct FirstHandSet {
 
     func replica(hash: UInt64) -> Replica? { byHash[hash].flatMap { self[$0] } }
     func replica(item: UInt64) -> Replica? { byItem[item].flatMap { self[$0] } }
+
+    /// The replicas with this broker name in the order of their tokens, and rarely some with another name.
+    func candidates(named name: String) -> [Replica] {
+        let group = Self.group(name)
+        return byGroup[place(group, 0)...].prefix { $0.group == group }.compactMap { replicas[Int($0.token)] }
+    }
+
+    private static func group(_ name: String) -> UInt32 { UInt32(truncatingIfNeeded: name.hashValue) }
+    private func place(_ group: UInt32, _ token: UInt32) -> Int { byGroup.partitioningIndex { $0 >= (group, token) } }
 
     /// All replicas in the order of their tokens.
     var all: some Sequence<Replica> { replicas.lazy.compactMap { $0 } }
@@ -57,7 +70,8 @@ struct FirstHandSet {
     mutating func set(_ token: ReplicaToken, _ summary: RegistrationSummary) {
         let replicaHash = hash.replica(summary.identity)
         let new = Replica(
-            token: token, hash: replicaHash, registration: summary.registrationHash,
+            token: token, group: Self.group(summary.identity.name), hash: replicaHash,
+            registration: summary.registrationHash,
             item: hash.item(replica: replicaHash, registration: summary.registrationHash),
             version: hash.version(summary.version, of: replicaHash),
             timeout: .milliseconds(max(0, summary.timeoutMillis)))
@@ -68,11 +82,12 @@ struct FirstHandSet {
             return
         }
         if let old {
-            remove(token)
+            remove(token, staysInGroup: old.group == new.group)
             if planted(.sketchKeepsOld) { sketch.insert(old.item) }
         }
         while replicas.count <= Int(token.number) { replicas.append(nil) }
         replicas[Int(token.number)] = new
+        if old?.group != new.group { byGroup.insert((new.group, token.number), at: place(new.group, token.number)) }
         byHash[new.hash] = token
         byItem[new.item] = token
         versionDigest ^= new.version
@@ -81,9 +96,10 @@ struct FirstHandSet {
     }
 
     @discardableResult
-    mutating func remove(_ token: ReplicaToken) -> Replica? {
+    mutating func remove(_ token: ReplicaToken, staysInGroup: Bool = false) -> Replica? {
         guard let old = self[token] else { return nil }
         replicas[Int(token.number)] = nil
+        if !staysInGroup { byGroup.remove(at: place(old.group, token.number)) }
         if byHash[old.hash] == token { byHash[old.hash] = nil }
         if byItem[old.item] == token { byItem[old.item] = nil }
         versionDigest ^= old.version

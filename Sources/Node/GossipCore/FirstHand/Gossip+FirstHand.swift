@@ -33,12 +33,16 @@ extension Gossip {
         }
         if let old = own[replica], old.hash != settings.hash.replica(summary.identity) {
             if hearing.heldUntil != nil { outbox.append(.evidence(replica, .heartbeat(nil))) }
+            setFloor(of: old.hash, at: hearing.registeredAt, timeout: old.timeout, now: now)
             forget(old, now: now)
         }
         own.set(replica, summary)
         guard let entry = own[replica] else { return }
         departures.returned(entry.hash, at: hearing.registeredAt)
         learned.remove(entry.hash)
+        for rival in learned.rivals(of: summary.identity) {
+            supersede(rival, by: summary.identity, at: hearing.registeredAt, now: now)
+        }
     }
 
     /// The replica's entry is gone.
@@ -53,10 +57,15 @@ extension Gossip {
         case .replaced: break
         case .expired, .connectionClosed, .conflict:
             // An expired replica was last heard a timeout ago or earlier; a closed one may have been heard just now.
-            var event = AgeBound(heardAt: cause == .expired ? now + (.zero - timeout) : now)
-            for (_, known) in evidence.evidence(of: old.hash) { event.merge(known.life) }
-            departures.evicted(old.hash, event: event, timeout: timeout, at: now)
+            setFloor(of: old.hash, at: cause == .expired ? now + (.zero - timeout) : now, timeout: timeout, now: now)
         }
+    }
+
+    /// From now on the replica is learned only on a heartbeat that is later than `instant` and than all known evidence.
+    mutating func setFloor(of replica: UInt64, at instant: Instant, timeout: Duration, now: Instant) {
+        var event = AgeBound(heardAt: instant)
+        for (_, known) in evidence.evidence(of: replica) { event.merge(known.life) }
+        departures.evicted(replica, event: event, timeout: timeout, at: now)
     }
 
     /// UNREGISTER_BROKER named a replica that this node knows by hearsay only, or not at all; the tables do not serve it.

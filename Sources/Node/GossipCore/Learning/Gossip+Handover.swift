@@ -26,10 +26,11 @@ extension Gossip {
         var imageRoom = Self.snapshotImageRoom
         var next = request.cursor
         while let served = tables.served(from: next) {
-            guard served.imageBytes <= WireLimits.imageBytes, let entry = entry(for: served, tables, now: now) else {
+            guard served.imageBytes <= WireLimits.imageBytes, var entry = entry(for: served, tables, now: now) else {
                 next = served.number + 1
                 continue
             }
+            entry.record.probeTarget = peers[peer].carriable(probeTarget(of: served, tables))
             if served.isUnderWay {
                 // It is whole in a moment.
                 guard !entries.isEmpty else { return sendBusy(to: peer) }
@@ -62,6 +63,14 @@ extension Gossip {
         }
     }
 
+    private func probeTarget(of served: ServedRegistration, _ tables: borrowing some FirstHandTables & ~Copyable)
+        -> ProbeEndpoint?
+    {
+        if let token = served.token { return tables.hearing(of: token)?.probeTarget }
+        let identity = served.summary.identity
+        return tables.hearing(ofLearned: identity)?.probeTarget ?? learned[settings.hash.replica(identity)]?.probeTarget
+    }
+
     /// Nil for what nobody may serve any more, or what may not travel.
     private func entry(
         for served: ServedRegistration, _ tables: borrowing some FirstHandTables & ~Copyable, now: Instant
@@ -80,7 +89,7 @@ extension Gossip {
             item = known.item
         } else {
             guard let known = learned[replica], known.usableUntil > now else { return nil }
-            item = known.item
+            item = known.registeredItem
         }
         guard let latest = learned.latestLife(of: replica, peerReports(at: now)) else { return nil }
         // Older by what this node's clock may have lost since, as all that it reports.
@@ -91,7 +100,7 @@ extension Gossip {
             item: item,
             record: ReplicaRecord(
                 summary: served.summary, hearing: ReportedHearing(age: age, registrationAge: age, isConnected: false)),
-            origin: peers[latest.reporter].name)
+            origin: latest.reporter.map { peers[$0].name } ?? settings.node)
     }
 
     private mutating func sendPart(

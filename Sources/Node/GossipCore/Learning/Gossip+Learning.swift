@@ -3,15 +3,31 @@ import Basics
 // The messages that fetch images for `LearnedBrokers`, and the inputs from the tables about learned brokers.
 
 extension Gossip {
-    /// Fetches what the peer has and this node lacks, one image at a time, once it has been missing for two exchanges.
-    mutating func learnFrom(_ peer: Int, now: Instant) {
-        guard settings.mode == .replicate, state != .warming, peers[peer].isWitness else { return }
+    /// Fetches the peer's registrations that this node may serve, one image at a time, once they have differed for two exchanges.
+    mutating func learnFrom(_ peer: Int, _ tables: borrowing some FirstHandTables & ~Copyable, now: Instant) {
+        peers[peer].session.contested = []
+        guard settings.mode >= .protect, peers[peer].isWitness else { return }
+        peers[peer].session.examinedRoot =
+            peers[peer].session.unnamed.isEmpty ? peers[peer].session.compared?.peer : nil
+        guard state != .warming else { return }
         var pullable: [UInt64] = []
         for (item, remote) in peers[peer].session.remote where learned[remote.replica]?.item != item {
             if planted(.slavesUnlearned), remote.summary.identity.id != 0 { continue }
             if planted(.learnedOnce), learned[remote.replica] != nil { continue }
             // Counting stops at two, which saves a write in each later exchange.
             if remote.exchanges < 2 { peers[peer].session.remote[item]?.exchanges += 1 }
+            // The usual difference is a change in transit, which needs no search for rivals.
+            if let entry = own.replica(hash: remote.replica), !late.contains(entry.token.number),
+                !planted(.learnedBesideFirstHand)
+            {
+                continue
+            }
+            let rivals = rivals(of: remote, tables)
+            raiseFloor(of: remote, below: rivals, now: now)
+            guard isWanted(remote, rivals, now: now) else { continue }
+            if !rivals.isEmpty || settings.mode == .protect {
+                peers[peer].session.contested.formUnion([remote.replica] + rivals.map(\.replica))
+            }
             if remote.exchanges >= 1 { pullable.append(item) }
         }
         peers[peer].session.images.plan(pullable)
@@ -20,15 +36,15 @@ extension Gossip {
         {
             peers[peer].session.images.cancel()
         }
-        pullNextImage(from: peer, now: now)
+        pullNextImage(from: peer, tables, now: now)
     }
 
-    private mutating func pullNextImage(from peer: Int, now: Instant) {
+    private mutating func pullNextImage(
+        from peer: Int, _ tables: borrowing some FirstHandTables & ~Copyable, now: Instant
+    ) {
         while let item = peers[peer].session.images.next() {
             guard let remote = peers[peer].session.remote[item], remote.restsUntil <= now,
-                own.replica(hash: remote.replica) == nil || planted(.learnedBesideFirstHand),
-                learned[remote.replica]?.item != item, learned.replacesLearned(remote, peers: peers),
-                usableUntil(remote, now: now) != nil
+                learned[remote.replica]?.item != item, admission(of: remote, from: peer, tables, now: now) != nil
             else { continue }
             return askForImage(of: item, from: peer, now: now)
         }
@@ -43,17 +59,19 @@ extension Gossip {
     }
 
     /// Handles a part of the image that is being fetched.
-    mutating func receivedImage(_ answer: GossipMessage.Item, from peer: Int, now: Instant) {
+    mutating func receivedImage(
+        _ answer: GossipMessage.Item, from peer: Int, _ tables: borrowing some FirstHandTables & ~Copyable, now: Instant
+    ) {
         guard let (round, item) = peers[peer].session.images.request else { return }
         guard answer.entries.first?.item == item, let record = answer.entries.first?.record,
             let chunk = answer.image, chunk.offset == peers[peer].session.images.offset,
             chunk.total <= GossipLimits.imageBytes,
-            let remote = peers[peer].session.remote[item]
+            var remote = peers[peer].session.remote[item]
         else {
             // The peer has it no more, or it is too long: asking again at once would bring the same.
             peers[peer].session.images.cancel()
             peers[peer].session.remote[item]?.restsUntil = now + settings.refusalMemory
-            return pullNextImage(from: peer, now: now)
+            return pullNextImage(from: peer, tables, now: now)
         }
         adopt(
             record.hearing, registration: record.summary.registrationHash, of: remote.replica, from: peer, round,
@@ -61,13 +79,90 @@ extension Gossip {
         guard let image = peers[peer].session.images.append(chunk) else {
             return askForImage(of: item, from: peer, now: now)
         }
-        if let until = usableUntil(remote, now: now) {
+        // The DataVersion can change while the item stays the same.
+        if record.summary.isSameState(as: remote.summary) { remote.summary.version = record.summary.version }
+        peers[peer].session.remote[item] = remote
+        if learned[remote.replica]?.item != item,
+            let (rivals, until) = admission(of: remote, from: peer, tables, now: now)
+        {
             counters.learned += 1
-            outbox.append(
-                .learn([learned.learn(remote, item: item, from: peers[peer].name, until: until)], images: image))
+            let replica = learned.learn(
+                remote, item: item, target: record.probeTarget, replacing: rivals, from: peers[peer].name, until: until,
+                peerReports(at: now))
+            let registeredAt = peerReports(at: now).registeredAt(remote.replica)
+            for rival in rivals where rival.replica != remote.replica {
+                supersede(rival, by: remote.summary.identity, at: registeredAt, now: now)
+            }
+            outbox.append(.learn([replica], images: image))
         }
-        pullNextImage(from: peer, now: now)
+        pullNextImage(from: peer, tables, now: now)
     }
+
+    // MARK: Replacing entries
+
+    private func rivals(of remote: RemoteItem, _ tables: borrowing some FirstHandTables & ~Copyable) -> [Rival] {
+        let identity = remote.summary.identity
+        var rivals = learned.rivals(of: identity)
+        for entry in own.candidates(named: identity.name) where !planted(.learnedBesideFirstHand) {
+            guard let summary = tables.summary(of: entry.token), let hearing = tables.hearing(of: entry.token),
+                let rival = Rival(entry.hash, summary, hearing: hearing, of: identity)
+            else { continue }
+            rivals.append(rival)
+        }
+        return rivals
+    }
+
+    /// A first-hand entry stays until it is late, and mode protect adds no broker that it did not serve.
+    private func isWanted(_ remote: RemoteItem, _ rivals: [Rival], now: Instant) -> Bool {
+        if rivals.isEmpty { return settings.mode == .replicate || learned.wasDisplaced(remote.summary.identity) }
+        return rivals.compactMap(\.hearing).allSatisfy { $0.lastHeard + Self.lateAfter($0) <= now }
+    }
+
+    /// The entries that a peer's registration replaces, and the end of its lease; nil if it may not be served.
+    private func admission(
+        of remote: RemoteItem, from peer: Int, _ tables: borrowing some FirstHandTables & ~Copyable, now: Instant
+    ) -> (rivals: [Rival], until: Instant)? {
+        guard let until = usableUntil(remote, now: now) else { return nil }
+        let (rivals, reports) = (rivals(of: remote, tables), peerReports(at: now))
+        guard isWanted(remote, rivals, now: now),
+            rivals.allSatisfy({ $0.yields(to: remote, at: peer, learned, reports, settings) })
+        else { return nil }
+        return (rivals, until)
+    }
+
+    /// Records that a registration with another id or address has replaced an entry.
+    mutating func supersede(_ old: Rival, by new: ReplicaIdentity, at registeredAt: Instant, now: Instant) {
+        let timeout = old.summary.grantedTimeout
+        setFloor(of: old.replica, at: registeredAt, timeout: timeout, now: now)
+        if old.summary.identity.address != new.address { learned.displace(old.summary.identity, until: now + timeout) }
+    }
+
+    /// A peer that is cut off from a broker still has its former identity. The floor keeps that out when the present one is removed.
+    private mutating func raiseFloor(of remote: RemoteItem, below rivals: [Rival], now: Instant) {
+        guard !rivals.contains(where: { $0.replica == remote.replica }) else { return }
+        for rival in rivals where rival.summary.version.stateVersion >= remote.summary.version.stateVersion {
+            let event = AgeBound(
+                heardAt: rival.hearing?.registeredAt ?? peerReports(at: now).registeredAt(rival.replica))
+            departures.evicted(remote.replica, event: event, timeout: remote.summary.grantedTimeout, at: now)
+        }
+    }
+
+    /// Whether the evidence of a peer that has dropped a served replica still counts. The broker may only have changed its id, and
+    /// must then stay in the routes until its new registration has been fetched.
+    mutating func awaitsSuccessor(of replica: UInt64, from peer: Int, now: Instant) -> Bool {
+        guard settings.mode >= .protect, own.replica(hash: replica) != nil || learned[replica] != nil else {
+            return false
+        }
+        guard let since = evidence.deny(replica, at: peer, now: now) else {
+            // The peer's last digest may be older than this answer.
+            peers[peer].isUrgent = true
+            return true
+        }
+        let isExamined = peers[peer].session.examinedRoot == peers[peer].session.digest?.root
+        return now - since < settings.successorWait && (!isExamined || peers[peer].session.contested.contains(replica))
+    }
+
+    // MARK: Leases
 
     /// Until when the peers' evidence lets this node serve a registration; nil if it does not.
     func usableUntil(_ remote: RemoteItem, now: Instant) -> Instant? {
@@ -80,6 +175,21 @@ extension Gossip {
         writes.reapplyPermission(of: identity.name)
         guard let item = learned.remove(replica)?.item else { return }
         for peer in peers.indices { peers[peer].session.remote[item]?.restsUntil = now + settings.refusalMemory }
+    }
+
+    /// The failure detector found a learned broker dead. Only a later heartbeat lets this node learn it again.
+    package mutating func learnedDied(_ identity: ReplicaIdentity, now: Instant) {
+        let replica = settings.hash.replica(identity)
+        setFloor(of: replica, at: now, timeout: learned[replica]?.timeout ?? settings.expiry, now: now)
+        refusedToLearn(identity, now: now)
+    }
+
+    /// This node received a light heartbeat (322, 904) from a learned broker. The lease then lasts at least the broker's timeout,
+    /// unless an unregistration covers the heartbeat.
+    package mutating func heartbeatReceived(fromLearned identity: ReplicaIdentity, now: Instant) {
+        let replica = settings.hash.replica(identity)
+        learned.heartbeatReceived(from: replica, sentAt: stalls.sent(heardAt: now))
+        refresh(replica, now: now)
     }
 
     /// A request has changed a learned replica, so that it has this registration hash. Mode replicate fetches it again if a peer
@@ -96,7 +206,7 @@ extension Gossip {
 
     mutating func pruneLearned(now: Instant) {
         // By then a broker has registered all its topics, so any other topic of a handover is obsolete.
-        let refetchesEdited = now - startedAt >= settings.brokersReturn
+        let refetchesEdited = settings.mode == .replicate && now - startedAt >= settings.brokersReturn
         learned.prune(now: now, provisionalEnd: warmUp.provisionalEnd, refetchesEdited: refetchesEdited, &outbox)
     }
 }

@@ -3,16 +3,26 @@ import Basics
 /// The brokers that this node serves from a peer's registration, and their leases. The tables store the registrations themselves.
 struct LearnedBrokers {
     struct Entry {
-        var identity: ReplicaIdentity
+        let summary: RegistrationSummary
+        let probeTarget: ProbeEndpoint?
+        /// The item of the image without any operator's change.
+        var registeredItem: UInt64
         /// The item that is compared with those of the peers.
         var item: UInt64
-        var timeout: Duration
         var isProvisional: Bool
         var usableUntil: Instant
         /// The newest heartbeat from a peer that did not receive it itself. It is no evidence.
         fileprivate var handedOn: HandedOn?
         /// The item of the served image. It differs from the registered one if an operator changed the image, here or at the source.
         fileprivate var servedItem: UInt64?
+        /// The last light heartbeat that this node received itself.
+        fileprivate var heartbeat: AgeBound?
+        /// Whether it replaced a registration that a witness still had.
+        fileprivate var wasDisputed = false
+
+        var identity: ReplicaIdentity { summary.identity }
+        var timeout: Duration { summary.grantedTimeout }
+        fileprivate var isEdited: Bool { servedItem != nil && servedItem != registeredItem }
 
         /// Whether its evidence is as old as that of a late broker, or is not trusted yet.
         func wantsEvidence(at now: Instant) -> Bool { isProvisional || usableUntil - now < timeout * 11 / 16 }
@@ -20,6 +30,9 @@ struct LearnedBrokers {
 
     /// By replica hash.
     private var entries: [UInt64: Entry] = [:]
+    private var byName: [String: Set<UInt64>] = [:]
+    /// By name and address, the brokers whose id another one took, and until when they may return under a new id in mode protect.
+    private var displaced: [[String]: Instant] = [:]
 
     var count: Int { entries.count }
     var isEmpty: Bool { entries.isEmpty }
@@ -28,27 +41,68 @@ struct LearnedBrokers {
 
     subscript(replica: UInt64) -> Entry? { entries[replica] }
 
-    // MARK: Learning
+    // MARK: Replacing
 
-    /// While a witness still has the learned registration, only a later DataVersion replaces it. Otherwise the routes would alternate
-    /// between two peers that differ.
-    func replacesLearned(_ remote: RemoteItem, peers: [Peer]) -> Bool {
-        guard let item = entries[remote.replica]?.item, !planted(.learnedInTurn) else { return true }
-        func rank(_ version: RegistrationVersion) -> (Int64, Int64, Int64) {
-            (version.stateVersion, version.counter ?? 0, version.timestamp)
-        }
-        return peers.allSatisfy { peer in
-            guard peer.isWitness, let old = peer.session.remote[item] else { return true }
-            return rank(old.summary.version) < rank(remote.summary.version)
+    /// The entries that cannot be served beside this identity, in the order of their hashes.
+    func rivals(of identity: ReplicaIdentity) -> [Rival] {
+        (byName[identity.name] ?? []).sorted().compactMap { replica in
+            entries[replica].flatMap { Rival(replica, $0.summary, of: identity) }
         }
     }
 
+    /// Whether a registration that a witness `received` at that time replaces a learned entry.
+    func yields(
+        _ replica: UInt64, to new: RegistrationSummary, received: AgeBound, _ reports: PeerReports,
+        _ settings: GossipSettings
+    ) -> Bool {
+        guard let old = entries[replica], !planted(.learnedInTurn) else { return true }
+        let holders = holders(of: replica, reports.peers)
+        let (oldState, newState) = (old.summary.version.stateVersion, new.version.stateVersion)
+        let isSame = old.identity == new.identity
+        // An operator's change lasts until the next DataVersion.
+        if settings.mode == .protect, isSame, old.isEdited, old.summary.version == new.version { return false }
+        // A broker with a wiped store has a lower stateVersion, and its heartbeats would keep the old entry for ever.
+        if newState < oldState, !isSame || !holders.isEmpty { return false }
+        if newState > oldState, old.identity.address != new.identity.address { return true }
+        guard received.latest >= reports.registeredAt(replica) else { return false }
+        return holders.allSatisfy { peer in
+            guard let known = reports.evidence[replica, from: peer], let registered = known.registered,
+                received.earliest > registered.latest + settings.persistence
+            else { return false }
+            // Two peers may receive different registrations in turn. So a second change waits until the broker is late at the holder.
+            let hasMissedIt = known.answeredAt > received.latest + settings.period
+            return hasMissedIt && !old.wasDisputed || reports.peers[peer].session.asks.contains(replica)
+        }
+    }
+
+    /// The witnesses that still have the learned registration.
+    private func holders(of replica: UInt64, _ peers: [Peer]) -> [Int] {
+        guard let item = entries[replica]?.item else { return [] }
+        return peers.indices.filter { peers[$0].isWitness && peers[$0].session.remote[item] != nil }
+    }
+
+    mutating func displace(_ broker: ReplicaIdentity, until: Instant) {
+        if displaced.count < GossipLimits.departures { displaced[[broker.name, broker.address]] = until }
+    }
+
+    func wasDisplaced(_ broker: ReplicaIdentity) -> Bool { displaced[[broker.name, broker.address]] != nil }
+
+    // MARK: Learning
+
     /// Adds a registration whose image was fetched from a witness, and returns what the tables must serve.
-    mutating func learn(_ remote: RemoteItem, item: UInt64, from origin: String, until: Instant) -> LearnedReplica {
-        entries[remote.replica] = Entry(
-            identity: remote.summary.identity, item: item, timeout: remote.summary.grantedTimeout, isProvisional: false,
-            usableUntil: until)
-        return LearnedReplica(summary: remote.summary, origin: origin, isProvisional: false, usableUntil: until)
+    mutating func learn(
+        _ remote: RemoteItem, item: UInt64, target: ProbeEndpoint?, replacing rivals: [Rival], from origin: String,
+        until: Instant, _ reports: PeerReports
+    ) -> LearnedReplica {
+        let until = max(until, ownLease(of: remote.replica, reports) ?? .never)
+        let entry = Entry(
+            summary: remote.summary, probeTarget: target, registeredItem: item, item: item, isProvisional: false,
+            usableUntil: until,
+            wasDisputed: rivals.contains { !holders(of: $0.replica, reports.peers).isEmpty })
+        add(entry, as: remote.replica)
+        var result = LearnedReplica(summary: remote.summary, origin: origin, isProvisional: false, usableUntil: until)
+        (result.probeTarget, result.replaces, result.isAsRegistered) = (target, rivals.map(\.summary.identity), true)
+        return result
     }
 
     /// Adds an entry of a handover, and returns what the tables must serve. They skip a result whose lease has ended.
@@ -65,16 +119,25 @@ struct LearnedBrokers {
         var until = proven ?? reports.provisionalUntil(of: replica, timeout: timeout, handedOn: handedOn) ?? .zero
         // An entry that was handed on replaces only one with a shorter lease.
         if entry.origin != nil, let known, known.usableUntil >= until { until = .zero }
+        if until > reports.now { until = max(until, ownLease(of: replica, reports) ?? .never) }
+        let added = Entry(
+            summary: summary, probeTarget: entry.record.probeTarget, registeredItem: entry.item, item: entry.item,
+            isProvisional: proven == nil, usableUntil: until, handedOn: handedOn,
+            servedItem: own.hash.item(replica: replica, registration: summary.registrationHash))
         if own.replica(hash: replica) == nil, until > reports.now {
             counters.learned += 1
-            entries[replica] = Entry(
-                identity: summary.identity, item: entry.item, timeout: timeout, isProvisional: proven == nil,
-                usableUntil: until, handedOn: handedOn,
-                servedItem: own.hash.item(replica: replica, registration: summary.registrationHash))
+            add(added, as: replica)
         }
-        return LearnedReplica(
-            summary: summary, origin: source.name, originSource: entry.origin,
-            isProvisional: proven == nil, usableUntil: until)
+        var result = LearnedReplica(
+            summary: summary, origin: source.name, originSource: entry.origin, isProvisional: proven == nil,
+            usableUntil: until)
+        (result.probeTarget, result.isAsRegistered) = (added.probeTarget, !added.isEdited)
+        return result
+    }
+
+    private mutating func add(_ entry: Entry, as replica: UInt64) {
+        if let old = entries.updateValue(entry, forKey: replica) { entries[replica]?.heartbeat = old.heartbeat }
+        byName[entry.identity.name, default: []].insert(replica)
     }
 
     /// Records that a request changed the served image.
@@ -82,28 +145,58 @@ struct LearnedBrokers {
 
     /// Removes an entry that the tables do not serve.
     @discardableResult
-    mutating func remove(_ replica: UInt64) -> Entry? { entries.removeValue(forKey: replica) }
+    mutating func remove(_ replica: UInt64) -> Entry? {
+        guard let old = entries.removeValue(forKey: replica) else { return nil }
+        byName[old.identity.name]?.remove(replica)
+        if byName[old.identity.name]?.isEmpty == true { byName[old.identity.name] = nil }
+        return old
+    }
 
     /// Computes all hashes again, after the tables have switched to a new key.
     mutating func rehash(with hash: KeyedHash, _ tables: borrowing some HandoverTables & ~Copyable) {
-        entries = Dictionary(entries.values.map { (hash.replica($0.identity), $0) }) { first, _ in first }
+        let old = entries.values
+        (entries, byName) = ([:], [:])
+        for entry in old { add(entry, as: hash.replica(entry.identity)) }
+        let unedited = entries.filter { !$0.value.isEdited }
+        readServedItems(hash: hash, tables)
+        for (replica, entry) in entries {
+            guard let item = entry.servedItem else { continue }
+            entries[replica]?.item = item
+            // The registered item of an edited image cannot be computed. The old value still marks the image as edited.
+            if unedited[replica] != nil { entries[replica]?.registeredItem = item }
+        }
+    }
+
+    mutating func readServedItems(hash: KeyedHash, _ tables: borrowing some HandoverTables & ~Copyable) {
         var number: UInt64 = 0
         while !entries.isEmpty, let served = tables.served(from: number) {
             number = served.number + 1
             let replica = hash.replica(served.summary.identity)
-            let item = hash.item(replica: replica, registration: served.summary.registrationHash)
-            entries[replica]?.item = item
-            entries[replica]?.servedItem = nil
+            edited(replica, servedItem: hash.item(replica: replica, registration: served.summary.registrationHash))
         }
     }
 
     // MARK: Leases
+
+    mutating func heartbeatReceived(from replica: UInt64, sentAt: Instant) {
+        let newest = max(sentAt, entries[replica]?.heartbeat?.earliest ?? .never)
+        entries[replica]?.heartbeat = AgeBound(heardAt: newest)
+    }
+
+    /// The end of the lease from a heartbeat at this node; nil if there was none, or an unregistration covers it.
+    private func ownLease(of replica: UInt64, _ reports: PeerReports) -> Instant? {
+        guard let known = entries[replica], let life = known.heartbeat,
+            !reports.departures.covers(life, of: replica, isRegistration: false)
+        else { return nil }
+        return life.earliest + known.timeout
+    }
 
     /// Computes a lease again after its evidence has changed.
     mutating func refresh(_ replica: UInt64, _ reports: PeerReports, _ outbox: inout [GossipDirective]) {
         guard var known = entries[replica] else { return }
         let lives = reports.usableLives(of: replica, timeout: known.timeout)
         let wanted = planted(.learnedOnOneWord) ? 1 : reports.witnesses
+        let ownLease = ownLease(of: replica, reports)
         if lives.count >= wanted {
             known.isProvisional = false
             known.usableUntil = lives[wanted - 1].life.usableUntil(timeout: known.timeout)
@@ -111,11 +204,14 @@ struct LearnedBrokers {
             let until = reports.provisionalUntil(of: replica, timeout: known.timeout, handedOn: known.handedOn)
         {
             known.usableUntil = until
+        } else if let ownLease {
+            known.usableUntil = ownLease
         } else if !planted(.learnedForEver) {
             let hasUnregistered = reports.departures.tombstones[replica] != nil
             return unlearn(
                 replica, cause: hasUnregistered ? "it unregistered at a peer" : "no peer reports it any more", &outbox)
         }
+        if let ownLease, ownLease >= known.usableUntil { (known.usableUntil, known.isProvisional) = (ownLease, false) }
         guard known.usableUntil > reports.now || planted(.learnedForEver) else {
             return unlearn(replica, cause: "no peer received a heartbeat within its timeout", &outbox)
         }
@@ -134,10 +230,11 @@ struct LearnedBrokers {
     /// Removes the entries whose lease has ended. With `refetchesEdited`, an edited image counts as different from the registered one.
     mutating func prune(now: Instant, provisionalEnd: Instant, refetchesEdited: Bool, _ outbox: inout [GossipDirective])
     {
+        if !displaced.isEmpty { displaced = displaced.filter { $0.value > now } }
         for (replica, known) in entries.sorted(by: { $0.key < $1.key }) {
             if known.usableUntil <= now, !planted(.learnedForEver) {
                 unlearn(replica, cause: "no peer received a heartbeat within its timeout", &outbox)
-            } else if known.isProvisional, now >= provisionalEnd {
+            } else if known.isProvisional, known.heartbeat == nil, now >= provisionalEnd {
                 unlearn(replica, cause: "it was known only from a snapshot, and no heartbeat has followed", &outbox)
             } else if let item = known.servedItem, refetchesEdited {
                 entries[replica]?.item = item
@@ -149,7 +246,11 @@ struct LearnedBrokers {
 
     /// The newest known heartbeat of a replica, learned or not.
     func latestLife(of replica: UInt64, _ reports: PeerReports) -> HandedOn? {
-        reports.latestLife(of: replica, handedOn: entries[replica]?.handedOn)
+        let reported = reports.latestLife(of: replica, handedOn: entries[replica]?.handedOn)
+        guard let own = entries[replica]?.heartbeat, ownLease(of: replica, reports) != nil,
+            own.earliest > reported?.life.earliest ?? .never
+        else { return reported }
+        return HandedOn(life: own, reporter: nil)
     }
 
     mutating func discardHandedOn(of replica: UInt64) { entries[replica]?.handedOn = nil }
@@ -158,6 +259,7 @@ struct LearnedBrokers {
     mutating func age(by loss: Duration, from peer: Int?) {
         for (replica, known) in entries where peer == nil || peer == known.handedOn?.reporter {
             entries[replica]?.handedOn?.life.age(by: loss)
+            if peer == nil { entries[replica]?.heartbeat?.age(by: loss) }
         }
     }
 }

@@ -29,6 +29,8 @@ extension Gossip {
             wanted.append((replica.usableUntil, hash))
         }
         if settings.mode == .replicate { wanted += unprovenElsewhere(now: now).map { (.distantFuture, $0) } }
+        let contested = Set(peers.flatMap(\.session.contested))
+        if !contested.isEmpty { wanted += contested.subtracting(wanted.map(\.hash)).map { (.distantFuture, $0) } }
         wanted.sort { ($0.end, $0.hash) < ($1.end, $1.hash) }
         guard wanted.count > GossipLimits.asks else { return wanted.map(\.hash) }
         // Half of the room for the most urgent; of the others each has its turn, though those before it are dead for good.

@@ -248,7 +248,7 @@ extension Gossip {
                     heard.hearing, registration: heard.registrationHash, of: report.replica, from: peer, round,
                     clock: clock, now: now)
             } else {
-                denied(report.replica, by: peer)
+                denied(report.replica, by: peer, now: now)
             }
             answered(report, by: peer, tables, now: now)
         }
@@ -256,10 +256,11 @@ extension Gossip {
 
     /// The peer has no entry. If it is the life that told of one, the entry is gone: it vouches no longer, as RocketMQ's node
     /// would serve it no longer. One that restarted meanwhile may merely not have heard the replica yet.
-    private mutating func denied(_ replica: UInt64, by peer: Int) {
+    private mutating func denied(_ replica: UInt64, by peer: Int, now: Instant) {
         let isSameLife =
-            peers[peer].isWitness && evidence.incarnation(of: replica, from: peer) == peers[peer].incarnation
+            peers[peer].isWitness && evidence[replica, from: peer]?.incarnation == peers[peer].incarnation
         guard isSameLife else { return evidence.disconnected(replica, at: peer) }
+        if awaitsSuccessor(of: replica, from: peer, now: now) { return }
         evidence.remove(replica, from: peer)
         // What others handed on of it is older than that.
         learned.discardHandedOn(of: replica)
@@ -281,7 +282,8 @@ extension Gossip {
         evidence.adopt(
             Evidence(
                 life: life, trusted: isTrusted ? life : nil, isConnected: hearing.isConnected,
-                registration: registration, answeredAt: now, incarnation: peers[peer].incarnation),
+                registration: registration, answeredAt: now, incarnation: peers[peer].incarnation,
+                registered: self.life(age: hearing.registrationAge, from: peer, round, clock: clock, now: now)),
             of: replica, from: peer)
     }
 

@@ -269,6 +269,7 @@ extension Gossip {
         peers[peer].handsOver = hello.protocols.contains(GossipFrame.handoverVersion)
         peers[peer].tellsSigns = hello.protocols.contains(GossipFrame.signsVersion)
         peers[peer].reportsDoubts = hello.protocols.contains(GossipFrame.doubtsVersion)
+        peers[peer].readsTargets = hello.protocols.contains(GossipFrame.targetsVersion)
         peers[peer].problem = nil
         peers[peer].nextExchange = now + settings.period * 2
         links[link]?.peer = peer

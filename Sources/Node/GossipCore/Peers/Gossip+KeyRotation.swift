@@ -69,6 +69,7 @@ extension Gossip {
         guard let next = keySwitch.take() else { return }
         let renamed = replicaHashes(under: next.key.hash, tables)
         let brokers = writes.brokersWithPermission(tables)
+        learned.readServedItems(hash: settings.hash, tables)
         reconnect(keeping: next.handshake?.link, now: now)
         (settings.hash, settings.salt) = (next.key.hash, next.key.salt)
         keepsKeyUntil = now + settings.keySwitchInterval

@@ -57,7 +57,7 @@ extension Gossip {
         compareOperations(digest, with: peer, tables, now: now)
         compareLateness(of: peer, tables, now: now)
         noteDifferences(with: peer, tables, now: now)
-        learnFrom(peer, now: now)
+        learnFrom(peer, tables, now: now)
     }
 
     private mutating func reconcile(_ peer: Int, _ roots: RootPair, epoch: UInt32, now: Instant) {
@@ -186,7 +186,7 @@ extension Gossip {
         _ now: Instant
     ) {
         if peers[peer].session.images.request?.round.nonce == answer.echo {
-            return receivedImage(answer, from: peer, now: now)
+            return receivedImage(answer, from: peer, tables, now: now)
         }
         guard let round = peers[peer].session.itemRound, round.nonce == answer.echo else {
             counters.unsolicitedAnswers += 1
@@ -246,7 +246,9 @@ extension Gossip {
         var entries: [ItemEntry] = []
         var room = WireLimits.frameBytes - GossipMessage.Item.overhead
         for item in request.items {
-            let entry = ItemEntry(item: item, record: record(ofItem: item, tables, now: now))
+            var entry = ItemEntry(item: item, record: record(ofItem: item, tables, now: now))
+            let hearing = own.replica(item: item).flatMap { tables.hearing(of: $0.token) }
+            entry.record?.probeTarget = peers[peer].carriable(hearing?.probeTarget)
             guard entry.encodedSize <= room else { break }
             room -= entry.encodedSize
             entries.append(entry)

@@ -58,6 +58,8 @@ final class Peer {
     var tellsSigns = false
     /// It understands and sends `Doubts`.
     var reportsDoubts = false
+    /// It understands records with a probe target.
+    var readsTargets = false
     /// When its present life began, by its own word.
     var startedAt = Instant.zero
     var problem: String?
@@ -99,6 +101,11 @@ final class Peer {
 
     /// Whether what it serves is being taken over, or was.
     var isSource: Bool { session.snapshot != nil || session.hasHandedOver }
+
+    /// The probe target, if it can be sent to this peer.
+    func carriable(_ target: ProbeEndpoint?) -> ProbeEndpoint? {
+        readsTargets && target?.isCarriable == true ? target : nil
+    }
 
     /// The link is gone, and all that hung on it; what was learned from it stays.
     func unlink(at now: Instant) {

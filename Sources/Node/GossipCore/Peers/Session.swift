@@ -50,6 +50,10 @@ struct Session {
 
     // Learning
     var images = ImagePuller()
+    /// The replicas of the peer that may replace entries here, and those entries. All peers are asked about them.
+    var contested: Set<UInt64> = []
+    /// The peer's root for which `contested` is complete.
+    var examinedRoot: SketchSymbol?
     var snapshot: SnapshotPull?
     /// All that it serves was taken over.
     var hasHandedOver = false

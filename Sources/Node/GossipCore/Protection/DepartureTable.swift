@@ -51,8 +51,10 @@ struct DepartureTable {
         return true
     }
 
-    /// The replica was evicted here; `event` is the newest sign of life known of it.
+    /// The replica was evicted or superseded here, and only a heartbeat after `event` brings it back. A floor only rises.
     mutating func evicted(_ replica: UInt64, event: AgeBound, timeout: Duration, at now: Instant) {
+        var event = event
+        if let floor = floors[replica] { event.merge(floor.event) }
         Self.put(Departed(event: event, keptUntil: now + timeout), replica, in: &floors)
     }
 

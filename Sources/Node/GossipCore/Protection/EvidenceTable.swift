@@ -14,6 +14,10 @@ struct Evidence: Hashable {
     var answeredAt: Instant
     /// The life of the peer that last answered.
     var incarnation: UInt64?
+    /// When the peer last received a registration, as of its last answer.
+    var registered: AgeBound?
+    /// Since when the peer answers that it has no entry any more.
+    var deniedAt: Instant?
 
     mutating func merge(_ new: Evidence) {
         life.merge(new.life)
@@ -27,6 +31,7 @@ struct Evidence: Hashable {
         registration = new.registration
         answeredAt = new.answeredAt
         incarnation = new.incarnation
+        (registered, deniedAt) = (new.registered, nil)
     }
 }
 
@@ -69,12 +74,21 @@ struct EvidenceTable {
         table[replica]?[index].evidence.isConnected = false
     }
 
+    /// Records that the peer has no entry any more. Returns when it first reported that; nil if this is the first time.
+    mutating func deny(_ replica: UInt64, at peer: Int, now: Instant) -> Instant? {
+        guard let index = table[replica]?.firstIndex(where: { $0.peer == peer }) else { return nil }
+        let since = table[replica]?[index].evidence.deniedAt
+        table[replica]?[index].evidence.deniedAt = since ?? now
+        return since
+    }
+
     /// Makes evidence older because a clock stood still: that of one peer, or all of it when the clock was ours.
     mutating func age(by loss: Duration, from peer: Int?) {
         for (replica, var list) in table {
             for index in list.indices where peer == nil || list[index].peer == peer {
                 list[index].evidence.life.age(by: loss)
                 list[index].evidence.trusted?.age(by: loss)
+                list[index].evidence.registered?.age(by: loss)
             }
             table[replica] = list
         }
@@ -107,9 +121,7 @@ struct EvidenceTable {
     /// Gives replicas their new hashes, and forgets those that have none.
     mutating func rename(_ hashes: [UInt64: UInt64]) { table = table.renamed(hashes) }
 
-    func incarnation(of replica: UInt64, from peer: Int) -> UInt64? {
-        table[replica]?.first { $0.peer == peer }?.evidence.incarnation
-    }
+    subscript(replica: UInt64, from peer: Int) -> Evidence? { table[replica]?.first { $0.peer == peer }?.evidence }
 
     mutating func remove(_ replica: UInt64, from peer: Int) {
         guard var list = table[replica] else { return }

@@ -66,7 +66,9 @@ extension Gossip {
             AgeBound.reportedAge(heardAt: min(instant, now), now: now) + stalls.loss(since: instant)
         }
         let reports = request.replicas.map { replica in
-            let signs = own.replica(hash: replica).flatMap { tables.hearing(of: $0.token) }.map {
+            var hearing = own.replica(hash: replica).flatMap { tables.hearing(of: $0.token) }
+            if hearing == nil, let known = learned[replica] { hearing = tables.hearing(ofLearned: known.identity) }
+            let signs = (hearing?.lastSign == .never ? nil : hearing).map {
                 let age = (sign: age(of: $0.lastSign), port: $0.portAnswer.map(age))
                 return ReportedSigns(machineAge: age.sign, processAge: age.sign, silence: age.port)
             }

@@ -3,8 +3,8 @@ import Basics
 /// A heartbeat as a handover carries it: the peer received it, or has it from an earlier handover.
 struct HandedOn {
     var life: AgeBound
-    /// The peer whose clock measured the age.
-    var reporter: Int
+    /// The peer whose clock measured the age; nil if this node received the heartbeat itself.
+    var reporter: Int?
 }
 
 /// What the peers' evidence proves at one instant. Do not keep it while the evidence changes, because that would copy the tables.
@@ -38,6 +38,20 @@ struct PeerReports {
         }
         guard lives.count >= witnesses else { return nil }
         return lives[witnesses - 1].life.usableUntil(timeout: timeout)
+    }
+
+    /// The earliest time of the replica's newest registration at any peer; `.never` if no peer reported one.
+    func registeredAt(_ replica: UInt64) -> Instant {
+        evidence.evidence(of: replica).compactMap(\.evidence.registered?.earliest).max() ?? .never
+    }
+
+    /// When a witness last received this registration; nil if it reports another one, or no trusted heartbeat.
+    func receipt(of remote: RemoteItem, at peer: Int) -> AgeBound? {
+        guard peers[peer].isWitness, let known = evidence[remote.replica, from: peer], known.trusted != nil,
+            known.deniedAt == nil,
+            known.registration == remote.summary.registrationHash
+        else { return nil }
+        return known.registered
     }
 
     /// The newest known heartbeat, trusted or not. It bounds a provisional entry, and a handover reports its age.

@@ -5,7 +5,7 @@ import Basics
 /// | bytes | meaning |
 /// |---|---|
 /// | 4 | bytes of the whole frame, these included, big-endian: 8 to 65,536 |
-/// | 1 | protocol version that brought the kind: 1, 2 for a handover, 3 for answers to probes, 4 for doubts |
+/// | 1 | protocol version that brought the kind: 1, 2 for a handover, 3 for answers to probes, 4 for doubts; 5 if a record has a probe target |
 /// | 1 | kind (`GossipMessage.Kind`) |
 /// | 1 | flags, 0 |
 /// | 1 | reserved, 0 |
@@ -22,8 +22,10 @@ public enum GossipFrame {
     static let signsVersion: UInt8 = 3
     /// The version that brought doubts.
     static let doubtsVersion: UInt8 = 4
+    /// The version that brought probe targets in item answers and handovers.
+    static let targetsVersion: UInt8 = 5
     /// The newest one that this code speaks.
-    public static let newestVersion: UInt8 = doubtsVersion
+    public static let newestVersion: UInt8 = targetsVersion
     /// Bytes before the payload.
     public static let headerBytes = 8
 

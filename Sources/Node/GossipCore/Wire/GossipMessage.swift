@@ -143,13 +143,23 @@ public enum GossipMessage: Hashable, Sendable {
         }
     }
 
+    /// The protocol version in its frame's header.
+    private var version: UInt8 {
+        switch self {
+        case .item(let item) where item.entries.contains { $0.record?.probeTarget != nil }: GossipFrame.targetsVersion
+        case .handover(let part) where part.entries.contains { $0.record.probeTarget != nil }:
+            GossipFrame.targetsVersion
+        default: kind.version
+        }
+    }
+
     /// Appends the whole frame, header included.
     ///
     /// Traps when a part exceeds its limit or the frame `WireLimits.frameBytes`: the sender must have cut it to size.
     public func encode(into output: inout ByteWriter) {
         let start = output.count
         output.append(bigEndian: UInt32(0))
-        output.append(kind.version)
+        output.append(version)
         output.append(kind.rawValue)
         output.append(bigEndian: UInt16(0))
         encodePayload(into: &output)
@@ -170,7 +180,9 @@ public enum GossipMessage: Hashable, Sendable {
         }
         guard length == frame.count else { throw GossipFormatError(.trailing, "frame") }
         guard frame[4] > 0 else { throw GossipFormatError(.value, "protocol version") }
-        guard let kind = Kind(rawValue: frame[5]), kind.version == frame[4] else {
+        guard let kind = Kind(rawValue: frame[5]),
+            kind.version == frame[4] || frame[4] == GossipFrame.targetsVersion && (kind == .item || kind == .handover)
+        else {
             if frame[4] > GossipFrame.version { return nil }
             throw GossipFormatError(.value, "kind of message")
         }
@@ -178,6 +190,7 @@ public enum GossipMessage: Hashable, Sendable {
         var reader = ByteReader(UnsafeRawBufferPointer(rebasing: frame[GossipFrame.headerBytes...]))
         let message = try GossipMessage(kind, decoding: &reader)
         guard reader.remaining == 0 else { throw GossipFormatError(.trailing, "\(kind)") }
+        guard message.version == frame[4] else { throw GossipFormatError(.contradiction, "protocol version") }
         return message
     }
 

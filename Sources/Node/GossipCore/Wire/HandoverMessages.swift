@@ -5,7 +5,7 @@ import Basics
 /// | bytes | meaning |
 /// |---|---|
 /// | 8 | item |
-/// | 1 | 1 when connected, plus 2 when learned |
+/// | 1 | 1 when connected, plus 2 when learned, plus 16 with a probe target |
 /// | rest | `ReplicaRecord` |
 /// | text, 1 to 64 | only when learned: the node that told it to the sender |
 ///
@@ -109,7 +109,7 @@ extension GossipMessage {
 extension HandoverEntry: WireCodable {
     func encode(into output: inout ByteWriter) {
         output.append(bigEndian: item)
-        output.append((record.hearing.isConnected ? 1 : 0) | (origin != nil ? 2 : 0) as UInt8)
+        output.append((record.hearing.isConnected ? 1 : 0) | (origin != nil ? 2 : 0) | record.flags)
         record.encode(into: &output)
         if let origin { output.append(text: origin, atMost: WireLimits.nodeBytes, "origin") }
     }
@@ -117,8 +117,8 @@ extension HandoverEntry: WireCodable {
     init(decoding reader: inout ByteReader) throws(GossipFormatError) {
         item = try reader.readWord("item")
         let flags = try reader.readByte("entry flags")
-        guard flags <= 3 else { throw GossipFormatError(.value, "entry flags") }
-        record = try ReplicaRecord(decoding: &reader, isConnected: flags & 1 != 0)
+        guard flags & ~ReplicaRecord.targetFlag <= 3 else { throw GossipFormatError(.value, "entry flags") }
+        record = try ReplicaRecord(decoding: &reader, isConnected: flags & 1 != 0, flags: flags)
         if flags & 2 != 0 { origin = try reader.readText(atMost: WireLimits.nodeBytes, atLeast: 1, "origin") }
     }
 }

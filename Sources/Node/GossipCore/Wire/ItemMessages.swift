@@ -5,7 +5,7 @@ import Basics
 /// | bytes | meaning |
 /// |---|---|
 /// | 8 | item |
-/// | 1 | 0 no such item here (and the end), 1 found and its connection closed, 2 found and connected |
+/// | 1 | 0 no such item here (and the end), 1 found and its connection closed, 2 found and connected; plus 16 with a probe target |
 /// | rest | `ReplicaRecord` |
 public struct ItemEntry: Hashable, Sendable {
     /// The item asked for.
@@ -128,15 +128,18 @@ extension GossipMessage {
 extension ItemEntry: WireCodable {
     func encode(into output: inout ByteWriter) {
         output.append(bigEndian: item)
-        output.append(Presence(record?.hearing).rawValue)
+        output.append(Presence(record?.hearing).rawValue | (record?.flags ?? 0))
         record?.encode(into: &output)
     }
 
     init(decoding reader: inout ByteReader) throws(GossipFormatError) {
         item = try reader.readWord("item")
-        let presence: Presence = try reader.readCase("presence")
-        guard presence != .absent else { return }
-        record = try ReplicaRecord(decoding: &reader, isConnected: presence == .connected)
+        let flags = try reader.readByte("presence")
+        if flags == Presence.absent.rawValue { return }
+        guard let presence = Presence(rawValue: flags & ~ReplicaRecord.targetFlag), presence != .absent else {
+            throw GossipFormatError(.value, "presence")
+        }
+        record = try ReplicaRecord(decoding: &reader, isConnected: presence == .connected, flags: flags)
     }
 }
 

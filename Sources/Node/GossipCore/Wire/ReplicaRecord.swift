@@ -17,13 +17,21 @@ import Basics
 /// | 8 | registration hash |
 /// | varint, varint | topics in the image, topics of the residue; at most 2^24 each |
 /// | 2 varints | `ReportedHearing` |
+/// | text, varint, 1 | only with `targetFlag`: the probe target's IP address, its port from 1 on, and 1 for TLS |
 ///
-/// Whether its connection is open stands before the record, in a byte with other things.
+/// Whether its connection is open, and `targetFlag`, stand in a byte before the record.
 public struct ReplicaRecord: Hashable, Sendable {
     /// What it registered.
     public var summary: RegistrationSummary
     /// When it was heard.
     public var hearing: ReportedHearing
+    /// Where the witness probes it. Only item answers and handovers of protocol version 5 carry it.
+    package var probeTarget: ProbeEndpoint? {
+        get { targets.first }
+        set { targets = newValue.map { [$0] } ?? [] }
+    }
+    /// At most one. An array takes 8 bytes in place, which keeps the memory bound of `GossipMessage.decode`.
+    private var targets: [ProbeEndpoint] = []
 
     /// Puts the parts together.
     public init(summary: RegistrationSummary, hearing: ReportedHearing) {
@@ -34,17 +42,45 @@ public struct ReplicaRecord: Hashable, Sendable {
     /// Bytes of the shortest record.
     static let leastBytes = 23
 
+    /// The bit that announces a probe target.
+    static let targetFlag: UInt8 = 0x10
+    var flags: UInt8 { probeTarget == nil ? 0 : Self.targetFlag }
+
     /// Bytes of this record, exactly.
-    var encodedSize: Int { summary.encodedSize + hearing.agesSize }
+    var encodedSize: Int { summary.encodedSize + hearing.agesSize + (probeTarget?.encodedSize ?? 0) }
 
     func encode(into output: inout ByteWriter) {
         summary.encode(into: &output)
         hearing.encodeAges(into: &output)
+        probeTarget?.encode(into: &output)
     }
 
-    init(decoding reader: inout ByteReader, isConnected: Bool) throws(GossipFormatError) {
+    init(decoding reader: inout ByteReader, isConnected: Bool, flags: UInt8 = 0) throws(GossipFormatError) {
         summary = try RegistrationSummary(decoding: &reader)
         hearing = try ReportedHearing(decodingAges: &reader, isConnected: isConnected)
+        if flags & Self.targetFlag != 0 { probeTarget = try ProbeEndpoint(decoding: &reader) }
+    }
+}
+
+extension ProbeEndpoint: WireCodable {
+    /// Whether it has a port and an IP address without a zone. A zone names an interface of one host only.
+    var isCarriable: Bool {
+        address.port > 0 && !address.host.utf8.contains(UInt8(ascii: "%")) && IPAddress(host: address.host) != nil
+    }
+
+    var encodedSize: Int { WireSize.text(address.host) + WireSize.varint(UInt64(address.port)) + 1 }
+
+    func encode(into output: inout ByteWriter) {
+        output.append(text: address.host, atMost: WireLimits.hostBytes, "probe host")
+        output.append(varint: UInt64(address.port))
+        output.append(flag: isSecure)
+    }
+
+    init(decoding reader: inout ByteReader) throws(GossipFormatError) {
+        let host = try reader.readText(atMost: WireLimits.hostBytes, "probe host")
+        let port = UInt16(try reader.readCount(atMost: Int(UInt16.max), "probe port"))
+        self.init(Address(host: host, port: port), isSecure: try reader.readFlag("probe TLS"))
+        guard isCarriable else { throw GossipFormatError(.value, "probe target") }
     }
 }
 

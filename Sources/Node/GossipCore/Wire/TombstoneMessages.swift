@@ -57,6 +57,7 @@ extension TombstoneReport: WireCodable {
     init(decoding reader: inout ByteReader) throws(GossipFormatError) {
         replica = try reader.readWord("replica")
         reason = try reader.readCase("reason")
+        guard reason != .replaced else { throw GossipFormatError(.value, "reason") }
         sequence = try reader.readWord("sequence")
         age = try reader.readSpan("age")
         timeoutMillis = try reader.readSigned("timeout")

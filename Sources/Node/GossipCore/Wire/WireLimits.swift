@@ -12,6 +12,8 @@ public enum WireLimits {
     public static let nodeBytes = 64
     /// Bytes of a cluster's or broker's name, an address, a zone, a KV namespace or key: as `NameServerLimits`.
     public static let nameBytes = 1_024
+    /// Bytes of a probe target's host: the longest text of an IPv6 address.
+    static let hostBytes = 45
     /// Bytes of the text that names the peer's software: for people.
     public static let softwareBytes = 64
     /// Bytes of the reason with which a node hangs up: one line of a log.
