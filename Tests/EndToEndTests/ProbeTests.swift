@@ -65,6 +65,14 @@ extension NodeProcess {
         #expect(count("connection", from: broker) == dials)
     }
 
+    @Test(arguments: [("[127.0.0.3/32]", "noAnswer", 0), ("[127.0.0.1/32]", "probed", 1)])
+    func anAdvertisedNameIsDialledOnlyInTheListedNetworks(networks: String, status: String, dials: Int) throws {
+        let node = try node("gossip: {mode: observe}\nprobes: {advertisedNetworks: \(networks)}")
+        let broker = try broker("broker-a", "--named")
+        #expect(try probeStatus(of: broker, at: node) == status)
+        #expect(count("connection", from: broker) == dials)
+    }
+
     @Test func noProbesDialsNobody() throws {
         let node = try node(flags: ["--no-probes"])
         let broker = try broker()

@@ -1,8 +1,9 @@
 """A broker that registers every 200 ms and prints a line for each connection and probe at its listen port.
 
-usage: probed_broker.py NODE_PORT NAME [--host HOST] [--tls CERTIFICATE KEY] [--acl]
+usage: probed_broker.py NODE_PORT NAME [--host HOST] [--tls CERTIFICATE KEY] [--acl] [--named]
 
 It registers from 127.0.0.1 and listens at HOST. With --tls it speaks only TLS. With --acl it answers as ACL 1.0 does.
+With --named it advertises the name localhost, and registers from 127.0.0.2, as if through a gateway.
 """
 
 import argparse
@@ -18,6 +19,7 @@ parser.add_argument("name")
 parser.add_argument("--host", default="127.0.0.1")
 parser.add_argument("--tls", nargs=2)
 parser.add_argument("--acl", action="store_true")
+parser.add_argument("--named", action="store_true")
 options = parser.parse_args()
 
 
@@ -57,12 +59,15 @@ async def main():
         reservation.bind(("127.0.0.1", 0))
     listener = await asyncio.start_server(serve, options.host, reservation.getsockname()[1], ssl=server)
     address = "{}:{}".format(*listener.sockets[0].getsockname())
+    source = None
+    if options.named:
+        address, source = address.replace(options.host, "localhost"), ("127.0.0.2", 0)
     fields = {"clusterName": "C", "brokerName": options.name, "brokerId": "0", "brokerAddr": address}
     fields |= {"haServerAddr": address, "compressed": "false"}
     topics = {name: {"topicName": name} for name in ["orders", "invoices"]}
     table = {"dataVersion": {"counter": 1, "timestamp": 1}, "topicConfigTable": topics}
     body = json.dumps({"topicConfigSerializeWrapper": table}).encode()
-    reader, writer = await asyncio.open_connection("127.0.0.1", options.node, ssl=client)
+    reader, writer = await asyncio.open_connection("127.0.0.1", options.node, ssl=client, local_addr=source)
     while True:
         writer.write(frame({"code": 103, "flag": 0, "opaque": 1, "extFields": fields}, body))
         header, _ = await receive(reader)

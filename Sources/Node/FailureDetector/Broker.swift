@@ -61,6 +61,8 @@ struct Broker {
     init(_ id: BrokerID, host: String, timeouts: DetectorTimeouts) {
         (self.id, self.host) = (id, host)
         port = ListenPort(of: id, timeouts: timeouts)
+        // The period of a learned broker is not known. This is about as long as the usual one.
+        if id.isLearned { overdueAfter = timeouts.unreachable.wholeNanoseconds }
     }
 
     var isExcluded: Bool { excludedAt != nil }
@@ -108,11 +110,15 @@ struct Broker {
             heartbeatReceived(overdueAfter: overdueAfter, &step)
         case .connected(let target):
             (isConnected, askedAt) = (true, nil)
+            handle(.target(target), &step)
+        case .target(let target):
             port.setTarget(step.policy == .apache ? nil : target, &step)
             if port.wantsRetry(at: step.now) { port.probe(&step) }
         case .targetShared(let isShared): port.setShared(isShared, &step)
         case .disconnected:
             (isConnected, askedAt) = (false, nil)
+            // This connection has been idle for the whole timeout while peers received heartbeats, so its end shows nothing.
+            if step.now >= heartbeat + timeout, step.now < peerHeartbeat + timeout { return }
             if step.policy == .apache || step.timeouts.closeGrace == .zero || planted(.closeIsDeath) {
                 diedWithConnection = true
                 return
@@ -332,6 +338,8 @@ struct Broker {
             if now >= max(from, port.nextProbe) { port.probe(&step) }
             next.add(max(from, port.nextProbe))
         }
+        // A port that does not answer is tried again at a heartbeat, but a learned broker may send none to this node.
+        if id.isLearned, port.wantsRetry(at: now) { port.probe(&step) }
         // A broker closes an idle connection after two minutes, and that would raise a doubt.
         if !isWanted || !isRegular { port.closeIdle(&step) }
         guard step.policy.isWatching else { return }

@@ -61,6 +61,8 @@ public enum BrokerEvent: Sendable {
     case registered(timeout: Duration, overdueAfter: Int64)
     /// It registers over a new connection, and is to be probed at this target; nil for nowhere.
     case connected(ProbeTarget?)
+    /// It is to be probed at this target from now on: it is learned, or its DNS name has been resolved.
+    case target(ProbeTarget?)
     /// Another broker has begun, or ceased, to have the same probe address.
     case targetShared(Bool)
     /// A broker with another name has registered with the same advertised address.

@@ -11,7 +11,10 @@ public struct DetectorCounters: Hashable, Sendable {
     /// Nanoseconds from a silent broker's last heartbeat or answer until it was excluded or expired.
     public var removalDelays = Histogram(significantBits: 6)
 
-    mutating func recordRemoval(after delay: Duration) { removalDelays.record(max(0, delay.wholeNanoseconds)) }
+    /// A learned broker may have given no sign at all.
+    mutating func recordRemoval(lastSign: Instant, now: Instant) {
+        if lastSign != .never { removalDelays.record(max(0, (now - lastSign).wholeNanoseconds)) }
+    }
 }
 
 /// What the detector knows about one broker.
@@ -20,7 +23,7 @@ public struct BrokerReport: Hashable, Sendable {
     public var state: BrokerState
     /// Whether its port is probed.
     public var probe: ProbeStatus
-    /// The last heartbeat or answer at this node; `.never` for a learned broker.
+    /// The last heartbeat or answer at this node; `.never` if there was none.
     public var ownSign: Instant
     /// The last heartbeat or answer at any node.
     public var lastSign: Instant
@@ -36,6 +39,8 @@ public struct BrokerReport: Hashable, Sendable {
     public var leasedSince: Instant?
     /// The last instant at which it has not expired.
     public var expiry: Instant
+    /// Where it is probed.
+    package var target: ProbeTarget?
 }
 
 /// How many brokers are in each unusual condition.
@@ -79,7 +84,7 @@ extension FailureDetector {
             portAnswer: probe == .probed ? broker.port.answeredAt : nil,
             silence: broker.state != .unreachable ? nil : isHostUp ? .processHung : .machineSilent,
             excludedAt: broker.excludedAt, keptUntil: broker.peerHeartbeat > broker.heartbeat ? broker.expiry : nil,
-            leasedSince: broker.leasedSince, expiry: broker.expiry)
+            leasedSince: broker.leasedSince, expiry: broker.expiry, target: broker.port.target)
     }
 
     /// Counts all brokers.

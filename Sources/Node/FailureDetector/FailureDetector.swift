@@ -96,7 +96,9 @@ public struct FailureDetector: ~Copyable {
         let new = brokers[id].state
         if brokers[id].isSilent != wasSilent { hosts.setSilent(!wasSilent, on: brokers[id].host) }
         if new != old { step.effects.append(.transition(id, from: old, to: new)) }
-        if new == .expired, !brokers[id].isExcluded { counters.recordRemoval(after: step.now - brokers[id].lastSign) }
+        if new == .expired, !brokers[id].isExcluded {
+            counters.recordRemoval(lastSign: brokers[id].lastSign, now: step.now)
+        }
         if new == .dead || new == .expired { return remove(id, &step) }
         queue.setNoLater(ReplicaToken(number: id.number), due: due)
         updateRouting(id, &step)
@@ -134,7 +136,7 @@ public struct FailureDetector: ~Copyable {
         guard isWanted != brokers[id].isExcluded, isWanted || !planted(.asideForEver) else { return }
         if isWanted {
             counters.exclusions += 1
-            counters.recordRemoval(after: step.now - brokers[id].lastSign)
+            counters.recordRemoval(lastSign: brokers[id].lastSign, now: step.now)
         } else {
             counters.returns += 1
             if brokers[id].heartbeat <= brokers[id].excludedAt ?? .never { counters.returnsWithoutHeartbeat += 1 }

@@ -13,7 +13,7 @@ struct ListenPort {
     private(set) var openedAt = Instant.never
 
     private let broker: BrokerID
-    private var target: ProbeTarget?
+    private(set) var target: ProbeTarget?
     private var isShared = false
     /// Whether a port that does not answer is tried again at a heartbeat.
     private var retries = false

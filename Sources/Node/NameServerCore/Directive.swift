@@ -10,6 +10,12 @@ public enum Directive: Sendable {
     case connected(ReplicaToken, connection: UInt64, address: String)
     /// A broker has left the tables, and needs its probe address no more.
     case forgotten(ReplicaToken)
+    /// A broker with this advertised address is learned, and a node has probed it at `witnessed`. Answer with `BrokerEvent.target`.
+    indirect case learned(BrokerID, address: String, witnessed: ProbeTarget?)
+    /// As `forgotten`, for a learned broker.
+    case learnedForgotten(BrokerID)
+    /// A learned broker has sent a light heartbeat to this node, which extends its lease.
+    case learnedHeartbeat(ReplicaIdentity)
     /// Work for the connections to brokers' listen ports.
     case probePort(ProbeCommand)
     /// Send a probe over this registration connection, and report a response to `NameServer.probeAnswered`.

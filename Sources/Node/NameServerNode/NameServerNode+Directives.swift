@@ -35,8 +35,14 @@ extension NameServerNode {
         switch directive {
         case .close(let id): connections[id]?.abandon()
         case .connected(let broker, let id, let address):
-            if let connection = connections[id] { prober.connected(broker, advertised: address, over: connection) }
-        case .forgotten(let broker): prober.setAddress(nil, of: broker)
+            if let connection = connections[id] {
+                probeTargets.connected(.firstHand(broker), advertised: address, over: connection)
+            }
+        case .forgotten(let broker): probeTargets.forget(.firstHand(broker))
+        case .learned(let broker, let address, let target):
+            probeTargets.learned(broker, advertised: address, witnessed: target)
+        case .learnedForgotten(let broker): probeTargets.forget(broker)
+        case .learnedHeartbeat(let broker): gossip?.heartbeatReceived(fromLearned: broker)
         case .probePort(let command): prober.carryOut(command)
         case .probe(let id): connections[id]?.probe()
         case .consultPeers(let broker, let doubt): gossip?.consult(about: broker, doubt: doubt)

@@ -77,6 +77,7 @@ public final class NameServerNode {
         $0.hot.pointee.core.expireImageTopics(now: $0.platform.now, &$0.hot.pointee.directives)
     }
     private(set) lazy var prober = Prober(node: self)
+    private(set) lazy var probeTargets = ProbeTargets(node: self)
     private lazy var scanTimer = platform.makeTimer { [unowned self] in scan() }
     private lazy var shutdownTimer = platform.makeTimer { [unowned self] in shutdownPhaseEnded() }
     private var onStopped: (() -> Void)?
@@ -225,6 +226,7 @@ public final class NameServerNode {
             removalTimer.stop()
             imageTimer.stop()
             prober.stop()
+            probeTargets.stop()
             knownBrokers?.stop()
             tls?.stop()
             access.stop()

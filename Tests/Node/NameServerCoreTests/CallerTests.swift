@@ -90,7 +90,7 @@ import Testing
         ask(["once"], as: caller)
         let expected = #""missingTopics":[{"name":"typo","count":3,"sinceMillis":0,"hosts":["a"]}]"#
         #expect(node.call(RequestCode.getNodeStatus).text.contains(expected))
-        node.pass(NameServer.pollingWindow)
+        node.pass(CallerReport.pollingWindow)
         #expect(!node.call(RequestCode.getNodeStatus).text.contains("missingTopics"))
     }
 

@@ -131,7 +131,8 @@ import Testing
         let before = answers(node)
         node.exclude(Registration())
         #expect(node.group() == [1: "10.0.0.2:10911"])
-        #expect(node.routeData("A")?.brokerDatas.first?.brokerAddrs == [1: "10.0.0.2:10911"])
+        // The master is the last writable broker of the topic.
+        #expect(node.routeData("A")?.brokerDatas.first?.brokerAddrs == [0: "10.0.0.1:10911", 1: "10.0.0.2:10911"])
         node.include(Registration())
         #expect(answers(node) == before)
     }

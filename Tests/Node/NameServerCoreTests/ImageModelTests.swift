@@ -42,6 +42,7 @@ private struct ImageRun {
     init(seed: UInt64) {
         var limits = NameServerLimits()
         limits.brokerTimeout = .seconds(4)
+        model.defaultTimeout = limits.brokerTimeout
         node = CoreNode(limits: limits, tracking: ImageModel.hash)
         plain = CoreNode(limits: limits)
         images = ImageModel(window: .seconds(7))

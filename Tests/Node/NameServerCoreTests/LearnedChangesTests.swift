@@ -163,7 +163,7 @@ import Testing
     }
 
     private func filled(by source: CoreNode) -> CoreNode {
-        let node = CoreNode(tracking: source.core.imageHash)
+        let node = CoreNode(tracking: source.core.registry.imageHash)
         guard let served = source.core.served(from: 0) else { return node }
         var images = ByteWriter()
         source.core.encodeServedImages(of: [served.number], into: &images)

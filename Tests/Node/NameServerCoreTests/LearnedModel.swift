@@ -118,8 +118,8 @@ struct LearnedModel {
         let withRest = (replicas + givingWay.values).sorted { $0.id < $1.id }
         for replica in withRest where contributes(replica, to: merged) {
             let own = model.groups[replica.name]
-            // A master that registers rewrites what its acting slave has made read-only.
-            let rewrites = replica.id == 0 && own?.actsAsMaster == true && own?.slots[0] == nil
+            // A master's queues outrank its slave's.
+            let rewrites = replica.id == 0 && own?.slots[0] == nil
             for (name, topic) in replica.topics where rewrites || model.topics[name]?[replica.name] == nil {
                 let isReadOnly = replica.id != 0 && replica.actingMaster == true
                 merged.topics[name, default: [:]][replica.name] = QueueData(

@@ -33,7 +33,7 @@ import Testing
         var run = LearnedRun(seed: seed)
         for _ in 0..<200 { _ = run.act() }
         for replica in run.node.core.learned { run.node.forget(replica.summary.identity) }
-        for replica in run.hearsay.givingWay.keys { run.node.core.endGivingWay(of: replica) }
+        for replica in run.hearsay.givingWay.keys { run.node.core.registry.endGivingWay(of: replica) }
         let table = (
             run.node.core.registry.learnedTable.count, run.node.core.registry.learnedTable.topicNames.count,
             run.node.core.registry.learnedTable.groupNames.count,
@@ -232,6 +232,8 @@ private struct LearnedRun {
 
     private mutating func queryVersion() -> String {
         let key = ReferenceModel.LiveKey(cluster: Self.clusters[any(2)], name: Self.names[any(4)], address: address())
+        // A learned replica can take a lapsed broker's id at only one of the two nodes. `LapsedBrokerTests` has that case.
+        if model.lapsed[key] != nil { return "no question" }
         let answers = both { $0.call(RequestCode.queryDataVersion, key.fields) }
         if answers[0] != answers[1] { disagreement += "answers \(answers)\n" }
         model.heartbeat(key, now: node.now)

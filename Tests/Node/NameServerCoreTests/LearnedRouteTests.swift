@@ -161,8 +161,8 @@ import Testing
         #expect(route?.brokerDatas.count == 2)
     }
 
-    @Test("Routes that no hearsay touches come from the cache as ever; one that it touches never does")
-    func bypassesCache() {
+    @Test("A learned broker outdates only the cached routes that it is in")
+    func outdatesItsRoutes() {
         let node = CoreNode.tracking()
         node.register(Registration().with { $0.name = "broker-b" })
         node.register(
@@ -177,10 +177,10 @@ import Testing
         #expect(node.core.counters.encodedRoutes == 2)
         #expect(node.route("A").text != plain)
         #expect(node.route("A").text != plain)
-        #expect(node.core.counters.encodedRoutes == 4)
+        #expect(node.core.counters.encodedRoutes == 3)
         node.forgetAll()
         #expect(node.route("A").text == plain)
-        #expect(node.core.counters.encodedRoutes == 4, "what was cached before is still good")
+        #expect(node.core.counters.encodedRoutes == 4)
     }
 
     @Test("A slave that is learned shows in the cached routes of its group's other topics at once")

@@ -22,6 +22,7 @@ struct ReferenceModel {
         var haAddress: String?
         /// What it put into the tables under this version; nil: its last registration put nothing there.
         var named: Set<String>?
+        var request: Registration
 
         mutating func bind(to new: UInt64) {
             guard connection != new else { return }
@@ -52,6 +53,9 @@ struct ReferenceModel {
     var live: [LiveKey: Live] = [:]
     /// Whom answers leave out.
     var aside: Set<LiveKey> = []
+    /// Brokers that missed a timeout below the default. Their requests have the queues that their groups had then.
+    var lapsed: [LiveKey: (entry: Live, hasSetPermissions: Bool)] = [:]
+    var defaultTimeout = Duration.seconds(120)
     var supportsActingMaster = false
     var deletesUnnamedTopics = false
 
@@ -63,13 +67,15 @@ struct ReferenceModel {
 
     // MARK: 2.5
 
-    mutating func register(_ request: Registration, from connection: UInt64, now: Instant) -> Answer {
+    mutating func register(_ request: Registration, from connection: UInt64, now: Instant, isLapsed: Bool = false)
+        -> Answer
+    {
         let (cluster, name, address) = (request.cluster!, request.name!, request.address!)
         let id = Int64(request.id!)!
         let key = LiveKey(cluster: cluster, name: name, address: address)
         // 7, first here: a refused registration changes nothing (2.24).
         let remaining = (groups[name]?.slots ?? [:]).filter { $0.value.address != address || $0.key == id }
-        if remaining[id] == nil, request.topics.count == 1 { return Answer(code: 1) }
+        if remaining[id] == nil, request.topics.count == 1, !isLapsed { return Answer(code: 1) }
         // 1 to 3
         clusters[cluster, default: []].insert(name)
         var group = groups[name] ?? Group(cluster: cluster)
@@ -89,6 +95,7 @@ struct ReferenceModel {
         }
         // 8 to 10
         let isFirst = holder == nil
+        lapsed = lapsed.filter { $0.name != name || $0.address != address && $1.entry.request.id != request.id }
         groups[name]!.slots[id] = Slot(address: address, cluster: cluster)
         let isPrimeSlave = request.actingMaster != nil && id != 0 && groups[name]!.smallest == id
         let old = live[key]
@@ -101,7 +108,7 @@ struct ReferenceModel {
         // 11
         var entry = Live(
             lastHeard: now, timeout: .milliseconds(request.timeoutMillis ?? 120_000), version: request.version,
-            haAddress: request.haAddress, named: named)
+            haAddress: request.haAddress, named: named, request: request)
         if let old {
             (entry.connection, entry.others) = (old.connection, old.others)
         }
@@ -149,6 +156,7 @@ struct ReferenceModel {
 
     mutating func unregister(_ cluster: String, _ name: String, _ address: String, from connection: UInt64) {
         let key = LiveKey(cluster: cluster, name: name, address: address)
+        lapsed = lapsed.filter { $0.key.name != name || $0.key.address != address }
         // A farewell that belongs to an older registration has no effect.
         if let entry = live[key], let youngest = entry.others.union([entry.connection]).max(), connection < youngest,
             entry.others.contains(connection) || entry.connection == connection
@@ -194,10 +202,24 @@ struct ReferenceModel {
     }
 
     /// Gives the connections to close.
-    mutating func scan(now: Instant) -> Set<UInt64> {
+    ///
+    /// - Parameter order: in which brokers that are due together expire. No rule prescribes it.
+    mutating func scan(now: Instant, order: [LiveKey] = []) -> Set<UInt64> {
         var connections: Set<UInt64> = []
-        for (key, entry) in live where entry.lastHeard + entry.timeout < now {
+        for key in order + live.keys {
+            guard var entry = live[key], entry.lastHeard + entry.timeout < now else { continue }
             connections.insert(entry.connection)
+            if let group = groups[key.name],
+                group.slots.values.contains(Slot(address: key.address, cluster: key.cluster))
+            {
+                entry.request.topics = topics.compactMap { topic, queues in
+                    queues[key.name].map {
+                        Registration.topic(
+                            topic, $0.readQueueNums, $0.writeQueueNums, perm: $0.perm, flag: $0.topicSysFlag)
+                    }
+                }
+                lapsed[key] = (entry, group.hasSetPermissions)
+            }
             removeReplica(key)
         }
         return connections.filter { connection in !live.values.contains { $0.connection == connection } }
@@ -211,6 +233,11 @@ struct ReferenceModel {
     }
 
     mutating func heartbeat(_ key: LiveKey, now: Instant) {
+        if let (entry, hasSetPermissions) = lapsed.removeValue(forKey: key), now <= entry.lastHeard + defaultTimeout {
+            _ = register(entry.request, from: 1, now: now, isLapsed: true)
+            if hasSetPermissions, live[key]?.named != nil { groups[key.name]?.hasSetPermissions = true }
+            live[key]?.named = entry.named
+        }
         live[key]?.lastHeard = now
         aside.remove(key)
     }
@@ -221,6 +248,12 @@ struct ReferenceModel {
     mutating func setPermissions(_ name: String, _ change: (Int32) -> Int32) {
         changePermissions(name, change)
         groups[name]?.hasSetPermissions = true
+        for (key, var broker) in lapsed where key.name == name {
+            for (index, topic) in broker.entry.request.topics.enumerated() {
+                broker.entry.request.topics[index].perm = change(topic.perm)
+            }
+            lapsed[key] = (broker.entry, true)
+        }
     }
 
     private mutating func changePermissions(_ name: String, _ change: (Int32) -> Int32) {
@@ -230,6 +263,9 @@ struct ReferenceModel {
     }
 
     mutating func deleteTopic(_ topic: String, cluster: String?) {
+        for key in lapsed.keys where cluster ?? key.cluster == key.cluster {
+            lapsed[key]?.entry.request.topics.removeAll { $0.topicName == topic }
+        }
         let names = cluster.map { clusters[$0] ?? [] } ?? Set((topics[topic] ?? [:]).keys)
         for name in names { removeQueue(of: name, from: topic) }
     }
@@ -258,9 +294,14 @@ struct ReferenceModel {
         guard let queues = topics[topic], !queues.isEmpty else { return nil }
         // Exclusion never takes a topic's whole route.
         let isLastRoute = queues.keys.allSatisfy { shown($0) == nil }
+        // Nor does it take the last master that producers can send to.
+        let writable = queues.filter { $1.perm & 2 != 0 && $1.writeQueueNums > 0 && groups[$0]?.slots[0] != nil }.keys
+        let restored = writable.allSatisfy { shown($0)?.slots[0] == nil } ? Set(writable) : []
         var route = TopicRouteData()
         for name in queues.keys.sorted() {
-            guard let group = isLastRoute ? groups[name] : shown(name), var queue = queues[name] else { continue }
+            guard let group = isLastRoute || restored.contains(name) ? groups[name] : shown(name),
+                var queue = queues[name]
+            else { continue }
             // As when the master has left.
             if group.actsAsMaster, group.slots[0] == nil, groups[name]!.slots[0] != nil { queue.perm &= ~2 }
             var data = brokerData(name, group)

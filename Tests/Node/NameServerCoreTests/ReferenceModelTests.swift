@@ -62,6 +62,10 @@ private struct RandomRun {
 
     /// Does one thing to both; says what.
     mutating func act() -> String {
+        // Brokers share addresses here, and each answers for itself. Only `putAsideOrBack` excludes one.
+        for token in node.core.firstHandTokens {
+            node.detect(.broker(.firstHand(token), .peer(.sign(node.now + .nanoseconds(10), portAnswer: nil))))
+        }
         pass(.milliseconds(1 + any(120)))
         switch any(100) {
         case 0..<25: return register(fresh())
@@ -129,7 +133,11 @@ private struct RandomRun {
         if chance(30) { pass(.milliseconds(1_000)) }
         _ = node.takeDirectives()
         node.scan()
-        let (closed, expected) = (node.closed, model.scan(now: node.now))
+        let expired = node.directives.compactMap {
+            if case .event(let event) = $0, event.kind == .expired { event.broker } else { nil }
+        }
+        let order = expired.map { ReferenceModel.LiveKey(cluster: $0.cluster, name: $0.name, address: $0.address) }
+        let (closed, expected) = (node.closed, model.scan(now: node.now, order: order))
         if Set(closed) != expected { disagreement += "closes \(closed), expected \(expected)\n" }
         for connection in closed {
             node.close(connection)
@@ -159,7 +167,7 @@ private struct RandomRun {
         node.pass(time)
         for key in model.aside {
             let replica = ReplicaIdentity(cluster: key.cluster, name: key.name, id: 0, address: key.address)
-            if let token = node.core.live(of: replica) { node.exclude(.firstHand(token)) }
+            if let token = node.core.registry.tables.live(of: replica) { node.exclude(.firstHand(token)) }
         }
     }
 
@@ -168,7 +176,7 @@ private struct RandomRun {
         guard let key = keys.randomElement(using: &generator) else { return "nobody to put aside" }
         // The id is nobody's business here: the address finds the entry.
         let replica = ReplicaIdentity(cluster: key.cluster, name: key.name, id: 0, address: key.address)
-        guard let token = node.core.live(of: replica) else {
+        guard let token = node.core.registry.tables.live(of: replica) else {
             disagreement += "\(key) has no live entry\n"
             return "a look for \(key)"
         }

@@ -14,6 +14,9 @@ extension NameServer {
     /// When and how the replica was last heard; nil when it has no first-hand entry.
     public func hearing(of replica: ReplicaToken) -> Hearing? { registry.hearing(of: replica) }
 
+    /// The probe target of a learned replica, and its last answers to this node; nil if it is not learned.
+    public func hearing(ofLearned replica: ReplicaIdentity) -> Hearing? { registry.hearing(ofLearned: replica) }
+
     /// What the replica registered, without its topics; nil when it has no first-hand entry, and without tracking.
     ///
     /// Takes a walk over the topics only if the group was changed by others since the replica registered.
@@ -86,7 +89,8 @@ extension NameServer {
 
     /// Serves replicas that a peer hears and this node does not, each until its evidence runs out (gossip.md 2.8).
     ///
-    /// First-hand always wins, and a learned replica never stands in the place of one. Among learned ones the higher
+    /// A first-hand entry keeps its place, unless the gossip layer has found it outdated.
+    /// Among learned ones the higher
     /// stateVersion wins, then the one that may be served longer, then the one that was there. The same identity again
     /// replaces what was learned of it. `trackFirstHand` must have been called: it gives the key of the images' hashes.
     ///

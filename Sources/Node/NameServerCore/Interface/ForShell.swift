@@ -150,7 +150,7 @@ extension NameServer {
     /// The caller's connection has closed.
     public mutating func callerClosed(_ caller: Caller) { callers.closed(caller.slot) }
 
-    private mutating func sweepCallers(now: Instant) {
+    mutating func sweepCallers(now: Instant) {
         guard callers.isSweepDue(now: now) else { return }
         for id in callers.sweep(now: now) where registry.routedTopic(named: callers.names.bytes(of: id)) == nil {
             callers.forget(id)

@@ -123,7 +123,10 @@ extension BrokerRegistry {
         removeLive(id, arrival, &directives)
         var hadSlot = false
         if tables.exists(entry.group) {
-            hadSlot = leave(entry.group, entry.address, listedIn: entry.cluster, arrival, &directives) {
+            hadSlot = leave(
+                entry.group, entry.address, listedIn: entry.cluster, notifies: removal != .replaced, arrival,
+                &directives
+            ) {
                 $0.address == entry.address && $0.cluster == entry.cluster
             }
         }
@@ -150,7 +153,7 @@ extension BrokerRegistry {
     /// A group that lost its smallest id tells the others, and one that lost its master for an acting one becomes
     /// read-only (2.9, 4.8).
     private mutating func leave(
-        _ group: GroupID, _ address: AddressID, listedIn cluster: ClusterID?, _ arrival: Arrival,
+        _ group: GroupID, _ address: AddressID, listedIn cluster: ClusterID?, notifies: Bool = true, _ arrival: Arrival,
         _ directives: inout [Directive], where isGone: (ReplicaSlot) -> Bool
     ) -> Bool {
         let smallest = tables.groups[group.index].smallestID
@@ -167,7 +170,7 @@ extension BrokerRegistry {
         if tables.groups[group.index].slot(0) == nil {
             tables.changePermissions(of: group, at: tick) { $0 & ~PermissionBits.write }
         }
-        if tables.groups[group.index].smallestID != smallest, properties.notifyMinBrokerIdChanged {
+        if tables.groups[group.index].smallestID != smallest, notifies, properties.notifyMinBrokerIdChanged {
             tables.notifySmallestID(
                 of: group, offline: tables.addressNames.text(of: address), haAddress: nil, &directives)
         }

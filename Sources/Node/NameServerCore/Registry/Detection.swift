@@ -171,4 +171,10 @@ extension BrokerRegistry {
         // Other brokers that registered over the same connection and are not silent would be in doubt if it closed.
         if connection != 0, tables.live(on: connection).isEmpty { directives.append(.close(connection)) }
     }
+
+    /// A replica is no longer a learned one.
+    mutating func unwatch(_ id: LearnedID, _ arrival: Arrival, _ directives: inout [Directive]) {
+        detect(.removed(.learned(id)), arrival, &directives)
+        directives.append(.learnedForgotten(.learned(id)))
+    }
 }

@@ -23,8 +23,18 @@ extension BrokerRegistry {
             lastHeard: entry.lastHeard, registeredAt: entry.registeredAt, isConnected: entry.connection != 0,
             interval: Duration(wholeNanoseconds: entry.interval), timeout: Duration(wholeNanoseconds: entry.timeout),
             aside: report.excludedAt == nil ? nil : report.silence, heldUntil: report.keptUntil)
-        (hearing.lastSign, hearing.portAnswer) = (report.ownSign, report.portAnswer)
-        hearing.isUnreachable = report.state == .unreachable
+        hearing.add(report)
+        return hearing
+    }
+
+    /// What this node has itself received from a learned replica.
+    func hearing(ofLearned replica: ReplicaIdentity) -> Hearing? {
+        guard let id = learnedTable.entry(of: replica), let report = detector.report(.learned(id)) else { return nil }
+        var hearing = Hearing(
+            lastHeard: .never, registeredAt: .never, isConnected: false, interval: .zero, timeout: .zero)
+        hearing.add(report)
+        // A node that does not probe still hands the target on.
+        if hearing.probeTarget == nil { hearing.probeTarget = learnedTable[id].replica.probeTarget }
         return hearing
     }
 
@@ -112,5 +122,12 @@ extension BrokerRegistry {
 
     func administrationDigest(hash: KeyedHash) -> UInt64 {
         firstHand?.administrationDigest(hash: hash, tables) ?? 0
+    }
+}
+
+extension Hearing {
+    fileprivate mutating func add(_ report: BrokerReport) {
+        (lastSign, portAnswer, isUnreachable) = (report.ownSign, report.portAnswer, report.state == .unreachable)
+        probeTarget = report.target.map { ProbeEndpoint($0.address, isSecure: $0.isSecure) }
     }
 }

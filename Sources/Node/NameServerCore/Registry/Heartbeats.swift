@@ -65,6 +65,7 @@ extension BrokerRegistry {
     {
         counters.lightHeartbeats += 1
         guard let id = tables.live(clusterName: beat.cluster, addressText: beat.address, groupName: beat.name) else {
+            if let id = learnedSender(of: beat) { learnedHeartbeat(id, arrival, &directives) }
             return nil
         }
         if tables.live[id.index].connection == 0, arrival.connection != 0 { moved(id, arrival, &directives) }
@@ -72,12 +73,27 @@ extension BrokerRegistry {
         return id
     }
 
+    private func learnedSender(of beat: LightHeartbeat) -> LearnedID? {
+        if learnedTable.isEmpty { return nil }
+        return learnedTable.entries(at: String(decoding: beat.address, as: UTF8.self)).first {
+            beat.isFrom(learnedTable[$0].identity)
+        }
+    }
+
+    private mutating func learnedHeartbeat(_ id: LearnedID, _ arrival: Arrival, _ directives: inout [Directive]) {
+        directives.append(.learnedHeartbeat(learnedTable[id].identity))
+        detect(
+            .heartbeat(.learned(id), overdueAfter: detector.timeouts.unreachable.wholeNanoseconds), arrival, &directives
+        )
+    }
+
     /// Takes 322, and returns the registered DataVersion. Nil makes the broker register.
     mutating func queryDataVersion(
         _ version: DataVersion?, _ beat: LightHeartbeat, _ arrival: Arrival, _ directives: inout [Directive]
     ) -> DataVersion? {
         guard let id = lightHeartbeat(beat, arrival, &directives) else {
-            return planted(.learnedAnswersQuery) && learnedTable.names(address: beat.address, of: beat.cluster)
+            return planted(.learnedAnswersQuery)
+                && !learnedTable.entries(at: String(decoding: beat.address, as: UTF8.self)).isEmpty
                 ? version : nil
         }
         let known = tables.live[id.index].dataVersion

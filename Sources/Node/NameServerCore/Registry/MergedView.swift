@@ -113,11 +113,10 @@ extension BrokerRegistry {
         return slot.replica
     }
 
-    /// Whether the group's queues are those that an acting slave registered here and its master is learned.
-    private func isMasterLearned(_ group: ShownGroup) -> Bool {
+    /// Whether the group's master is learned and a slave is first-hand. The master's queues then outrank the first-hand ones.
+    func isMasterLearned(_ group: ShownGroup) -> Bool {
         guard let firstHand = group.firstHand, let learned = group.learned else { return false }
-        return tables.groups[firstHand.index].actsAsMaster && tables.groups[firstHand.index].slot(0) == nil
-            && learnedTable.groups[learned.index].slot(0) != nil
+        return tables.groups[firstHand.index].slot(0) == nil && learnedTable.groups[learned.index].slot(0) != nil
     }
 
     private func firstHandEntry(of group: ShownGroup, in topic: ShownTopic) -> QueueEntry? {

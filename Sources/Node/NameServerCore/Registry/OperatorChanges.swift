@@ -46,7 +46,7 @@ extension BrokerRegistry {
             throw RequestError("the limit of \(limits.topics) topics is reached")
         }
         let entries = knownEntries(of: queues)
-        for queue in queues.dropFirst(entries.count) { putLearnedTopic(name, queue) }
+        for queue in queues { putLearnedTopic(name, queue) }
         // An unknown broker ends the list; a new topic is then not made at all.
         if !isNew || entries.count == queues.count { putTopic(name, entries, arrival, &directives) }
     }
@@ -118,7 +118,7 @@ extension BrokerRegistry {
         let group = name.withBytes {
             ShownGroup(firstHand: tables.group(named: $0), learned: learnedTable.group(named: $0))
         }
-        if let live = group.firstHand.flatMap({ firstHand.topicSource(of: $0, tables) }) {
+        if !isMasterLearned(group), let live = group.firstHand.flatMap({ firstHand.topicSource(of: $0, tables) }) {
             let version = tables.live[live.index].dataVersion
             registration = (
                 firstHand.images[live.index].registrationHash,

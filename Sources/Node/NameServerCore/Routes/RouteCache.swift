@@ -65,7 +65,11 @@ struct RouteCache: ~Copyable {
         _ body: UnsafeRawBufferPointer, topic: ShownTopic, dialect: JSONDialect, view: ViewIndex = .mainPort,
         asked: AskedID, replacing old: Int32, goodAt tick: UInt64
     ) -> Int32? {
-        if self.body(at: old, topic: topic, dialect: dialect, view: view) != nil { drop(Int(old)) }
+        if old >= 0, let slot = slots[Int(old)], slot.topic.index == topic.index, slot.dialect == dialect,
+            slot.view == view
+        {
+            drop(Int(old))
+        }
         let cost = body.count + Self.overhead
         guard cost <= limit / 4 else { return nil }
         while byteCount + cost > limit { advance() }

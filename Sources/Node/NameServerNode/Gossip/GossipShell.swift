@@ -184,12 +184,16 @@ final class GossipShell {
     /// The tables dropped something learned, though gossip did not ask for it.
     func learnedDropped(_ replica: ReplicaIdentity, _ drop: LearnedDrop) {
         hand { core, _, now in
-            if drop == .unregistered {
-                core.saidGoodbye(replica, now: now)
-            } else {
-                core.refusedToLearn(replica, now: now)
+            switch drop {
+            case .unregistered: core.saidGoodbye(replica, now: now)
+            case .dead: core.learnedDied(replica, now: now)
+            default: core.refusedToLearn(replica, now: now)
             }
         }
+    }
+
+    func heartbeatReceived(fromLearned replica: ReplicaIdentity) {
+        hand { core, _, now in core.heartbeatReceived(fromLearned: replica, now: now) }
     }
 
     func opened(_ connection: GossipConnection, _ link: LinkID) {
@@ -291,6 +295,13 @@ final class GossipShell {
     /// Whom the tables would not take is not told of again at once; those whose time is over are nobody's loss.
     private func learn(_ replicas: [LearnedReplica], images: [UInt8], _ now: Instant, _ wallTime: WallTime) {
         let hot = node.hot
+        var replicas = replicas
+        // A peer's loopback address leads to another host here, unless the whole cluster runs on one.
+        for index in replicas.indices where replicas[index].probeTarget?.address.isLoopback == true {
+            let isLocal =
+                options.listen.isLoopback || Address(replicas[index].summary.identity.address)?.isLoopback == true
+            if !isLocal { replicas[index].probeTarget = nil }
+        }
         let outcomes = hot.pointee.core.learn(
             replicas, images: images, now: now, wallTime: wallTime, directives: &hot.pointee.directives)
         for (replica, outcome) in zip(replicas, outcomes) where outcome != .learned && outcome != .outdated {

@@ -17,16 +17,25 @@ public struct ProbeOptions: Hashable, Sendable {
     /// The defaults above.
     public init() {}
 
-    /// Where a broker is probed; nil for nowhere.
+    /// Where a broker is probed; nil for nowhere. The port is always the advertised one.
     ///
     /// - Parameters:
     ///   - advertised: its `brokerAddr`.
-    ///   - source: the other end of its registration connection. Never an address from a PROXY header, which anybody can write.
-    ///   - isSecure: whether it registered over TLS.
-    func target(advertised: String, source: Address, isSecure: Bool) -> ProbeTarget? {
-        guard isEnabled, var address = Address(advertised), address.port != 0 else { return nil }
-        if !advertisedNetworks.contains(where: { $0.contains(address.host) }) { address.host = source.host }
-        return ProbeTarget(address, isSecure: isSecure)
+    ///   - source: where its registration came from, and whether over TLS; nil if that is not known.
+    func target(advertised: String, source: ProbeTarget?) -> ProbeTarget? {
+        guard isEnabled, let address = Address(advertised), address.port != 0 else { return nil }
+        if isInAdvertisedNetworks(address) { return ProbeTarget(address, isSecure: source?.isSecure ?? false) }
+        return source.map { ProbeTarget(Address(host: $0.address.host, port: address.port), isSecure: $0.isSecure) }
+    }
+
+    /// The advertised address, if it is a DNS name that may lead into `advertisedNetworks`.
+    func nameToResolve(advertised: String) -> Address? {
+        guard isEnabled, !advertisedNetworks.isEmpty, let address = Address(advertised) else { return nil }
+        return address.isNumeric || address.port == 0 ? nil : address
+    }
+
+    func isInAdvertisedNetworks(_ address: Address) -> Bool {
+        advertisedNetworks.contains { $0.contains(address.host) }
     }
 }
 

@@ -17,8 +17,6 @@ final class Prober {
     /// Outlives it.
     private unowned let node: NameServerNode
     private var connections: [ProbeID: ProbeConnection] = [:]
-    private var addresses: [ReplicaToken: Address] = [:]
-    private var brokers: [Address: Set<ReplicaToken>] = [:]
     private var isStopped = false
     /// Reused for every response, so that reading one allocates nothing.
     fileprivate var header = CommandHeader()
@@ -31,38 +29,6 @@ final class Prober {
             carryOut(.close(id))
         }
     }
-
-    // MARK: Targets
-
-    /// A broker registers over a new connection.
-    func connected(_ broker: ReplicaToken, advertised: String, over connection: ClientConnection) {
-        let target = node.options.probes.target(
-            advertised: advertised, source: connection.remoteAddress, isSecure: connection.isSecure)
-        setAddress(target?.address, of: broker)
-        node.detect(.broker(.firstHand(broker), .connected(target)))
-    }
-
-    /// Notes where a broker is probed, and reports who shares an address.
-    func setAddress(_ address: Address?, of broker: ReplicaToken) {
-        let old = addresses[broker]
-        guard address != old else { return }
-        addresses[broker] = address
-        if let old {
-            brokers[old]?.remove(broker)
-            if brokers[old]?.count == 1, let last = brokers[old]?.first { report(last, isShared: false) }
-            if brokers[old]?.isEmpty == true { brokers[old] = nil }
-        }
-        guard let address else { return }
-        if brokers[address]?.count == 1, let other = brokers[address]?.first { report(other, isShared: true) }
-        report(broker, isShared: brokers[address] != nil)
-        brokers[address, default: []].insert(broker)
-    }
-
-    private func report(_ broker: ReplicaToken, isShared: Bool) {
-        node.detect(.broker(.firstHand(broker), .targetShared(isShared)))
-    }
-
-    // MARK: Connections
 
     func carryOut(_ command: ProbeCommand) {
         switch command {

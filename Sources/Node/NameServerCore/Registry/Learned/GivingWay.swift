@@ -23,7 +23,7 @@ extension BrokerRegistry {
                 continue
             }
             if learned.isGivingWay { continue }
-            detect(.removed(.learned(id)), arrival, &directives)
+            unwatch(id, arrival, &directives)
             learnedTable.beginGivingWay(id, end: arrival.now.advanced(byNanoseconds: window))
             stamp(group: replica.name)
             noteDrop(of: learned.replica, LearnedDrop.heardFirstHand.rawValue, arrival, &directives)
@@ -51,7 +51,9 @@ extension BrokerRegistry {
         let (group, version) = (step.registration.names.group, step.body.dataVersion)
         let registered = RegistrationVersion(
             stateVersion: version.stateVersion, timestamp: version.timestamp, counter: version.counter)
-        guard learnedTable[id].replica.summary.version == registered else { return }
+        // A DataVersion can go back when a broker restarts, so an equal one alone does not show that an operator was at work.
+        let isEdited = !learnedTable[id].replica.isAsRegistered || learnedTable[id].edits.permission != nil
+        guard isEdited, learnedTable[id].replica.summary.version == registered else { return }
         var tick: UInt64?
         for place in learnedTable[id].places {
             let queue = learnedTable.topics[place.topic.index][Int(place.position)]

@@ -360,13 +360,4 @@ struct LearnedTable: ~Copyable {
             directory.removed()
         }
     }
-
-    /// For `PlantedBug.learnedAnswersQuery`: whether a replica at this address of the cluster is learned.
-    func names(address: UnsafeRawBufferPointer, of cluster: UnsafeRawBufferPointer) -> Bool {
-        entries.contains { entry in
-            guard let identity = entry?.identity else { return false }
-            return identity.cluster.withBytes { $0.isSame(as: cluster) }
-                && identity.address.withBytes { $0.isSame(as: address) }
-        }
-    }
 }

@@ -37,11 +37,13 @@ extension BrokerRegistry {
         if !isImage(image, of: summary) { return .imageMismatch }
         if exceedsTopicLimits(image) { return .limit }
         willTakePlace(identity, learnedHash: summary.registrationHash)
-        let known = removeRivals(of: identity, arrival, &directives)
+        let target = probeTarget(of: replica)
+        let known = removeRivals(of: replica, arrival, &directives)
         let id = learnedTable.add(replica, image)
         stamp(group: identity.name)
-        if let known { keep(known.edits, on: id) }
-        watch(.learned(id), as: identity, arrival, &directives)
+        // An entry that is refreshed gets its number back, so the detector keeps its evidence and its probe connection.
+        if let known { keep(known.edits, on: id) } else { watch(.learned(id), as: identity, arrival, &directives) }
+        directives.append(.learned(.learned(id), address: identity.address, witnessed: target))
         if known?.learnedHash != summary.registrationHash {
             events.note(
                 .learned, identity,
@@ -70,8 +72,7 @@ extension BrokerRegistry {
         guard !learnedTable.isEmpty else { return }
         let count = learnedTable.count
         for number in learnedTable.entries.indices {
-            let id = BrokerID.learned(LearnedID(number: UInt32(number)))
-            detect(.removed(id), now: now, wallTime: wallTime, directives: &directives)
+            unwatch(LearnedID(number: UInt32(number)), Arrival(now: now, wallTime: wallTime), &directives)
         }
         for case let entry? in learnedTable.entries { stamp(group: entry.identity.name) }
         learnedTable = LearnedTable()
@@ -98,7 +99,8 @@ extension BrokerRegistry {
     mutating func putLearnedTopic(_ name: UnsafeRawBufferPointer, _ queue: QueueData) {
         guard !learnedTable.isEmpty, let hash = imageHash, ImageLimits.nameBytes.contains(name.count),
             tables.topicNames.count + learnedTable.topicNames.count < limits.topics,
-            let group = queue.brokerName.withBytes({ shownGroup(named: $0) }), group.firstHand == nil,
+            let group = queue.brokerName.withBytes({ shownGroup(named: $0) }),
+            group.firstHand == nil || isMasterLearned(group),
             let replica = contributor(to: group)
         else { return }
         let topic = ImageTopic(
@@ -114,22 +116,47 @@ extension BrokerRegistry {
     private func obstacle(to replica: LearnedReplica, now: Instant) -> LearnOutcome? {
         let identity = replica.summary.identity
         if replica.usableUntil < now { return .outdated }
-        if let claim = firstHandClaim(on: identity), !planted(.learnedBesideFirstHand) { return claim }
+        let holders = firstHandRivals(of: identity)
+        if !holders.allSatisfy({ replica.replaces.contains(tables.identity(of: $0)) }),
+            !planted(.learnedBesideFirstHand)
+        {
+            return tables.live(of: identity) == nil ? .slotTaken : .isFirstHand
+        }
         let rivals = learnedTable.entries(excludedBy: identity)
         for rival in rivals where !outranks(replica, learnedTable[rival].replica) { return .slotTaken }
-        return exceedsNameLimits(replica.summary, replacing: rivals.count) ? .limit : nil
+        return exceedsNameLimits(replica.summary, replacing: rivals.count + holders.count) ? .limit : nil
     }
 
-    private func firstHandClaim(on identity: ReplicaIdentity) -> LearnOutcome? {
-        if tables.live(of: identity) != nil { return .isFirstHand }
-        guard let group = identity.name.withBytes({ tables.group(named: $0) }) else { return nil }
+    /// The first-hand entries that cannot stand beside the replica: its own, and those with its id or its address in the group.
+    private func firstHandRivals(of identity: ReplicaIdentity) -> [LiveID] {
+        var rivals = tables.live(of: identity).map { [$0] } ?? []
+        guard let group = identity.name.withBytes({ tables.group(named: $0) }) else { return rivals }
         let address = identity.address.withBytes { tables.addressNames.lookup($0) }
-        let isTaken = tables.groups[group.index].slots.contains { $0.brokerID == identity.id || $0.address == address }
-        return isTaken ? .slotTaken : nil
+        for slot in tables.groups[group.index].slots where slot.brokerID == identity.id || slot.address == address {
+            if let live = tables.live(cluster: slot.cluster, address: slot.address, group: group),
+                !rivals.contains(live)
+            {
+                rivals.append(live)
+            }
+        }
+        return rivals
+    }
+
+    /// Where the replica is to be probed: where it has answered this node before, or else where the witness probes it.
+    private func probeTarget(of replica: LearnedReplica) -> ProbeTarget? {
+        let identity = replica.summary.identity
+        let former =
+            tables.live(of: identity).map(BrokerID.firstHand)
+            ?? learnedTable.entry(name: identity.name, address: identity.address).map(BrokerID.learned)
+        let report = former.flatMap { detector.report($0) }
+        guard let witnessed = replica.probeTarget, report?.probe != .probed else { return report?.target }
+        return ProbeTarget(witnessed.address, isSecure: witnessed.isSecure)
     }
 
     private func outranks(_ newcomer: LearnedReplica, _ holder: LearnedReplica) -> Bool {
-        if newcomer.summary.identity == holder.summary.identity { return true }
+        if newcomer.summary.identity == holder.summary.identity || newcomer.replaces.contains(holder.summary.identity) {
+            return true
+        }
         let (new, old) = (newcomer.summary.version.stateVersion, holder.summary.version.stateVersion)
         return new == old ? newcomer.usableUntil > holder.usableUntil : new > old
     }
@@ -166,21 +193,22 @@ extension BrokerRegistry {
         return unknown > 0 && held + unknown > limits.topics
     }
 
-    /// Removes those who are in the newcomer's place; returns what was learned of the newcomer itself before.
-    private mutating func removeRivals(
-        of newcomer: ReplicaIdentity, _ arrival: Arrival, _ directives: inout [Directive]
-    ) -> LearnedEntry? {
-        var known: LearnedEntry?
-        for rival in learnedTable.entries(excludedBy: newcomer) {
-            if learnedTable[rival].identity == newcomer {
-                detect(.removed(.learned(rival)), arrival, &directives)
-                known = learnedTable[rival]
-                learnedTable.remove(rival)
-            } else {
-                dropLearned(rival, .outranked, arrival, &directives)
-            }
+    /// Removes the entries in the newcomer's place. Returns its own earlier learned entry, which is removed last.
+    private mutating func removeRivals(of newcomer: LearnedReplica, _ arrival: Arrival, _ directives: inout [Directive])
+        -> LearnedEntry?
+    {
+        let identity = newcomer.summary.identity
+        for live in newcomer.replaces.compactMap({ token(of: $0) }) {
+            let cause = "its heartbeats do not reach this node, and \(newcomer.origin) has a later registration"
+            remove(live, .conflict, cause, as: .replaced, arrival, &directives)
         }
-        return known
+        let own = learnedTable.entry(of: identity)
+        for rival in learnedTable.entries(excludedBy: identity) where rival != own {
+            dropLearned(rival, .outranked, arrival, &directives)
+        }
+        guard let own else { return nil }
+        defer { learnedTable.remove(own) }
+        return learnedTable[own]
     }
 
     // MARK: Giving way
@@ -215,7 +243,7 @@ extension BrokerRegistry {
     private mutating func dropLearned(
         _ id: LearnedID, _ cause: String, _ arrival: Arrival, _ directives: inout [Directive]
     ) {
-        detect(.removed(.learned(id)), arrival, &directives)
+        unwatch(id, arrival, &directives)
         recordRemovals(ofLearned: id, at: arrival.wallTime)
         stamp(group: learnedTable[id].identity.name)
         noteDrop(of: learnedTable.remove(id), cause, arrival, &directives)
