@@ -18,7 +18,7 @@ let wantedTests = Context.environment["HEARSAY_TESTS"]
 /// The modules in which the tests spend most of their time. For the others, optimising takes longer than it saves.
 let busyInTests = [
     "Basics", "Remoting", "Platform", "RemotingTransport", "NameServerCore", "GossipCore", "NameServerNode",
-    "FailureDetector", "BrokerAgent", "Simulator", "TestSupport",
+    "FailureDetector", "BrokerAgent", "Simulator", "Oracle", "TestSupport",
 ]
 
 /// How a module is optimised, by its place below Sources. See docs/building.md.
