@@ -1,5 +1,6 @@
 import Basics
 import FailureDetector
+import Foundation
 import Remoting
 import Testing
 
@@ -51,6 +52,23 @@ import Testing
         #expect(permission() == 4)
         node.register(Registration.slave(), from: 2)
         #expect(node.routeData("A")?.brokerDatas.first?.brokerAddrs.count == 2)
+    }
+
+    @Test func onlyTheRegistryNamesTheLearnedTable() throws {
+        let root = URL(filePath: #filePath).appending(path: "../../../../Sources/Node/NameServerCore").standardized
+        let users = try FileManager.default.subpathsOfDirectory(atPath: root.path).filter { path in
+            try path.hasSuffix(".swift")
+                && String(contentsOf: root.appending(path: path), encoding: .utf8).contains("learnedTable")
+        }
+        #expect(Set(users.map { $0.prefix { $0 != "/" } }) == ["Registry"], "\(users)")
+    }
+
+    @Test(arguments: [false, true]) func aLearnedBrokerThatDisappearsIsLost(unregisters: Bool) {
+        node.learn()
+        if unregisters { node.unregister() }
+        node.pass(.seconds(61))
+        node.scan()
+        #expect(node.core.lostBrokers(at: node.wallTime) == (unregisters ? [] : [Hearsay().identity]))
     }
 
     @Test func aLearnedGroupWithoutAMasterIsAProblem() {

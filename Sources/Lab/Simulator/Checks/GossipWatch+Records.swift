@@ -65,8 +65,6 @@ extension GossipWatch {
         let root: SketchSymbol
         let stall: Duration
 
-        var hasAside: Bool { hearings.contains { $0?.aside != nil } }
-
         init(
             life: Int, state: TableState, streams: Int, hearings: [Hearing?], hearingsRead: Int, hearingsReadAt: Int64,
             gossip: borrowing Gossip, evidence: [[InspectedEvidence]]

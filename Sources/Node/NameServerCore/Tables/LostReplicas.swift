@@ -14,13 +14,16 @@ struct LostReplicas {
 
     private var entries: [Entry] = []
 
+    mutating func add(_ replica: ReplicaIdentity, at wallTime: WallTime) {
+        forget(replica)
+        if entries.count == Self.limit { entries.removeFirst() }
+        entries.append(Entry(replica: replica, at: wallTime))
+    }
+
     mutating func take(_ event: TableEvent) {
         guard let replica = event.broker else { return }
         switch event.kind {
-        case .expired, .connectionClosed:
-            forget(replica)
-            if entries.count == Self.limit { entries.removeFirst() }
-            entries.append(Entry(replica: replica, at: event.wallTime))
+        case .expired, .connectionClosed: add(replica, at: event.wallTime)
         case .registered, .unregistered, .learned: forget(replica)
         default: break
         }

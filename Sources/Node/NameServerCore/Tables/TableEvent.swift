@@ -82,7 +82,7 @@ struct EventLog {
     /// How often each kind was recorded.
     private(set) var counts: [TableEvent.Kind: Int] = [:]
     /// Who left without a goodbye.
-    private(set) var lost = LostReplicas()
+    var lost = LostReplicas()
 
     /// Numbers the event and keeps it.
     mutating func record(

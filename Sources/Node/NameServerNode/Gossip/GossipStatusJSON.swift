@@ -129,7 +129,7 @@ extension GossipShell {
             let report = hot.pointee.core.detector.report(id),
             report.state == .suspect || report.state == .unreachable
         else { return }
-        let own = id.isLearned ? [] : [(options.settings.node, now - report.ownSign)]
+        let own = report.ownSign == .never ? [] : [(options.settings.node, now - report.ownSign)]
         json.member("absence") { json in
             json.member("account", hot.pointee.core.silence(of: id, now))
             json.member("reason", report.silence.map { "\($0)" })

@@ -237,6 +237,7 @@ extension BrokerRegistry {
         if learnedTable[id].isGivingWay { return endGivingWay(id) }
         let identity = learnedTable[id].identity
         dropLearned(id, drop.rawValue, arrival, &directives)
+        if drop == .dead || drop == .evidenceRanOut { events.lost.add(identity, at: arrival.wallTime) }
         directives.append(.learnedDropped(identity, drop))
     }
 
