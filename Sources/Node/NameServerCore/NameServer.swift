@@ -20,7 +20,7 @@ public struct NameServer: ~Copyable {
     public internal(set) var properties: NamesrvProperties { didSet { registry.properties = properties } }
     /// The bounds in force.
     public internal(set) var limits: NameServerLimits { didSet { registry.limits = limits } }
-    /// What was served.
+    /// The counts of requests and of their outcomes.
     public var counters: Counters { registry.counters.adding(requestCounters) }
     /// What `registry` does not count.
     var requestCounters = Counters()
@@ -47,7 +47,7 @@ public struct NameServer: ~Copyable {
     /// Decides which brokers are in the routes, and when they leave the tables.
     public var detector: FailureDetector { _read { yield registry.detector } }
 
-    /// What the shell has to say in the node's status.
+    /// The shell's warnings, for the node's status.
     public var warnings: [NodeWarning] = []
 
     /// Grows with every change of what is served, and with every event.
@@ -107,7 +107,7 @@ public struct NameServer: ~Copyable {
         return handled
     }
 
-    /// A oneway request is processed like any other and its answer cut off; so is an answer that no peer could read.
+    /// Discards the answer to a oneway request, and replaces an answer that is too long for a frame by an error.
     mutating func checkAnswer(from start: Int, _ arrival: Arrival, _ output: inout ByteWriter) {
         let length = output.count - start
         if arrival.isOneway {
@@ -196,7 +196,7 @@ public struct NameServer: ~Copyable {
     private mutating func missingRoute(
         _ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter
     ) {
-        // A node that is still warming up cannot tell an unknown topic from one it has not heard of yet.
+        // While the node warms up, a missing topic may belong to a broker that has not registered yet.
         if refusesUnknownTopics, !planted(.gateStaysOpen) { return refuseLookup(arrival, &output) }
         requestCounters.lookupMisses += 1
         if let name = header.field("topic") { callers.missed(name, by: arrival.caller.slot, now: arrival.now) }

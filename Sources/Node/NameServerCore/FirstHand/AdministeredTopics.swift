@@ -1,10 +1,10 @@
 import Basics
 import Remoting
 
-// What administrators changed at this node alone: topics that differ from what their broker registered (205, 216, 217,
-// 327), and key-values. Nodes compare one digest of each.
+// Tracks the topics that differ from their broker's registration because an operator changed them at this node (205, 216, 217,
+// 327). Nodes compare a digest of these differences.
 
-/// What 217 put on a group. The numbers hold references to their names.
+/// The topics that 217 has added to a group. Each holds a reference to its name.
 struct AdministeredTopics {
     var added: Set<TopicID> = []
 }
@@ -15,7 +15,7 @@ private enum AdministeredKind: UInt8 {
 }
 
 extension ByteWriter {
-    /// Appends the bytes behind their number in four.
+    /// Appends the length in four bytes, and then the bytes.
     mutating func append(counted bytes: UnsafeRawBufferPointer) {
         append(bigEndian: UInt32(bytes.count))
         append(bytes)
@@ -74,7 +74,7 @@ extension FirstHandTracking {
         }
     }
 
-    /// Whose registrations the group's topics come from: the replica with the smallest id that contributes any.
+    /// The replica that supplies the group's topics: the one with the smallest id that contributes any.
     func topicSource(of group: GroupID, _ tables: borrowing RouteTables) -> LiveID? {
         for slot in tables.groups[group.index].slots {
             guard let live = tables.live(cluster: slot.cluster, address: slot.address, group: group) else { continue }
@@ -105,7 +105,7 @@ extension FirstHandTracking {
         if administered[group]?.added.insert(topic).inserted == true { tables.topicNames.retain(topic) }
     }
 
-    /// A registration may have undone what was administered, and a departure ends it.
+    /// Forgets the changes of operators that a registration or the removal of a replica has undone.
     mutating func settleAdministration(of group: GroupID, _ tables: inout RouteTables, _ directives: inout [Directive])
     {
         guard let added = administered[group]?.added else { return }
@@ -116,14 +116,14 @@ extension FirstHandTracking {
             administered[group]?.added.remove(topic)
             tables.topicNames.release(topic)
         }
-        // Permissions that were set may show again: in topics that have left the image for a while, and not the tables.
+        // A changed permission may differ again later, when a topic that stayed in the tables returns to the image.
         var isClean = !tables.exists(group) || !tables.groups[group.index].hasSetPermissions
         forEachAdministered(of: group, tables) { _, _, _ in isClean = false }
         if isClean { administered[group] = nil }
         directives.append(.firstHand(.administered))
     }
 
-    /// Calls back with each topic that is served otherwise than the replica registered it: added, changed or deleted by a request.
+    /// Calls `body` with each topic that an operator has added, changed or deleted since the replica registered it.
     func forEachChangedTopic(
         of live: LiveID, _ tables: borrowing RouteTables,
         _ body: (TopicID, _ registered: ImageTopic?, _ served: ImageTopic?) -> Void

@@ -1,19 +1,19 @@
 import Basics
 import Remoting
 
-// Keeps each live entry's registration image and tells the gossip layer of every change. Without gossip `firstHand` is
-// nil, and none of this costs anything.
+// Keeps each live entry's registration image, and reports every change to the gossip layer. Without gossip
+// `BrokerRegistry.firstHand` is nil, and none of this costs anything.
 
 /// What is kept of first-hand registrations beyond what the tables need.
 struct FirstHandTracking {
     private(set) var hash: KeyedHash
-    /// Nanoseconds for which a topic stays in an image that later registrations do not name; see `confirmationWindow`.
+    /// Nanoseconds for which a topic stays in an image unconfirmed; see `BrokerRegistry.confirmationSlack`.
     let window: Int64
     /// By live entry.
     private(set) var images: ContiguousArray<RegistrationImage> = []
-    /// When the next topic of an image is due.
+    /// When the next unconfirmed topic of each image expires.
     private var unconfirmed = ExpiryQueue()
-    /// The groups in which 205, 216, 217 or 327 left something that no registration says.
+    /// The groups whose topics differ from their registration because of 205, 216, 217 or 327.
     var administered: [GroupID: AdministeredTopics] = [:]
     private let inPlace = InPlace()
 
@@ -21,7 +21,7 @@ struct FirstHandTracking {
 
     // MARK: Registrations
 
-    /// The entry as the gossip layer knows it; nil without tracking, or for a new one.
+    /// The entry as the gossip layer knows it; nil for a new one.
     func firstHandMark(of live: LiveID?, _ tables: borrowing RouteTables) -> FirstHandMark? {
         guard let live else { return nil }
         let entry = tables.live[live.index]
@@ -39,7 +39,7 @@ struct FirstHandTracking {
         directives.append(.firstHand(.registered(live)))
     }
 
-    /// Whether the replica's image has the topics that a difference leaves out; old slaves have none.
+    /// Whether the replica's image has the topics that a difference omits. True for a 4.x slave, whose image needs none.
     func hasImage(of live: LiveID, _ difference: RegistrationBody, _ tables: borrowing RouteTables) -> Bool {
         tables.live[live.index].brokerID != 0 && tables.live[live.index].actingMaster == nil
             || keptVersion(of: live, difference.kept, in: tables.live[live.index].topics) != nil
@@ -50,7 +50,7 @@ struct FirstHandTracking {
         kept.first.flatMap { images[live.index].version(ofAllWith: topics.table.ids[$0.first]) }
     }
 
-    /// Brings the image up to an accepted registration, after the tables.
+    /// Updates the image after a registration has been applied to the tables.
     mutating func followFirstHand(
         _ step: RegistrationUnderWay, removesUnnamed: Bool, _ limits: NameServerLimits, _ tables: inout RouteTables,
         _ directives: inout [Directive]
@@ -65,9 +65,8 @@ struct FirstHandTracking {
         }
     }
 
-    /// Tells of a replica, or of another place of it, whose topics enter the tables in several steps: until the last one it
-    /// counts as one that registers none, as with the first piece of a split registration. So whatever becomes of it
-    /// meanwhile is told of something that is known.
+    /// Reports a new replica, or its new id, when its topics are applied in several steps. Its image is empty until the last
+    /// step. The gossip layer thus already knows the replica if it changes or is removed meanwhile.
     mutating func introduce(
         _ step: inout RegistrationUnderWay, _ tables: inout RouteTables, _ directives: inout [Directive]
     ) {
@@ -121,8 +120,8 @@ struct FirstHandTracking {
             in: tables, group: registration.names.group, where: isWhole ? .all : isSameVersion ? .none : .current)
     }
 
-    /// The numbers of topics that do not enter the tables, each with a reference to be given back; nil for a new name above
-    /// the limit of topics.
+    /// Retains the names of topics that do not enter the tables, and returns their numbers. The caller must release them. A
+    /// number is nil if the name would exceed a limit.
     private mutating func borrowNumbers(
         of body: RegistrationBody, _ limits: NameServerLimits, _ tables: inout RouteTables
     ) -> ContiguousArray<TopicID?> {
@@ -168,7 +167,7 @@ struct FirstHandTracking {
     }
 
     /// A topic that was deleted here and that the broker no longer names leaves the image at once. Otherwise peers would learn
-    /// it from this node. Says whether there was one.
+    /// it from this node. Returns whether there was one.
     private mutating func dropDeletedTopics(of live: LiveID, _ tables: inout RouteTables) -> Bool {
         let group = tables.live[live.index].group
         var deleted: Set<TopicID> = []
@@ -183,11 +182,11 @@ struct FirstHandTracking {
         return true
     }
 
-    /// QUERY_DATA_VERSION with the registered version: the broker has all that it registered.
+    /// Confirms all topics of the image, after a QUERY_DATA_VERSION with the registered version.
     mutating func confirmImage(
         of live: LiveID, _ arrival: Arrival, _ tables: inout RouteTables, _ directives: inout [Directive]
     ) {
-        // What is overdue does not come back by it, whether or not a scan has been here yet.
+        // Overdue topics are dropped first, so that the result does not depend on when the timer runs.
         if let due = unconfirmed.due(of: live), due < arrival.now {
             expireImageTopics(of: live, arrival.now, &tables, &directives)
         }
@@ -218,7 +217,7 @@ struct FirstHandTracking {
         }
     }
 
-    /// The live entry has been removed.
+    /// Drops the image of a removed live entry.
     mutating func remove(_ live: LiveID, _ tables: inout RouteTables) {
         unconfirmed.remove(live)
         images[live.index].removeAll(&tables.topicNames)
@@ -228,7 +227,7 @@ struct FirstHandTracking {
     /// After this instant `expireImageTopics` has work; nil for never.
     var nextDeadline: Instant? { unconfirmed.first?.due }
 
-    /// Drops what is overdue of one image; says whether there was anything.
+    /// Drops the overdue topics of one image. Returns whether there were any.
     private mutating func expireTopics(
         of live: LiveID, now: Instant, _ names: inout NameTable<TopicKind>
     ) -> Bool {

@@ -5,7 +5,7 @@ import Remoting
 ///
 /// A broker may send its topics in pieces (split registration) or send only what changed, so an image is put together
 /// from several registrations. The topics of those under the last DataVersion stay as long as the live entry. One that only an
-/// earlier one named goes when nothing has confirmed it for `confirmationWindow`; QUERY_DATA_VERSION with the registered version
+/// earlier one named goes when nothing has confirmed it within `window`; QUERY_DATA_VERSION with the registered version
 /// confirms all. What the tables still hold beyond the image is residue.
 ///
 /// Topics do not know when they were confirmed, but under which DataVersion they were last named; what happens to most of them

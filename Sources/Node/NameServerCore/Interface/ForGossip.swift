@@ -11,7 +11,7 @@ extension NameServer {
     /// The first-hand entry of a replica, whether or not another has taken its place in the group; nil for none.
     public func token(of replica: ReplicaIdentity) -> ReplicaToken? { registry.token(of: replica) }
 
-    /// When and how the replica was last heard; nil when it has no first-hand entry.
+    /// The replica's last heartbeat, probe answers and state; nil if it has no first-hand entry.
     public func hearing(of replica: ReplicaToken) -> Hearing? { registry.hearing(of: replica) }
 
     /// The probe target of a learned replica, and its last answers to this node; nil if it is not learned.
@@ -19,14 +19,14 @@ extension NameServer {
 
     /// What the replica registered, without its topics; nil when it has no first-hand entry, and without tracking.
     ///
-    /// Takes a walk over the topics only if the group was changed by others since the replica registered.
+    /// Iterates over the topics only if something else has changed the group since the replica registered.
     public func summary(of replica: ReplicaToken) -> RegistrationSummary? { registry.summary(of: replica) }
 
-    /// At least the bytes that `encodeImages` writes for this replica alone; runs of several are not longer than the sum.
+    /// An upper bound of the bytes that `encodeImages` writes for this replica. The sum is a bound for several replicas.
     /// 0 when it has no first-hand entry.
     public func imageSize(of replica: ReplicaToken) -> Int { registry.imageSize(of: replica) }
 
-    /// Appends the registration images of the replicas, in this order, as one run (`ImageCoding`). One without a
+    /// Appends the registration images of the replicas, in this order, as one run (ImageCoding.swift). One without a
     /// first-hand entry has an empty image.
     public func encodeImages(of replicas: [ReplicaToken], into output: inout ByteWriter) {
         registry.encodeImages(of: replicas, into: &output)
@@ -34,7 +34,7 @@ extension NameServer {
 
     /// Starts to keep registration images and to append `.firstHand` directives. Call it once, before the first request.
     ///
-    /// - Parameter hash: the cluster's; makes the registration hashes.
+    /// - Parameter hash: the cluster's keyed hash, for the registration hashes.
     public mutating func trackFirstHand(hash: KeyedHash) {
         registry.trackFirstHand(hash: hash)
         keyValues.keepDigest(hash)
@@ -46,10 +46,10 @@ extension NameServer {
         keyValues.keepDigest(hash)
     }
 
-    /// After this `expireImageTopics` has something to do; nil for never.
+    /// After this instant `expireImageTopics` has work; nil for never.
     public var nextImageDeadline: Instant? { registry.nextImageDeadline }
 
-    /// Drops from images what nothing has confirmed for long enough.
+    /// Removes from the images the topics that their broker has not confirmed in time.
     public mutating func expireImageTopics(now: Instant, _ directives: inout [Directive]) {
         registry.expireImageTopics(now: now, &directives)
     }
@@ -57,12 +57,12 @@ extension NameServer {
     /// A digest of what administrators changed in the topics of the groups: which (group, topic) differs from the image of
     /// the replica that registers the group's topics, and how. 0 without such changes, and without tracking.
     ///
-    /// The write bit that a group without its master loses by itself does not count, nor does residue. Walks over the
-    /// topics of the groups that were changed so, usually none.
+    /// It ignores the write bit that a group loses with its master, and topics that the broker no longer registers. Iterates over
+    /// the topics of the changed groups, usually none.
     public func administrationDigest(hash: KeyedHash) -> UInt64 { registry.administrationDigest(hash: hash) }
 
-    /// The first-hand entries that have been silent for `Silence.unusual` or longer, in no particular order. Costs what is late; empty
-    /// without tracking.
+    /// The first-hand entries that have been silent for `Silence.unusual` or longer, in no particular order. The cost grows only
+    /// with their number. Empty without tracking.
     public func lateReplicas(at now: Instant) -> [ReplicaToken] { registry.lateReplicas(at: now) }
 
     /// A digest of all key-values, the same on two nodes exactly when they have the same ones (but for 1 in 2^64). A
@@ -81,23 +81,22 @@ extension NameServer {
         return served
     }
 
-    /// Appends the images of those with these numbers, in this order, as one run (`ImageCoding`). One that is not served any more
-    /// has an empty image.
+    /// Appends the images of the replicas with these numbers, in this order, as one run (ImageCoding.swift). A replica that is no
+    /// longer served has an empty image.
     public func encodeServedImages(of numbers: [UInt64], into output: inout ByteWriter) {
         registry.encodeServedImages(of: numbers, into: &output)
     }
 
-    /// Serves replicas that a peer hears and this node does not, each until its evidence runs out (gossip.md 2.8).
+    /// Serves replicas that are known only from a peer, each until its `usableUntil` (gossip.md 2.8).
     ///
-    /// A first-hand entry keeps its place, unless the gossip layer has found it outdated.
-    /// Among learned ones the higher
-    /// stateVersion wins, then the one that may be served longer, then the one that was there. The same identity again
-    /// replaces what was learned of it. `trackFirstHand` must have been called: it gives the key of the images' hashes.
+    /// An entry that the gossip layer lists as outdated is replaced. Otherwise a first-hand entry stays, and among learned ones
+    /// the higher stateVersion wins, then the later `usableUntil`, then the existing entry. A replica that is learned again
+    /// replaces its own entry. Call `trackFirstHand` first: it sets the key of the images' hashes.
     ///
     /// - Parameters:
-    ///   - images: one `ImageCoding` run for all of them, in order; a damaged one spoils it for all.
+    ///   - images: one run (ImageCoding.swift) for all replicas, in order. If it is damaged, none is learned.
     ///   - directives: gains the events, and `learnedDropped` for each learned replica that lost its place.
-    /// - Returns: what became of each.
+    /// - Returns: the outcome for each replica.
     public mutating func learn(
         _ replicas: [LearnedReplica], images bytes: [UInt8], now: Instant, wallTime: WallTime,
         directives: inout [Directive]
@@ -105,42 +104,41 @@ extension NameServer {
         registry.learn(replicas, images: bytes, now: now, wallTime: wallTime, directives: &directives)
     }
 
-    /// New evidence, or new doubt, about a replica that was learned: sets until when it may be served, earlier or later
-    /// than before. Nothing happens to one that is not learned.
+    /// Sets until when a learned replica is served, which may be earlier than before. Does nothing if it is not learned.
     public mutating func extendLearned(_ replica: ReplicaIdentity, usableUntil: Instant, isProvisional: Bool) {
         registry.extendLearned(replica, usableUntil: usableUntil, isProvisional: isProvisional)
     }
 
     /// Serves the learned replica no longer. Nothing happens to one that is not learned.
     ///
-    /// - Parameter cause: for people, as in "no longer served as learned from ns-2: <cause>".
+    /// - Parameter cause: for the log, as in "learned from ns-2, is no longer served: <cause>".
     public mutating func forgetLearned(
         _ replica: ReplicaIdentity, cause: String, now: Instant, wallTime: WallTime, directives: inout [Directive]
     ) { registry.forgetLearned(replica, cause: cause, now: now, wallTime: wallTime, directives: &directives) }
 
-    /// Serves no learned replica any more; one event tells of all of them.
+    /// Removes all learned replicas, and logs one event for them.
     ///
     /// - Parameter cause: for people, as in "3 learned brokers no longer served: <cause>".
     public mutating func forgetAllLearned(
         cause: String, now: Instant, wallTime: WallTime, directives: inout [Directive]
     ) { registry.forgetAllLearned(cause: cause, now: now, wallTime: wallTime, directives: &directives) }
 
-    /// All learned replicas, in an order that only the history of this node decides.
+    /// All learned replicas, in an order that depends only on the history of this node.
     public var learned: [LearnedReplica] { registry.learned }
 
     /// What was learned of the replica; nil when it is not learned.
     public func learned(_ replica: ReplicaIdentity) -> LearnedReplica? { registry.learned(replica) }
 
-    /// How many replicas are served though this node does not hear them.
+    /// The number of learned replicas.
     public var learnedCount: Int { registry.learnedCount }
 
-    /// What a change of the group's write permission belongs to: a hash of the registration that its topics come from,
-    /// DataVersion included. Equal on two nodes that heard the same registration. Nil without such a registration, and
-    /// without tracking.
+    /// Identifies the registration to which a change of the group's write permission applies: a hash of the registration that
+    /// supplies its topics, with the DataVersion. It is equal on nodes that have the same registration. Nil without such a
+    /// registration, and without tracking.
     public func permissionBasis(ofGroup name: String) -> UInt64? { registry.permissionBasis(ofGroup: name) }
 
-    /// Writes what was written elsewhere; what is so already costs nothing. A value that exceeds the limit of the
-    /// configuration is left out, with an event.
+    /// Applies the writes of other nodes. A write that changes no value logs no event. A value that would exceed
+    /// `limits.keyValueBytes` is skipped, with an event.
     public mutating func applyKeyValues(
         _ writes: [KVOperation], now: Instant, wallTime: WallTime, directives: inout [Directive]
     ) {

@@ -57,8 +57,8 @@ extension NameServer {
         registry.includedReplicas(of: name).contains { $0.id == id }
     }
 
-    /// How many groups nobody can write to though they are there for that, and how many brokers left without a goodbye within
-    /// the last hour and have not come back. Looks at every group.
+    /// Counts the groups that have lost their master (`MasterAbsence.lost`), and the brokers that disappeared without
+    /// unregistering in the last hour and have not returned. Iterates over all groups.
     public func troubles(at wallTime: WallTime) -> (masterless: Int, lost: Int) {
         (registry.masterless().count { $0.why == .lost }, registry.events.lost.missed(at: wallTime).count)
     }
@@ -106,7 +106,7 @@ extension NameServer {
     /// Whether a broker with this name and id is registered first-hand.
     public func isRegistered(_ name: String, id: Int64) -> Bool { registry.isRegistered(name, id: id) }
 
-    /// The brokers whose write permission is wiped (205): most of their topics, since later ones may be writable.
+    /// The brokers whose write permission is wiped (205). Half of the topics suffice, because newer topics may be writable.
     public var wipedBrokers: [String] { registry.wipedBrokers }
 
     /// The views that map a group by id although its ids have changed, so that clients may be sent to the wrong replica.

@@ -26,19 +26,19 @@ extension NameServer {
     /// Whether a broker's last registration, or an earlier one, came over the connection.
     public func hasBroker(on connection: UInt64) -> Bool { registry.hasBroker(on: connection) }
 
-    /// The detector's name for a replica that is first-hand or learned.
+    /// The detector's id for a first-hand or learned replica.
     public func brokerID(of replica: ReplicaIdentity) -> BrokerID? { registry.brokerID(of: replica) }
 
     /// Why a broker is suspect or unreachable, in words.
     public func silence(of id: BrokerID, _ now: Instant) -> String { registry.silence(of: id, now) }
 
-    /// Ends the first-hand entry of a replica that unregistered at another node, after the last sign of life here
-    /// (`applyUnregister`, gossip.md 2.9). Nothing happens when there is no such entry.
+    /// Removes the first-hand entry of a replica that unregistered at another node after its last heartbeat here
+    /// (`applyUnregister`, gossip.md 2.9). Does nothing if there is no such entry.
     public mutating func unregister(
         _ replica: ReplicaToken, saidTo node: String, now: Instant, wallTime: WallTime, directives: inout [Directive]
     ) { registry.unregister(replica, saidTo: node, now: now, wallTime: wallTime, directives: &directives) }
 
-    /// Removes every replica whose time is over (protocol.md 4.2), and settles places that are contested no more.
+    /// Removes expired replicas (protocol.md 4.2) and outdated records, and updates the contested places.
     public mutating func scan(now: Instant, wallTime: WallTime, directives: inout [Directive]) {
         registry.scan(now: now, wallTime: wallTime, directives: &directives)
         sweepCallers(now: now)
@@ -54,14 +54,13 @@ extension NameServer {
 
     // MARK: Large registrations
 
-    /// Goes on with a registration that `handle` left as `.decode`, to its end. Writes the answer, unless the request was
-    /// oneway.
+    /// Completes a registration for which `handle` returned `.decode`. Writes the answer, unless the request was oneway.
     ///
     /// The registration counts from when it arrived. If a newer registration or an unregistration of the same replica
     /// was handled meanwhile, or its connection closed, it changes nothing.
     ///
     /// - Parameters:
-    ///   - now: when this is called; the silence of the replica is counted from the arrival all the same.
+    ///   - now: the time of this call. The replica's age still counts from the arrival.
     ///   - wallTime: likewise.
     public mutating func finish(
         _ registration: PendingRegistration, _ decoded: Result<RegistrationBody, RemotingError>, now: Instant,
@@ -71,9 +70,9 @@ extension NameServer {
         precondition(isOver, "a registration without bound was not finished")
     }
 
-    /// Begins what `finish` does, with at most `budget` of the topics; `proceed` goes on. Only when no other has steps left.
+    /// Like `finish`, but applies at most `budget` topics; `proceed` continues. No other registration may have steps left.
     ///
-    /// - Returns: whether it is over already: answered, unless it was oneway.
+    /// - Returns: whether the registration is complete. It has then been answered, unless it was oneway.
     public mutating func begin(
         _ registration: PendingRegistration, _ decoded: Result<RegistrationBody, RemotingError>, atMost budget: Int,
         output: inout ByteWriter, directives: inout [Directive]
@@ -84,8 +83,8 @@ extension NameServer {
 
     /// Goes on with the registration that `begin` left unfinished.
     ///
-    /// - Parameter budget: topics at most.
-    /// - Returns: whether it is over now: answered, unless it was oneway.
+    /// - Parameter budget: the largest number of topics to apply.
+    /// - Returns: whether the registration is complete. It has then been answered, unless it was oneway.
     public mutating func proceed(
         atMost budget: Int, output: inout ByteWriter, directives: inout [Directive]
     ) -> Bool {
@@ -104,19 +103,19 @@ extension NameServer {
         return true
     }
 
-    /// Whether a registration that counts for so many bytes may be decoded elsewhere; one alone always may.
+    /// Whether a body of this weight fits in `limits.pendingBytes`. It always fits if no other body is being decoded.
     public func hasRoom(for bytes: Int) -> Bool { registrations.hasRoom(for: bytes, limits) }
 
-    /// Takes the memory of a body that was decoded. The system needs a millisecond to clear as much anew, which every request
-    /// would wait for.
+    /// Keeps the buffer of a decoded body for reuse. The system needs a millisecond to clear a new one, and that would delay
+    /// every request.
     public mutating func reuseBody(of registration: PendingRegistration) { registrations.reuseBody(of: registration) }
 
-    /// Whether a registration is in the tables in part only.
+    /// Whether a registration is only partly applied.
     public var hasStepsLeft: Bool { registrations.hasStepsLeft }
 
     // MARK: Key-values
 
-    /// Puts a write that is on disk into force, or refuses it, and writes its answer to `output`.
+    /// Applies a write that is on disk, or refuses one that is not, and writes its answer to `output`.
     ///
     /// - Parameter refusal: why it is not on disk; nil when it is.
     public mutating func finish(
@@ -134,7 +133,7 @@ extension NameServer {
     /// All key-values: namespace, key, value.
     public var keyValueTable: [String: [String: String]] { keyValues.file.configTable }
 
-    /// `KeyValueChange.replaced` for a write that is about to go to the disk, when all before it are in force.
+    /// `KeyValueChange.replaced` for a write that is about to be stored. All earlier writes must have been applied.
     public func replaced(by write: KeyValueWrite) -> UInt64 { keyValues.replaced(by: write) }
 
     // MARK: Callers

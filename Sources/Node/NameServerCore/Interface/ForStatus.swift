@@ -1,12 +1,11 @@
-// A node's account of itself as JSON, in parts: GET_NODE_STATUS (StatusReport.swift) puts them together, the HTTP port gives
-// each by itself.
+// The parts of a node's status as JSON. GET_NODE_STATUS (StatusReport.swift) combines them; the HTTP port serves each alone.
 
 import Basics
 import FailureDetector
 import Remoting
 
 extension NameServer {
-    /// Adds the members `node` to `counters`.
+    /// Adds the members `node`, `software`, `commit`, `uptimeMillis`, `wallMillis`, `totals` and `counters`.
     public func encodeSummary(now: Instant, wallTime: WallTime, to json: inout JSONWriter) {
         json.member("node", name)
         json.member("software", software)
@@ -63,8 +62,8 @@ extension NameServer {
     /// Adds the members `topics` (names, in byte order), `total` and, if there are more, `next`.
     ///
     /// - Parameters:
-    ///   - prefix: only names that begin so.
-    ///   - after: only names behind this one: `next` of the page before.
+    ///   - prefix: only names with this prefix.
+    ///   - after: only names after this one, which is `next` of the previous page.
     ///   - limit: how many at most; at least 1.
     public mutating func encodeTopics(prefix: String, after: String?, limit: Int, to json: inout JSONWriter) {
         let topics = registry.sortedShownTopics()
@@ -104,9 +103,9 @@ extension NameServer {
         registry.encodeBrokers(named: name, now: now, to: &json)
     }
 
-    /// Adds the elements of `brokers` from a place in the table on.
+    /// Adds the elements of `brokers`, starting at the table index `place`.
     ///
-    /// - Returns: the place to go on from; nil at the end.
+    /// - Returns: the index at which to continue; nil at the end.
     public func encodeBrokers(from place: Int, limit: Int, now: Instant, to json: inout JSONWriter) -> Int? {
         registry.encodeBrokers(from: place, limit: limit, now: now, to: &json)
     }
@@ -116,14 +115,14 @@ extension NameServer {
         registry.encodeLearned(named: name, now: now, to: &json)
     }
 
-    /// Calls `body` with the age of each first-hand replica from a place in the table on, in no particular order.
+    /// Calls `body` with the age of each first-hand replica, starting at the table index `place`, in no particular order.
     ///
-    /// - Returns: the place to go on from; nil at the end.
+    /// - Returns: the index at which to continue; nil at the end.
     public func forEachBroker(
         from place: Int, limit: Int, now: Instant, _ body: (ReplicaIdentity, Duration) -> Void
     ) -> Int? { registry.forEachBroker(from: place, limit: limit, now: now, body) }
 
-    /// The figures now.
+    /// The current sizes and counts, for the metrics.
     public func figures(now: Instant) -> TableFigures {
         let liveness = detector.figures
         return TableFigures(
@@ -136,7 +135,7 @@ extension NameServer {
             lastEvent: registry.events.lastSequence)
     }
 
-    /// Requests by their code, those that came at all.
+    /// The number of requests for each code that has been received.
     public var requestCounts: [RequestCount] { requests.all }
 
     /// How often each kind of event happened, in the order of the kinds.
@@ -151,7 +150,7 @@ extension UnsafeRawBufferPointer {
 }
 
 extension RandomAccessCollection where Index == Int {
-    /// The first place whose element passes, when all behind it pass too.
+    /// The index of the first element that passes the test. All later elements must pass it too.
     func partitioningIndex(where passes: (Element) -> Bool) -> Int {
         var (low, high) = (startIndex, endIndex)
         while low < high {

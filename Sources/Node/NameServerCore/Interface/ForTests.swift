@@ -1,7 +1,7 @@
 import Basics
 import Remoting
 
-// Read-only looks at the tables, for the simulator's checks and for tests. Nothing here is used to serve a request.
+// Read-only access to the tables, for the simulator's checks and for tests. Nothing here is used to serve a request.
 
 extension NameServer {
     /// How many names are kept, for whatever reason: one that outlives its brokers is a leak.
@@ -37,6 +37,6 @@ extension NameServer {
     /// Grows with every change of what is served; a repeated heartbeat changes nothing.
     public var tableTick: UInt64 { registry.now }
 
-    /// The same of one topic.
+    /// Whether a table still stores the topic's name, for whatever reason.
     public func inspectIsNamed(topic: String) -> Bool { registry.inspectIsNamed(topic: topic) }
 }

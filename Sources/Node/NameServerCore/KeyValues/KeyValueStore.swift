@@ -1,7 +1,7 @@
 import Basics
 import Remoting
 
-/// The key-value configuration: namespace, key, value (protocol.md 2.2, 5.5). A change costs the same whatever there is.
+/// The key-value configuration: namespace, key, value (protocol.md 2.2, 5.5). The cost of a change does not depend on the size.
 struct KeyValueStore {
     /// The namespace that brokers and ordered producers read; key: topic, value: `broker-a:8;broker-b:8`.
     static let orderTopicNamespace = "ORDER_TOPIC_CONFIG"
@@ -9,7 +9,7 @@ struct KeyValueStore {
     private(set) var file: KVConfigFile
     /// Bytes of all namespaces, keys and values.
     private(set) var byteCount = 0
-    /// By how many bytes the writes that are on their way to the disk will add to them.
+    /// The bytes that the writes waiting for the disk will add to `byteCount`.
     private var reservedBytes = 0
     /// The drain marks among the key-values, by broker name.
     private(set) var drains: [String: DrainMark]
@@ -42,8 +42,8 @@ struct KeyValueStore {
         return byteCount - old + (isKnown ? 0 : namespace.utf8.count) + key.utf8.count + value.utf8.count
     }
 
-    /// Sets the value, creating the namespace. A null value only creates the namespace and hides what was there: it shows
-    /// nowhere and does not survive a restart (2.2).
+    /// Sets the value, creating the namespace. A nil value creates the namespace and removes the key, because Apache's null value
+    /// appears in no answer and does not survive a restart (protocol.md 2.2).
     mutating func put(_ value: String?, at key: String, in namespace: String) {
         if file.configTable[namespace] == nil {
             file.configTable[namespace] = [:]
@@ -53,7 +53,7 @@ struct KeyValueStore {
         if let index = file.configTable[namespace]?.index(forKey: key),
             let old = file.configTable[namespace]?.remove(at: index)
         {
-            // Its key may be written in other bytes, which Swift takes for the same text.
+            // The stored key may have other bytes than `key`, because Swift compares strings by Unicode equivalence.
             byteCount -= old.key.utf8.count + old.value.utf8.count
             if let hash = digest?.hash { digest?.value ^= Self.digest(of: old.value, at: old.key, in: namespace, hash) }
             if namespace == Self.orderTopicNamespace { orderTopicBody?.set(nil, at: old.key) }
@@ -76,7 +76,7 @@ struct KeyValueStore {
     /// Keeps the digest from now on.
     mutating func keepDigest(_ hash: KeyedHash) { digest = (hash, computedDigest(hash)) }
 
-    /// Walks over all keys.
+    /// Computes the digest from all keys.
     func computedDigest(_ hash: KeyedHash) -> UInt64 {
         file.configTable.reduce(0) { digest, namespace in
             namespace.value.reduce(digest) { $0 ^ Self.digest(of: $1.value, at: $1.key, in: namespace.key, hash) }
@@ -146,8 +146,8 @@ struct KeyValueStore {
 
     // MARK: Writing
 
-    /// Every request goes to disk, also one that changes nothing, as with RocketMQ (5.5). To other nodes such a request is a
-    /// write as well: it says that the value is right.
+    /// Every request goes to disk, even one that changes nothing, as with RocketMQ (protocol.md 5.5). Such a request is also
+    /// replicated, because it confirms the value.
     private mutating func store(
         _ change: KeyValueChange, growth: Int, isDeletion: Bool, _ arrival: Arrival
     ) -> Handled {
@@ -155,7 +155,7 @@ struct KeyValueStore {
         return .store(KeyValueWrite(change: change, isDeletion: isDeletion, arrival: arrival, growth: growth))
     }
 
-    /// `KeyValueChange.replaced` for a write that is about to go to the disk, when all before it are in force.
+    /// `KeyValueChange.replaced` for a write that is about to be stored. All earlier writes must have been applied.
     func replaced(by write: KeyValueWrite) -> UInt64 {
         KeyValueRecord.hash(of: self[write.change.namespace, write.change.key])
     }
@@ -182,7 +182,7 @@ struct KeyValueStore {
         noteChange(of: key, in: namespace, to: value, " by request", write.arrival, &registry, &directives)
     }
 
-    /// Records the change of a key. That of a drain mark is an event of its broker.
+    /// Logs the change of a key. The change of a drain mark is logged as an event of its broker.
     private func noteChange(
         of key: String, in namespace: String, to value: String?, _ cause: String, _ arrival: Arrival,
         _ registry: inout BrokerRegistry, _ directives: inout [Directive]
@@ -200,7 +200,7 @@ struct KeyValueStore {
 
     // MARK: Requested or replicated
 
-    /// Sets a key (2.2); says whether it had another value.
+    /// Sets a key (protocol.md 2.2). Returns whether its value has changed.
     private mutating func putKeyValue(
         _ value: String?, at key: String, in namespace: String, _ registry: inout BrokerRegistry
     ) -> Bool {
@@ -209,7 +209,7 @@ struct KeyValueStore {
         return followKeyValue(namespace, key, from: old, to: value, &registry)
     }
 
-    /// Deletes a key (2.2); says whether it was there.
+    /// Deletes a key (protocol.md 2.2). Returns whether it existed.
     private mutating func deleteKeyValue(_ key: String, from namespace: String, _ registry: inout BrokerRegistry)
         -> Bool
     {
@@ -221,7 +221,7 @@ struct KeyValueStore {
     private mutating func followKeyValue(
         _ namespace: String, _ key: String, from old: String?, to new: String?, _ registry: inout BrokerRegistry
     ) -> Bool {
-        // By bytes: texts that only look alike are others to the digest.
+        // Compares bytes, because equivalent Unicode strings can have different digests.
         if let old, let new, old.utf8.elementsEqual(new.utf8) { return false }
         if old == nil, new == nil { return false }
         if namespace == DrainMark.namespace {
@@ -235,10 +235,10 @@ struct KeyValueStore {
 
     // MARK: Writes of other nodes
 
-    /// Keys that are named each in an event of its own; of further ones only the number is told.
+    /// How many keys of one batch get their own event. For the rest only the number is logged.
     private static let namedKeys = 16
 
-    /// Writes what was written elsewhere; what is so already costs nothing.
+    /// Applies the writes of other nodes. A write that changes no value logs no event.
     mutating func applyKeyValues(
         _ writes: [KVOperation], now: Instant, wallTime: WallTime, _ registry: inout BrokerRegistry,
         directives: inout [Directive]
@@ -264,7 +264,7 @@ struct KeyValueStore {
                 write.value == nil
                 ? deleteKeyValue(key, from: namespace, &registry)
                 : putKeyValue(write.value, at: key, in: namespace, &registry)
-            // A new stamp of an old value is to be remembered, too.
+            // A new stamp must be stored even if the value is unchanged.
             if isChange || write.hlc > 0 { kept.append(change) }
             guard isChange else { continue }
             changed += 1

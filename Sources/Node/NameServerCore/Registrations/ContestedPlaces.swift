@@ -1,12 +1,12 @@
 import Basics
 import Remoting
 
-// Two brokers that claim one name and id: a copied broker.conf, or one name in two clusters. RocketMQ gives the place to
-// whoever registers, so clients are sent to one and to the other in turns. That stays; here it is noticed.
+// Detects two brokers that claim one "place" (name and id), as with a copied broker.conf or one name in two clusters. As in
+// RocketMQ, the last one to register gets the place, so clients are sent to each in turn. This file only reports that.
 //
 //     A registers, then B     B has the place. A has moved to B's address, or B has taken over A's role: nothing more comes
 //                             from A under this id
-//     A again, then B again   both run: the place is contested. Said once, and shown until only one of them is left
+//     A again, then B again   both run: the place is contested. This is logged once, and shown until only one is left
 //
 // Where B has the newer stateVersion, A's registrations are turned down instead; the second one shows that both run.
 
@@ -14,27 +14,26 @@ import Remoting
 private struct ContestedPlace {
     struct Rival {
         var replica: ReplicaIdentity
-        /// Who was turned down has no live entry: until when it counts without another try, and over which connection it
-        /// came. Nil for one that has an entry.
+        /// For a rejected replica, which has no live entry: when its claim ends unless it registers again, and its connection.
+        /// Nil for a replica that has an entry.
         var turnedDown: (until: Instant, connection: UInt64)?
     }
 
-    /// Rivals kept of one place; further ones tell nothing new.
+    /// How many rivals of one place are kept. More would add nothing to the report.
     static let rivalLimit = 8
 
-    /// Who claims it beside the one that has it, the last one at the end.
+    /// The claimants other than the current holder, the newest last.
     var rivals: [Rival] = []
     var since: Instant
-    /// How often one of them came back.
+    /// How often a rival has registered again or was rejected.
     var returns = 0
     /// How many claimants the log has named; 0 before it is proven that there are several.
     var told = 0
 
-    /// A registration over the connection of a copy that starts may be followed by one that was on its way: only when the
-    /// other one comes back, too, do both run.
+    /// One return may be a delayed registration of a process that has been replaced. Only a second shows that both run.
     var isProven: Bool { returns >= 2 }
 
-    /// Says whether the replica was there.
+    /// Returns whether the replica was a rival.
     mutating func remove(_ replica: ReplicaIdentity) -> Bool {
         let count = rivals.count
         rivals.removeAll { $0.replica == replica }
@@ -89,7 +88,7 @@ struct ContestedPlaces {
         var contest = places[ReplicaPlace(replica)] ?? ContestedPlace(since: arrival.now)
         _ = contest.remove(replica)
         contest.returns += 1
-        // A broker with a timeout of its own registers no more often than others; light heartbeats have no entry to go to.
+        // A short timeout does not make a broker register more often, and its light heartbeats are ignored without an entry.
         let timeout = max(request.timeout(limits), limits.brokerTimeout.wholeNanoseconds)
         let until = arrival.now.advanced(byNanoseconds: timeout)
         contest.add(.init(replica: replica, turnedDown: (until, arrival.connection)))
@@ -102,7 +101,7 @@ struct ContestedPlaces {
         return contest.rivals.contains { $0.replica == replica }
     }
 
-    /// Forgets rivals that have given way, and says which places are contested now and which are no more.
+    /// Forgets rivals that no longer claim their place, and logs the contests that have begun or ended.
     ///
     /// - Parameter closed: a connection that has just ended.
     mutating func settle(
@@ -175,8 +174,7 @@ struct ContestedPlaces {
     /// How many places are known to be claimed by several replicas.
     var count: Int { places.values.count { $0.told > 0 } }
 
-    /// Adds the member `contested`: the places that several replicas claim, with the address of each, whoever has the place
-    /// last; nothing when there is none.
+    /// Adds the member `contested`, if there are any such places, with the claimants' addresses. The holder comes last.
     func encode(named name: String?, now: Instant, _ tables: borrowing RouteTables, to json: inout JSONWriter) {
         let chosen = places.filter { $0.value.told > 0 && (name == nil || $0.key.name == name) }
         if chosen.isEmpty { return }

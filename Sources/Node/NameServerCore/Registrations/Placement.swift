@@ -45,8 +45,8 @@ struct RegistrationDifference {
 }
 
 extension IncomingRegistration {
-    /// Steps 1, 2, 3 and 5 for a registration that lost against the holder of its id; the reference does no more and no
-    /// less (step 6). The caller then ends the loser's live entry.
+    /// Steps 1, 2, 3 and 5 for a registration that lost against the holder of its id, exactly as Apache's NameServer does (step
+    /// 6). The caller then removes the loser's live entry.
     func yield(_ standing: RegistrationStanding, _ tables: inout RouteTables) {
         var difference = RegistrationDifference()
         takePlace(standing, at: tables.tick(), &difference, &tables)
@@ -79,7 +79,7 @@ extension IncomingRegistration {
         }
     }
 
-    /// Steps 11 and 12: the live entry becomes this registration's, but for what only a whole one is to say.
+    /// Steps 11 and 12: updates the live entry. `RegistrationUnderWay.settle` sets the DataVersion and the fingerprint later.
     func update(
         _ id: LiveID, _ body: RegistrationBody, timeout: Int64, number: UInt64, at tick: UInt64,
         _ difference: inout RegistrationDifference, _ tables: inout RouteTables
@@ -89,7 +89,7 @@ extension IncomingRegistration {
         tables.bind(id, to: arrival.connection)
         if hadConnection != 0, hadConnection != arrival.connection { difference.details.append("new connection") }
         updateFilterServers(of: id, group, body, at: tick, &tables)
-        // One that was decoded elsewhere arrived a while ago; a light heartbeat may have come since.
+        // A registration that a worker has decoded arrived a while ago; a light heartbeat may have come since.
         if timeout != tables.live[id.index].timeout {
             tables.live[id.index].timeout = timeout
             tables.live[id.index].interval = timeout / 4
@@ -127,13 +127,13 @@ extension IncomingRegistration {
         }
     }
 
-    /// What the entry remembers of its DataVersion's table.
+    /// The fingerprints of the pieces that the replica has registered under its current DataVersion.
     func registeredPieces(of id: LiveID, _ tables: borrowing RouteTables) -> ContiguousArray<RememberedBody> {
         let entry = tables.live[id.index]
         guard entry.layout == request.layout, let last = entry.body else { return [] }
         return entry.pieces.suffix(Self.pieceLimit - 1) + [last]
     }
 
-    /// Pieces of one table that are remembered besides the last; 50,000 topics come in as many (protocol.md 6.3).
+    /// How many pieces of a split registration are remembered besides the last: enough for 50,000 topics (protocol.md 6.3).
     private static var pieceLimit: Int { 64 }
 }

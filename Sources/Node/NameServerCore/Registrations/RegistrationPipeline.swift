@@ -1,4 +1,4 @@
-// REGISTER_BROKER (103), protocol.md 2.4 and 2.5.
+// The requests of brokers: 103, 104, 322 and 904. This is the path of REGISTER_BROKER (103, protocol.md 2.4 and 2.5):
 //
 //     CRC ─▶ a repetition of the last one? ─yes─▶ move the time stamp            (Repetition.swift)
 //                  │ no
@@ -8,7 +8,7 @@
 //                  ▼                                   │
 //     decode the body, a large one on another thread   │
 //                  ▼                                   ▼
-//     judge: what do the tables say now; conflict, guard, limits                 (RegistrationVerdict.swift)
+//     judge against the current tables: conflict, single topic, limits           (RegistrationVerdict.swift)
 //                  ▼
 //     apply the difference, that of a large one in steps          (ApplyRegistration.swift, TopicSteps.swift)
 
@@ -17,10 +17,10 @@ import Remoting
 
 /// Takes the requests of brokers, and keeps the registrations that have not fully entered the registry yet.
 struct RegistrationPipeline: ~Copyable {
-    /// Registrations that are being decoded elsewhere and still count; see `PendingRegistration`.
+    /// The registrations that a worker is decoding and that have not been cancelled; see `PendingRegistration`.
     private var pending: [PendingRegistration.Ticket] = []
     private var lastTicket: UInt64 = 0
-    /// What the bodies of `pending` count for; see `NameServerLimits.pendingBytes`.
+    /// The total weight of the bodies of `pending`; see `NameServerLimits.pendingBytes`.
     private var pendingBytes = 0
     /// Memory of bodies that were decoded, for the next ones.
     private var spareBodies: [[UInt8]] = []
@@ -79,18 +79,18 @@ struct RegistrationPipeline: ~Copyable {
         return .done
     }
 
-    /// Reads of the body only what the replica has not registered yet. Nil when it takes the long way; a whole body has no `change`.
+    /// Decodes only what differs from the last registration. Nil if a full decode is needed. A whole body has no `TableChange`.
     private func difference(
         _ body: UnsafeRawBufferPointer, to live: LiveID, _ arrival: Arrival, _ registry: borrowing BrokerRegistry
     ) -> (RegistrationBody, TableChange?)? {
         let (former, group) = (registry.tables.live[live.index].topics, registry.tables.live[live.index].group)
         let runs = former.table.runs
-        // A slave's topics are in no table that others could have touched.
+        // A slave's topics that never entered the tables cannot have been changed there.
         let isPlain =
             !former.haveEntered
             || registry.tables.isUntouched(since: live) && !registry.tables.groups[group.index].hasSetPermissions
                 && !registry.properties.deleteTopicWithBrokerRegistration
-        // A piece of a table is no difference to the whole.
+        // A piece of a split registration cannot be compared with the whole table.
         guard runs.isKnown, registry.tables.live[live.index].pieces.isEmpty, isPlain, registry.tables.isInPlace(live),
             !isEntering(group),
             former.haveEntered == registry.tables.contributesTopics(live),
@@ -134,7 +134,7 @@ struct RegistrationPipeline: ~Copyable {
         }
     }
 
-    /// With a small budget topics may be left, which `proceed` takes.
+    /// Judges and applies a registration. Topics beyond `budget` are left for `proceed`.
     private mutating func register(
         _ request: RegistrationRequest, _ body: RegistrationBody, _ change: TableChange?,
         _ fingerprint: BodyFingerprint, _ arrival: Arrival, atMost budget: Int,
@@ -182,8 +182,8 @@ struct RegistrationPipeline: ~Copyable {
 
     // MARK: Light heartbeats and unregistrations
 
-    /// 904: moves the time stamp of a known replica; an unknown one is no error (protocol.md 2.12). Of two brokers at one
-    /// address only the one that speaks is heard.
+    /// 904: takes a heartbeat, or restores a lapsed broker. An unknown replica is no error (protocol.md 2.12). Of two brokers at
+    /// one address, it counts only for the one that it names.
     mutating func brokerHeartbeat(
         _ header: borrowing CommandHeader, _ arrival: Arrival, _ registry: inout BrokerRegistry,
         _ output: inout ByteWriter,
@@ -194,7 +194,7 @@ struct RegistrationPipeline: ~Copyable {
         output.answer(arrival)
     }
 
-    /// 322: says whether the broker's DataVersion is the registered one, and moves the time stamp in any case (2.11).
+    /// 322: answers whether the DataVersion is the registered one, and counts as a heartbeat in any case (protocol.md 2.11).
     mutating func queryDataVersion(
         _ header: borrowing CommandHeader, _ body: UnsafeRawBufferPointer, _ arrival: Arrival,
         _ registry: inout BrokerRegistry, _ output: inout ByteWriter, _ directives: inout [Directive]
@@ -245,13 +245,13 @@ struct RegistrationPipeline: ~Copyable {
 
     // MARK: Decoding on a worker
 
-    /// What a body counts for. Topic lists deflate to about a tenth; what is packed more tightly cannot become larger than a
-    /// thousand times itself.
+    /// Estimates the uncompressed size of a body. Topic lists deflate to about a tenth. A body that is compressed better still
+    /// cannot grow more than a thousandfold.
     private static func weight(of body: UnsafeRawBufferPointer) -> Int {
         Zlib.isStream(body) ? 16 * body.count : body.count
     }
 
-    /// Whether a registration that counts for so many bytes may be decoded elsewhere; one alone always may.
+    /// Whether a body of this weight fits in `limits.pendingBytes`. It always fits if no other body is being decoded.
     func hasRoom(for bytes: Int, _ limits: NameServerLimits) -> Bool {
         pending.isEmpty || pendingBytes + bytes <= limits.pendingBytes
     }
@@ -273,18 +273,17 @@ struct RegistrationPipeline: ~Copyable {
             ticket: ticket, request: request, fingerprint: fingerprint, arrival: arrival, body: copy)
     }
 
-    /// Takes the memory of a body that was decoded.
+    /// Keeps the buffer of a decoded body for reuse.
     mutating func reuseBody(of registration: PendingRegistration) {
         guard spareBodies.count < Self.spareBodyCount, registration.body.count <= Self.spareBodyBytes else { return }
         spareBodies.append(registration.body)
     }
 
-    /// Two registrations back to back, of more topics than any broker is known to have.
+    /// Enough for two consecutive registrations, each with more topics than any broker is known to have.
     private static let spareBodyCount = 2
     private static let spareBodyBytes = 4 << 20
 
-    /// Makes registrations of the replica that are still being decoded, or entering the tables, void: something newer is
-    /// here.
+    /// Cancels the replica's registrations that are still being decoded or applied, because a newer request has arrived.
     private mutating func supersede(_ broker: ReplicaIdentity, _ registry: inout BrokerRegistry) {
         let (cluster, name, address) = (broker.cluster, broker.name, broker.address)
         cancelTickets { $0.address == address && $0.name == name && $0.cluster == cluster }
@@ -293,7 +292,7 @@ struct RegistrationPipeline: ~Copyable {
         }
     }
 
-    /// What came over the connection and is not done yet becomes void.
+    /// Cancels the unfinished registrations that came over the connection.
     mutating func connectionClosed(_ connection: UInt64, _ registry: inout BrokerRegistry) {
         cancelTickets { $0.connection == connection }
         endSteps(&registry) { $0.arrival.connection == connection }
@@ -327,7 +326,7 @@ struct RegistrationPipeline: ~Copyable {
 
     // MARK: Applying in steps
 
-    /// Whether a registration is in the tables in part only.
+    /// Whether a registration is only partly applied.
     var hasStepsLeft: Bool { if case .underWay = steps { true } else { false } }
 
     /// Whether topics of the group are entering the tables.
@@ -341,7 +340,7 @@ struct RegistrationPipeline: ~Copyable {
     /// Topics that may still be added by the registration under way.
     private var topicsToCome: Int { if case .underWay(let step) = steps { step.remaining } else { 0 } }
 
-    /// Puts all of the registration under way into the tables, if it is one of the group: what follows must find it whole.
+    /// Completes the unfinished registration of this group (nil: of any group), so that the next request sees all of it.
     mutating func completeSteps(of group: String?, _ registry: inout BrokerRegistry, _ directives: inout [Directive]) {
         guard case .underWay(let waiting) = steps, group == nil || waiting.registration.request.name == group else {
             return
@@ -379,7 +378,7 @@ struct RegistrationPipeline: ~Copyable {
         steps = .over(step.registration.arrival, isStanding ? step.live : nil)
     }
 
-    /// Makes the registration under way void if it is one of these.
+    /// Cancels the registration that has steps left, if it matches.
     private mutating func endSteps(_ registry: inout BrokerRegistry, where isVoid: (IncomingRegistration) -> Bool) {
         guard case .underWay(let step) = steps, isVoid(step.registration) else { return }
         registry.tables.release(step.registration.names)

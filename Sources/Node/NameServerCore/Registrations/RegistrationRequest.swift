@@ -34,7 +34,7 @@ struct RegistrationRequest: Hashable, Sendable {
         layout = BodyLayout(version: header.version, isCompressed: header.boolean("compressed") == true)
     }
 
-    /// What a replica said with its last registration: the next one says the same, as `NameServer.registeredAlike` has found.
+    /// The fields of a replica's last registration, as `RouteTables.registeredAlike` compares them.
     init(of live: LiveID, in tables: borrowing RouteTables) {
         let group = tables.live[live.index].group
         cluster = tables.clusterNames.text(of: tables.live[live.index].cluster)

@@ -1,8 +1,8 @@
 import Basics
 import Remoting
 
-// What the tables say to a registration before anything is touched (protocol.md 2.5 steps 4 to 9, 2.24). All that can
-// refuse it is looked at here, so that a refusal changes nothing.
+// Checks a registration against the tables before it is applied (protocol.md 2.5 steps 4 to 9, 2.24). Every reason to refuse it
+// is checked here, so that a refusal changes nothing.
 
 /// The three names of a registration as numbers; references to them are held while it is processed.
 struct RegistrationNames {
@@ -46,8 +46,8 @@ struct IncomingRegistration {
         {
             return .outranked(by: tables.live[rival.index].addressText)
         }
-        // A registration of one topic is an increment; it must not bring a replica into being (step 7). The reference
-        // leaves a group without addresses behind; here nothing has been touched yet.
+        // A registration of one topic is an increment and must not create a replica (step 7). Apache's NameServer leaves a group
+        // without addresses behind; here nothing has changed yet.
         if standing.isFirst, body.topics.count == 1 { return .refused("register broker failed") }
         return .accepted
     }
@@ -82,7 +82,7 @@ struct IncomingRegistration {
             return "a topic name of \(topic.nameLength) bytes is above the limit of \(limits.topicNameBytes)"
         }
         let taken = tables.topicNames.count + topicsToCome
-        // Which of the topics are new matters, and is looked up, near the limit only.
+        // New topics are counted only near the limit, because that takes a lookup for each topic.
         guard taken + body.topics.count + body.mappingInfos.count > limits.topics else { return nil }
         var unknown = body.mappingInfos.count
         body.withNames { names in
@@ -95,7 +95,7 @@ struct IncomingRegistration {
     }
 }
 
-/// Where a registration finds its replica.
+/// The state of a replica and its group before a registration is applied.
 struct RegistrationStanding {
     /// The live entry of (cluster, address, broker name).
     var live: LiveID?
@@ -106,8 +106,8 @@ struct RegistrationStanding {
     var previousSmallest: Int64
     /// Whether its topics enter the tables: a master's do, and those of the smallest slave of a 5.x group (step 9).
     var contributesTopics: Bool
-    /// Whether they may, whoever else is there: those of an old slave never do. Nodes that heard the same replicas in another
-    /// order agree on this, and so on images.
+    /// Whether its topics could enter the tables, whatever other replicas exist; false for a 4.x slave. This does not depend on
+    /// the order of registrations, so nodes agree on images.
     var mayContribute: Bool
 
     /// RocketMQ's `registerFirst`: nobody held this id before.

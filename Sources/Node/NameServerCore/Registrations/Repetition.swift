@@ -6,8 +6,8 @@ import Remoting
 extension RouteTables {
     /// The live entry whose last accepted registration has the same fields as this one.
     ///
-    /// A RocketMQ heartbeat is a whole registration with every topic in it. Everything it says is compared: the fields here, one by
-    /// one; the body by `isRegistered`.
+    /// A RocketMQ heartbeat is a full registration with every topic. This compares its header fields, and `isRegistered` compares
+    /// its body.
     func registeredAlike(_ header: borrowing CommandHeader) -> LiveID? {
         guard let address = header.field("brokerAddr"), let cluster = header.field("clusterName"),
             let name = header.field("brokerName"),
@@ -25,13 +25,13 @@ extension RouteTables {
         return id
     }
 
-    /// Whether nobody else has touched the group or its queues since the replica's last registration (another replica, 104, 205, 216,
-    /// 217, 327, an expiry), so that doing it again can neither restore nor change anything.
+    /// Whether nothing has changed the group or its queues since the replica's last registration (another replica, 104, 205, 216,
+    /// 217, 327, an expiry), so that repeating it can neither restore nor change anything.
     func isUntouched(since id: LiveID) -> Bool {
         live[id.index].revisedAt == groups[live[id.index].group.index].revisedAt
     }
 
-    /// Whether the body is that of the last registration, or of another piece of its table: by length and checksums, without the time
+    /// Whether the body is that of the last registration or of a piece of its table: by length and checksums, without the time
     /// that 5.x brokers write into each.
     func isRegistered(_ body: UnsafeRawBufferPointer, crc32: UInt32, by id: LiveID) -> Bool {
         if live[id.index].body?.isRepeated(by: body, crc32: crc32) == true { return true }

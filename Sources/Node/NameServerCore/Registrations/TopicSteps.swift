@@ -1,32 +1,31 @@
 import Basics
 import Remoting
 
-// Step 10 of protocol.md 2.5, the topics of a registration: all at once, or, of a large one, some at a time.
+// Applies the topics of a registration (protocol.md 2.5 step 10): all at once, or in steps if there are many.
 //
 //     begin ─▶ judge, start ─▶ some topics ─▶ proceed ─▶ some topics ─▶ ... ─▶ complete ─▶ answer
 //                                    └─ between two steps other requests are served ─┘
 //
-// Topics become visible as they enter the tables, as they do when a broker sends them in pieces (split registration, 2.5),
-// so nobody meets a state that the protocol does not know. The replica stands in its place and is bound to its connection
-// from the start: whatever ends a replica ends one that is half in the tables, too. The DataVersion and the memory of the
-// body come last: until then 322 answers that the broker has something newer, and no repetition is recognised.
+// Topics become visible as they enter the tables, as with a split registration (2.5), so clients see no state that the protocol
+// does not allow. The replica has its slot and its connection from the start, so it can be removed like any other. The
+// DataVersion and the body's fingerprint are stored last. Until then 322 answers `changed`, and no repetition is recognised.
 //
-// One registration at a time is under way. It is void as soon as a newer one, an unregistration or an expiry of its replica,
-// or the end of its connection was handled: what it has not put yet stays out. What would have to see all of it (another
-// registration of its group, 205, 216, 217, 327, 318) completes it first, so the order of arrival holds there.
+// Only one registration at a time has steps left. A newer registration, an unregistration or an expiry of its replica cancels the
+// remaining steps, and so does the close of its connection. A request that must see all its topics (another registration of its
+// group, 205, 216, 217, 327, 318) completes it first, which keeps the order of arrival.
 
 /// A registration that was accepted and is entering the tables.
 struct RegistrationUnderWay {
     let number: UInt64
     let registration: IncomingRegistration
     let body: RegistrationBody
-    /// What of its table the body says anew; nil when it says all.
+    /// The difference from the last registration; nil if the body has the whole table.
     let change: TableChange?
     let standing: RegistrationStanding
     let live: LiveID
-    /// Its replica's place; when another has it, or it is gone, so is this registration's right to go on.
+    /// The replica's slot. The registration is cancelled if the replica loses it.
     let slot: ReplicaSlot
-    /// Whether the DataVersion is another than the registered one: then all of it counts.
+    /// Whether the DataVersion differs from the registered one. Then every topic overwrites its entry.
     let isNewVersion: Bool
     /// What the gossip layer knows of the replica.
     var mark: FirstHandMark?
@@ -34,9 +33,9 @@ struct RegistrationUnderWay {
     /// Bodies of its table's other pieces (protocol.md 6.3): a repetition of one changes nothing, as long as the DataVersion is
     /// theirs and nobody else touches the group.
     let pieces: ContiguousArray<RememberedBody>
-    /// Whether the tables hold what the topics' text says, if they take it in at all.
+    /// Whether every entry applied so far has the values of the body.
     private(set) var isAsSaid = true
-    /// What the replica had before, and how many of its hints were passed and found right.
+    /// The replica's previous topics. Their order gives the `hints`; `hinted` is the next index, `familiar` counts matches.
     let before: RegisteredTopics
     let hints: ContiguousArray<TopicID>
     private(set) var hinted = 0
@@ -62,9 +61,9 @@ struct RegistrationUnderWay {
 
     var remaining: Int { standing.contributesTopics ? body.topics.count - topics.count : 0 }
 
-    /// Whether it may change an entry that is there. A DataVersion's word on a topic counts once, so that what administrators
-    /// changed here since stays (2.5 step 10b). The reference lets it count for all topics once one was named: of a table that
-    /// comes in pieces, and of a change that was missed, it would never see the rest.
+    /// Whether the topic may overwrite its entry. It does so once for each DataVersion, so that later changes of operators stay
+    /// (2.5 step 10b). Apache's NameServer decides this for all topics at once, so it never applies the later pieces of a split
+    /// registration, or a change that it has missed.
     private mutating func isNews(of topic: TopicID) -> Bool {
         guard !isNewVersion else { return !planted(.changesMissed) }
         guard let known = before.entered else { return false }
@@ -72,17 +71,17 @@ struct RegistrationUnderWay {
         return entered?.contains(topic) == false
     }
 
-    /// An entry is not what the text says.
+    /// Notes that an entry differs from the body.
     private mutating func differs() { isAsSaid = false }
 
-    /// The topic is the next one of the hints.
+    /// Advances past a hint that has matched.
     private mutating func passHint() {
         hinted += 1
         familiar += 1
     }
 
-    /// The topic is not the next one of the hints: perhaps it stands behind that one, or this is a piece of the table, which
-    /// begins anywhere in them.
+    /// Finds the position in the hints after a mismatch. One hint may have been dropped, or the body is a piece of a split
+    /// registration, which can begin anywhere.
     private mutating func findHint(of topic: TopicID) {
         if hinted + 1 < hints.count, topic == hints[hinted + 1] {
             hinted += 2
@@ -94,7 +93,7 @@ struct RegistrationUnderWay {
         familiar += 1
     }
 
-    /// Whether the replica is still where the registration put it. A group that went and came again has other slots.
+    /// Whether the replica still has the entry and the slot that this registration gave it, also if the group was recreated.
     func isStanding(_ tables: borrowing RouteTables) -> Bool {
         let entry = tables.live[live.index]
         let group = registration.names.group
@@ -102,7 +101,7 @@ struct RegistrationUnderWay {
             && tables.groups[group.index].slot(slot.brokerID) == slot
     }
 
-    /// Step 10b: the next topics of a master or of the smallest slave, at most so many.
+    /// Step 10b: applies at most `budget` more topics of a master or of the smallest slave.
     mutating func applyTopics(atMost budget: Int, _ tables: inout RouteTables) {
         let count = min(budget, remaining)
         guard count > 0 else { return }
@@ -150,8 +149,8 @@ struct RegistrationUnderWay {
 
     /// The number of a name; nil for one not known yet.
     ///
-    /// Brokers send their topics in the same order each time, so the sequence of the last registration mostly tells the
-    /// number without hashing the name. Where one was inserted or dropped since, the search goes on behind it.
+    /// Brokers send their topics in the same order each time, so the last registration usually gives the number without hashing
+    /// the name. After an inserted or dropped topic, the comparison continues with the next one.
     private mutating func knownTopic(_ name: UnsafeRawBufferPointer, _ tables: borrowing RouteTables) -> TopicID? {
         let next = hinted
         if next < hints.count, tables.topicNames.bytes(of: hints[next]).isSame(as: name) {
@@ -163,10 +162,10 @@ struct RegistrationUnderWay {
         return id
     }
 
-    /// All of the registration is in the tables: from now on the entry says so, and knows a repetition of it.
+    /// Once all topics are applied, stores the topic list, DataVersion and fingerprint, so that a repetition is recognised.
     func settle(_ tables: inout RouteTables) {
         let index = live.index
-        // What others had set here, and the registration could not change, is not what its text says.
+        // If an entry kept a value that differs from the body, the next registration must not skip that part of the body.
         let runs = isAsSaid ? body.runs : TopicRuns()
         var isPiece = false
         if let change {
@@ -175,7 +174,7 @@ struct RegistrationUnderWay {
         } else {
             var topics = standing.contributesTopics ? topics : knownTopics(of: body, tables)
             let unnumbered = body.topics.count - topics.count
-            // Only then can a name come twice.
+            // A name can occur twice only if a key differs from its topic's name.
             if body.hasForeignKeys {
                 var seen: Set<TopicID> = []
                 topics.removeAll { !seen.insert($0).inserted }
@@ -196,7 +195,7 @@ struct RegistrationUnderWay {
         tables.live[index].underWay = 0
     }
 
-    /// The numbers of those topics that the tables know, from whomever.
+    /// The numbers of the body's topics whose names are in the tables, from any broker.
     private func knownTopics(of body: RegistrationBody, _ tables: borrowing RouteTables) -> ContiguousArray<TopicID> {
         var known: ContiguousArray<TopicID> = []
         known.reserveCapacity(body.topics.count)
@@ -209,11 +208,11 @@ struct RegistrationUnderWay {
     }
 }
 
-/// Where the registration stands whose topics enter the tables in several steps.
+/// The state of the registration that is applied in several steps.
 enum RegistrationSteps {
     case none
     indirect case underWay(RegistrationUnderWay)
-    /// Nothing is left but to answer; nil: it was void, or its replica is no more.
+    /// Only the answer is left. The entry is nil if the registration was cancelled or its replica was removed.
     case over(Arrival, LiveID?)
 
     mutating func take() -> RegistrationSteps {

@@ -2,11 +2,11 @@ import Basics
 import FailureDetector
 import Remoting
 
-// Steps 1 to 14 of protocol.md 2.5, for a registration that was accepted: `start`, its topics in one piece or several
-// (TopicSteps.swift), `complete`.
+// Applies an accepted registration (protocol.md 2.5, steps 1 to 14): first `start`, then its topics in one or several steps
+// (TopicSteps.swift), then `complete`.
 
 extension BrokerRegistry {
-    /// Gives an accepted registration its place and its live entry; its topics are still to come.
+    /// Gives an accepted registration its slot and its live entry. Its topics are applied afterwards.
     mutating func start(
         _ registration: IncomingRegistration, _ body: RegistrationBody, _ change: TableChange?,
         _ standing: RegistrationStanding, number: UInt64, _ directives: inout [Directive]
@@ -65,7 +65,7 @@ extension BrokerRegistry {
         let registration = step.registration
         let request = registration.request
         let (body, standing) = (step.body, step.standing)
-        // Of a table in pieces only the last one has them, and not the first with its DataVersion.
+        // In a split registration only the last piece has the mappings, so they also apply under a known DataVersion.
         if standing.contributesTopics, !body.mappingInfos.isEmpty {
             registration.applyMappings(body, at: tables.tick(), &tables)
         }
@@ -98,7 +98,7 @@ extension BrokerRegistry {
 
     // MARK: Topics
 
-    /// Step 10a: what the broker does not name any more goes.
+    /// Step 10a: removes the group's topics that the registration does not list, and returns their number.
     private mutating func removeTopics(
         of group: GroupID, missingFrom body: RegistrationBody, at tick: UInt64
     ) -> Int {
@@ -120,7 +120,7 @@ extension BrokerRegistry {
         return removed
     }
 
-    /// The registration has lost against the holder of its broker id, who has a newer stateVersion.
+    /// Rejects a registration because the replica that has its broker id has a newer stateVersion.
     mutating func turnDown(
         _ registration: IncomingRegistration, _ standing: RegistrationStanding, holder: String,
         _ directives: inout [Directive]
@@ -140,7 +140,7 @@ extension BrokerRegistry {
         }
     }
 
-    /// A replica is about to take a place that it did not have. That ends the claims of lapsed brokers, and may show an election.
+    /// Call before a replica takes a new slot. Forgets the lapsed brokers with its id or address, and records a change of id.
     ///
     /// - Parameter learnedHash: the registration hash of a learned replica. Its own lapsed entry stays if it has the same one.
     mutating func willTakePlace(_ replica: ReplicaIdentity, learnedHash: UInt64? = nil) {

@@ -30,7 +30,7 @@ struct BrokerRegistry: ~Copyable {
 
     // MARK: Change stamps
 
-    /// The tick of the last change. Whoever caches a result keeps this with it.
+    /// The tick of the last change. A cache stores it with each result.
     var now: UInt64 { tables.now }
 
     /// Whether neither the topic nor one of its groups has changed after the tick.

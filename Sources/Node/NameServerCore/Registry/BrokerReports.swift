@@ -5,7 +5,7 @@ import FailureDetector
 import Remoting
 
 extension BrokerRegistry {
-    /// First-hand and learned topics together. An open console asks every second, so above 20,000 learned topics it is a lower bound.
+    /// Counts all served topics. An open console asks every second, so above 20,000 learned topics it is a lower bound.
     mutating func servedTopicCount() -> Int? {
         if learnedTable.isEmpty { return nil }
         guard learnedTable.topicCount <= 20_000 else { return max(tables.topicCount, learnedTable.topicCount) }
@@ -49,7 +49,7 @@ extension BrokerRegistry {
         encodeLearned(named: name, now: now, to: &json)
     }
 
-    /// Adds the elements of `brokers` from a place in the table on.
+    /// Adds the elements of `brokers`, starting at the table index `place`.
     func encodeBrokers(from place: Int, limit: Int, now: Instant, to json: inout JSONWriter) -> Int? {
         let end = min(tables.live.count, place + limit)
         for index in min(place, end)..<end where tables.live[index].isInUse {
@@ -64,7 +64,7 @@ extension BrokerRegistry {
         contested.encode(named: name, now: now, tables, to: &json)
     }
 
-    /// Calls `body` with the age of each first-hand replica from a place in the table on, in no particular order.
+    /// Calls `body` with the age of each first-hand replica, starting at the table index `place`, in no particular order.
     func forEachBroker(
         from place: Int, limit: Int, now: Instant, _ body: (ReplicaIdentity, Duration) -> Void
     ) -> Int? {
@@ -158,7 +158,7 @@ extension BrokerRegistry {
         return !permissions.isEmpty && permissions.allSatisfy { $0 & PermissionBits.write == 0 }
     }
 
-    /// The same of one topic.
+    /// Whether a table still stores the topic's name, for whatever reason.
     func inspectIsNamed(topic: String) -> Bool {
         topic.withBytes { tables.topicNames.lookup($0) != nil || learnedTable.topicNames.lookup($0) != nil }
     }

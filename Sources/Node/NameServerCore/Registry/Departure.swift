@@ -1,12 +1,12 @@
 // How replicas leave: UNREGISTER_BROKER (104, protocol.md 2.9), expiry (4.2), a closed connection (4.6).
 //
-// Nothing is queued and nothing is matched by name alone: each of the three ends exactly the registration it belongs to.
+// Removals are never queued or matched by name alone, so each one affects only the registration that it belongs to.
 //
-//     expiry       is the failure detector's verdict (Detection.swift), which a newer registration has put off
-//     close        counts for the connection of the last registration only, and is the detector's to judge as well
-//     104          takes the address out of the group, as RocketMQ does; a slot that has meanwhile gone to another address
-//                  stays (a late farewell of the old master does not remove the new one), and a farewell over a connection
-//                  that a newer registration of the same replica has replaced removes nothing
+//     expiry   is decided by the failure detector (Detection.swift); a newer registration postpones it
+//     close    counts only for the connection of the last registration, and is also judged by the detector
+//     104      removes the address from the group, as RocketMQ does. A slot that now has another address stays, so a late
+//              request of the old master does not remove the new one. A request removes nothing if the replica has since
+//              registered over a newer connection
 
 import Basics
 import FailureDetector
@@ -76,9 +76,9 @@ extension BrokerRegistry {
             &directives)
     }
 
-    // MARK: Silence
+    // MARK: Expiry
 
-    /// Removes every replica whose time is over (protocol.md 4.2), and settles places that are contested no more.
+    /// Removes expired replicas (protocol.md 4.2) and outdated records, and updates the contested places.
     mutating func scan(now: Instant, wallTime: WallTime, directives: inout [Directive]) {
         let arrival = Arrival(now: now, wallTime: wallTime)
         removeDue(arrival, &directives)
@@ -110,7 +110,7 @@ extension BrokerRegistry {
 
     // MARK: Removal
 
-    /// Ends the live entry, and the slot that its registrations gave the replica.
+    /// Removes the live entry and the replica's slot in its group.
     mutating func remove(
         _ id: LiveID, _ kind: TableEvent.Kind, _ cause: String, as removal: FirstHandRemoval? = nil, _ arrival: Arrival,
         _ directives: inout [Directive]
@@ -148,10 +148,10 @@ extension BrokerRegistry {
         directives.append(.forgotten(id))
     }
 
-    /// Takes slots out of the group; with the last one the group goes. Says whether there were any.
+    /// Removes slots from the group, and the group with its last slot. Returns whether any slot was removed.
     ///
-    /// A group that lost its smallest id tells the others, and one that lost its master for an acting one becomes
-    /// read-only (2.9, 4.8).
+    /// A group with `enableActingMaster` becomes read-only without its master, and its replicas are notified of a new smallest id
+    /// (protocol.md 2.9, 4.8).
     private mutating func leave(
         _ group: GroupID, _ address: AddressID, listedIn cluster: ClusterID?, notifies: Bool = true, _ arrival: Arrival,
         _ directives: inout [Directive], where isGone: (ReplicaSlot) -> Bool
@@ -181,7 +181,7 @@ extension BrokerRegistry {
         contested.settle(closed: closed, arrival, tables, &events, &directives)
     }
 
-    /// The group is about to leave the tables, and with it the topics that only it has.
+    /// Records why the topics that only this group has disappear. Call it before the group is removed.
     mutating func recordRemovals(of group: GroupID, at wallTime: WallTime) {
         let removal = TopicRemovals.Removal(cause: .brokerLeft, broker: tables.groupNames.text(of: group), at: wallTime)
         var room = TopicRemovals.limit
@@ -194,7 +194,7 @@ extension BrokerRegistry {
 }
 
 extension FirstHandRemoval {
-    /// As the kind of the event says it.
+    /// The cause that corresponds to a kind of event.
     fileprivate init(_ kind: TableEvent.Kind) {
         switch kind {
         case .expired: self = .expired

@@ -1,4 +1,4 @@
-// The tables' side of failure detection: events go to the detector, and its verdicts are applied and logged.
+// The registry's side of failure detection: events go to the detector, and its verdicts are applied and logged.
 
 import Basics
 import FailureDetector
@@ -49,7 +49,7 @@ extension BrokerRegistry {
         tables.bindings[connection] != nil || tables.others[connection] != nil
     }
 
-    /// The detector's name for a replica that is first-hand or learned.
+    /// The detector's id for a first-hand or learned replica.
     func brokerID(of replica: ReplicaIdentity) -> BrokerID? {
         token(of: replica).map { .firstHand($0) } ?? learnedTable.entry(of: replica).map { .learned($0) }
     }
@@ -58,7 +58,7 @@ extension BrokerRegistry {
     mutating func watch(_ id: BrokerID, as broker: ReplicaIdentity, _ arrival: Arrival, _ directives: inout [Directive])
     {
         detect(.added(id, host: Address(broker.address)?.host ?? broker.address), arrival, &directives)
-        // Of two learned brokers, this node cannot tell which one came later.
+        // This node does not know which of two learned brokers registered later.
         let learned = id.isLearned ? [] : learnedTable.entries(at: broker.address)
         let others = tables.live(at: broker.address).map(BrokerID.firstHand) + learned.map(BrokerID.learned)
         for other in others.prefix(Self.sharedAddressLimit) where identity(of: other).name != broker.name {
@@ -66,7 +66,7 @@ extension BrokerRegistry {
         }
     }
 
-    /// Brokers at one address that a newcomer puts in doubt, the newest first. Only a load test has more than two.
+    /// How many brokers at its address a new broker puts in doubt, the newest first. Only a load test has more than two.
     private static let sharedAddressLimit = 8
 
     /// The entry is bound to a new connection, from which the shell derives where to probe it.
@@ -172,7 +172,7 @@ extension BrokerRegistry {
         if connection != 0, tables.live(on: connection).isEmpty { directives.append(.close(connection)) }
     }
 
-    /// A replica is no longer a learned one.
+    /// Stops failure detection and probes for a learned replica.
     mutating func unwatch(_ id: LearnedID, _ arrival: Arrival, _ directives: inout [Directive]) {
         detect(.removed(.learned(id)), arrival, &directives)
         directives.append(.learnedForgotten(.learned(id)))

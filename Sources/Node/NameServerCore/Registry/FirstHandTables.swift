@@ -2,7 +2,7 @@ import Basics
 import FailureDetector
 import Remoting
 
-// What the gossip layer asks of the tables. Only what this node heard itself is visible here, and no residue.
+// What the gossip layer reads from the registry. Images contain only first-hand topics that their broker still registers.
 
 extension BrokerRegistry {
     /// Every first-hand entry, by number.
@@ -15,7 +15,7 @@ extension BrokerRegistry {
         tables.live(of: replica).flatMap { tables.live[$0.index].brokerID == replica.id ? $0 : nil }
     }
 
-    /// When and how the replica was last heard; nil when it has no first-hand entry.
+    /// The replica's last heartbeat, probe answers and state; nil if it has no first-hand entry.
     func hearing(of replica: ReplicaToken) -> Hearing? {
         guard let live = tables.inUse(replica), let report = detector.report(.firstHand(live)) else { return nil }
         let entry = tables.live[live.index]
@@ -33,7 +33,7 @@ extension BrokerRegistry {
         var hearing = Hearing(
             lastHeard: .never, registeredAt: .never, isConnected: false, interval: .zero, timeout: .zero)
         hearing.add(report)
-        // A node that does not probe still hands the target on.
+        // A node that does not probe still passes the target on to its peers.
         if hearing.probeTarget == nil { hearing.probeTarget = learnedTable[id].replica.probeTarget }
         return hearing
     }
@@ -52,14 +52,14 @@ extension BrokerRegistry {
             residueCount: firstHand?.residueCount(of: live, tables) ?? 0)
     }
 
-    /// At least the bytes that `encodeImages` writes for this replica alone; runs of several are not longer than the sum.
+    /// An upper bound of the bytes that `encodeImages` writes for this replica. The sum is a bound for several replicas.
     func imageSize(of replica: ReplicaToken) -> Int {
         guard let live = tables.inUse(replica), let image = firstHand?.images[live.index] else { return 0 }
         return image.encodedBytes
             + (image.mappings.isEmpty ? RegistrationImage.countBytes : ImageMapping.leastImageBytes)
     }
 
-    /// Appends the registration images of the replicas, in this order, as one run (`ImageCoding`).
+    /// Appends the registration images of the replicas, in this order, as one run (ImageCoding.swift).
     func encodeImages(of replicas: [ReplicaToken], into output: inout ByteWriter) {
         var encoder = ImageEncoder()
         for replica in replicas {
@@ -92,23 +92,23 @@ extension BrokerRegistry {
         learnedTable.rehash(with: hash)
     }
 
-    /// With half the default timeout this is how long a topic stays in an image after the last registration that named
-    /// it: 65 s, two of the 30 s in which a broker sends all pieces of a split registration, plus slack. No broker's
-    /// period is above 60 s. It does not depend on what this node observed, so that nodes agree on images.
+    /// A topic stays in an image for half the default timeout plus this, after the last registration that listed it. That is 65
+    /// s: two periods of 30 s, in each of which a broker sends all pieces of a split registration, plus slack. No broker's period
+    /// is above 60 s. The time does not depend on what this node observed, so that nodes agree on images.
     private static let confirmationSlack = Duration.seconds(5)
 
     /// What images are hashed with; nil without tracking.
     var imageHash: KeyedHash? { firstHand?.hash }
 
-    /// After this `expireImageTopics` has something to do; nil for never.
+    /// After this instant `expireImageTopics` has work; nil for never.
     var nextImageDeadline: Instant? { firstHand?.nextDeadline }
 
-    /// Drops from images what nothing has confirmed for long enough.
+    /// Removes from the images the topics that their broker has not confirmed in time.
     mutating func expireImageTopics(now: Instant, _ directives: inout [Directive]) {
         firstHand?.expireImageTopics(now: now, &tables, &directives)
     }
 
-    /// The live entry has been removed.
+    /// Drops the image of a removed live entry, and reports the removal to the gossip layer.
     mutating func endFirstHand(
         _ live: LiveID, _ broker: ReplicaIdentity, _ group: GroupID, _ cause: FirstHandRemoval,
         _ directives: inout [Directive]

@@ -1,8 +1,8 @@
 import Basics
 import FailureDetector
 
-// What this node serves, replica by replica, for a node that starts: first-hand replicas with what requests have changed since
-// their registration (205, 216, 217, 327), then learned ones.
+// Lists the served replicas for a peer that is starting: the first-hand ones, with the changes of operators (205, 216, 217, 327),
+// and then the learned ones.
 
 extension BrokerRegistry {
     /// Learned replicas are numbered from here on, above all tokens.
@@ -30,7 +30,7 @@ extension BrokerRegistry {
     }
 
     private func served(_ replica: ReplicaToken) -> ServedRegistration? {
-        // Of one that registers in pieces, what was learned is still the whole.
+        // While a replica's registration is incomplete, its learned entry has all topics and is sent instead.
         guard let live = tables.inUse(replica), var summary = summary(of: replica), let hash = imageHash,
             learnedTable.entryGivingWay(to: summary.identity) == nil, !detector.isExcluded(.firstHand(live))
         else { return nil }
@@ -50,7 +50,7 @@ extension BrokerRegistry {
             number: UInt64(replica.number), token: replica, summary: summary, imageBytes: bytes)
     }
 
-    /// Appends the images of those with these numbers, in this order, as one run (`ImageCoding`).
+    /// Appends the images of the replicas with these numbers, in this order, as one run (ImageCoding.swift).
     func encodeServedImages(of numbers: [UInt64], into output: inout ByteWriter) {
         var encoder = ImageEncoder()
         for number in numbers {

@@ -29,7 +29,7 @@ struct LightHeartbeat {
 }
 
 extension BrokerRegistry {
-    /// A repeated registration: the replica is alive, and perhaps its connection is another.
+    /// Takes a repeated registration as a heartbeat. It may have come over a new connection.
     mutating func registrationRepeated(_ id: LiveID, _ arrival: Arrival, _ directives: inout [Directive]) {
         counters.registrations += 1
         counters.heartbeats += 1
@@ -39,7 +39,7 @@ extension BrokerRegistry {
         if !tables.live[id.index].pieces.isEmpty { tables.completeTopics(of: id) }
     }
 
-    /// The replica, which registers what it did before, does so over another connection.
+    /// Binds the entry to the new connection over which a heartbeat has come.
     private mutating func moved(_ id: LiveID, _ arrival: Arrival, _ directives: inout [Directive]) {
         tables.bind(id, to: arrival.connection)
         reportConnection(of: id, &directives)
@@ -57,8 +57,8 @@ extension BrokerRegistry {
         detect(.heartbeat(.firstHand(id), overdueAfter: tables.live[id.index].tolerance), arrival, &directives)
     }
 
-    /// 904 or 322. They leave the entry with the connection of its last registration; but if that has closed, the broker goes on over
-    /// this one, though it may register much later.
+    /// Takes 904 or 322. The entry keeps the connection of its last registration. If that has closed, the entry is bound to this
+    /// one, because the next registration may come much later.
     ///
     /// - Returns: the first-hand entry of the broker, if there is one.
     mutating func lightHeartbeat(_ beat: LightHeartbeat, _ arrival: Arrival, _ directives: inout [Directive]) -> LiveID?

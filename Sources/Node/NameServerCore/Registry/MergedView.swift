@@ -1,17 +1,15 @@
-// What answers show: the first-hand tables, and where they are empty what was learned (gossip.md 2.8).
+// Reads the first-hand and the learned table as one (gossip.md 2.8).
 //
-//     replicas   a first-hand slot always wins; a learned replica can only be where none is, which `learn` and `giveWay`
-//                see to, so that here the two lists of slots are simply put together. (One that registers here by now may
-//                still show topics; see GivingWay.swift)
-//     group      its cluster, acting master and zone are the first-hand group's, else those of the learned replica with
-//                the smallest id
-//     queues     the first-hand table's entry of (topic, group) wins, else that of the learned replica whose topics are
-//                the group's: its master, or the smallest 5.x slave, as for registrations (protocol.md 2.5 step 9).
-//                But a learned master takes back what its acting first-hand slave has made read-only, as one that
-//                registers does (4.8).
-//     excluded   such replicas are left out (Exclusion.swift), except from a route that would be empty without them
+//     replicas   `learn` and `giveWay` never leave two replicas in one slot, so the two lists of slots are simply joined.
+//                A learned entry whose replica has just registered here adds only topics (GivingWay.swift).
+//     group      Its cluster, acting master flag and zone are the first-hand group's, or else those of the learned replica
+//                with the smallest id.
+//     queues     The first-hand entry of (topic, group) is used, or else that of the learned master or smallest 5.x slave,
+//                as for registrations (protocol.md 2.5 step 9). A learned master outranks a first-hand slave, so it also
+//                restores the write bit that an acting master has removed (4.8).
+//     excluded   Lists omit excluded groups. For routes, `RouteResponder` decides.
 //
-// Only reading happens here. While nothing is learned a `Shown…` value is just its first-hand half.
+// Nothing here changes what is served. While nothing is learned, a `Shown…` value has only its first-hand half.
 
 import Basics
 import FailureDetector
@@ -100,7 +98,7 @@ extension BrokerRegistry {
 
     // MARK: Queues
 
-    /// The learned replica whose topics are the group's, if it has one.
+    /// The learned replica that supplies the group's topics, if there is one.
     func contributor(to group: ShownGroup) -> LearnedID? {
         guard let id = group.learned else { return nil }
         if let master = learnedTable.groups[id.index].slot(0) { return master.replica }

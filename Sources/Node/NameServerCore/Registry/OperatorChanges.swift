@@ -83,8 +83,8 @@ extension BrokerRegistry {
             &directives)
     }
 
-    /// Wipes the write permission of every topic of the group, or gives every topic read and write permission, whatever it
-    /// had: the inherit bit is lost, as in RocketMQ. Says how many topics there are, first-hand or learned.
+    /// Wipes the write permission of every topic of the group, or sets every topic to read and write. The latter clears the
+    /// inherit bit, as in RocketMQ. Returns the number of topics, first-hand or learned.
     ///
     /// - Parameter cause: the end of the event's line.
     mutating func setWritePermission(
@@ -138,7 +138,7 @@ extension BrokerRegistry {
         return firstHand.hash.hash(bytes.bytes)
     }
 
-    /// The brokers whose write permission is wiped (205): most of their topics, since later ones may be writable.
+    /// The brokers whose write permission is wiped (205). Half of the topics suffice, because newer topics may be writable.
     var wipedBrokers: [String] {
         var names: Set<String> = []
         for index in tables.groups.indices where tables.groups[index].hasSetPermissions {

@@ -2,8 +2,8 @@ import Basics
 import FailureDetector
 import Remoting
 
-// GET_NODE_STATUS (29001), a request of ours: one node's account of itself as JSON. Apache's NameServer answers code 3 to
-// it, which tells the two apart. Ext field `sinceEvent`: only events with a larger number are wanted.
+// GET_NODE_STATUS (29001) is Hearsay's own request for a node's status as JSON. Apache's NameServer answers it with code 3, which
+// identifies it. The ext field `sinceEvent` selects the events with a larger number.
 
 /// The answer to GET_NODE_STATUS.
 enum StatusReport {

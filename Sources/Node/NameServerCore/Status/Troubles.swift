@@ -1,26 +1,25 @@
-// What is wrong with the brokers as a whole: groups that nobody can write to, and brokers that left without a word. Monitoring
-// asks for both; no request does.
+// Values for monitoring: the warnings of a node, and the reasons why a group has no master. They do not affect routes.
 
 import Basics
 import Remoting
 
-/// What a shell knows of its node that needs somebody's hands though routes are as good as ever.
+/// A problem that the shell has found. It needs an operator's attention, although routes are not affected.
 public struct NodeWarning: Hashable, Sendable {
-    /// For programs, for example `storage`.
+    /// A stable identifier for programs, for example `storage`.
     public var reason: String
-    /// For people.
+    /// The message for operators.
     public var text: String
 
-    /// Puts the two together.
+    /// Creates a warning.
     public init(reason: String, text: String) { (self.reason, self.text) = (reason, text) }
 }
 
 /// Why a served broker group has no master.
 public enum MasterAbsence: String, Hashable, Sendable {
-    /// Its topics are there to be written to, and nobody can.
+    /// The master is missing or excluded, so producers cannot send to the group's writable topics.
     case lost
     /// A slave acts as master (`enableActingMaster`, protocol.md 4.8): readers are served, writers go to other groups.
     case acting
-    /// It has topics, and none of them may be written to: nobody is missed.
+    /// It has topics and all are read-only, so producers need no master.
     case readOnly
 }

@@ -146,7 +146,7 @@ extension RouteTables {
         clusterNames.retain(slot.cluster)
     }
 
-    /// Empties the slots for which `isGone` holds; says how many there were.
+    /// Removes the slots for which `isGone` is true, and returns their number.
     @discardableResult
     mutating func removeSlots(in id: GroupID, where isGone: (ReplicaSlot) -> Bool) -> Int {
         var removed = 0
@@ -165,7 +165,7 @@ extension RouteTables {
         return removed
     }
 
-    /// A change that routes show: addresses, acting master, zone, filter servers.
+    /// Stamps a change that routes show: addresses, acting master, zone, filter servers.
     mutating func groupChanged(_ id: GroupID, at tick: UInt64) {
         (groups[id.index].changedAt, groupsChangedAt) = (tick, now)
         groups[id.index].revisedAt = tick
@@ -180,7 +180,7 @@ extension RouteTables {
         groupsChangedAt = tick()
     }
 
-    /// Changes the permission of every queue entry of the group; says how many there are, changed or not.
+    /// Changes the permission of every queue entry of the group. Returns the number of entries, changed or not.
     @discardableResult
     mutating func changePermissions(of group: GroupID, at tick: UInt64, _ change: (Int32) -> Int32) -> Int {
         let topics = topics(of: group)

@@ -4,15 +4,15 @@ import Remoting
 /// The number of a live entry; reused after the entry is removed.
 typealias LiveID = ReplicaToken
 
-/// What a replica told in its last accepted registration and when it was heard, RocketMQ's BrokerLiveInfo.
+/// A replica's last accepted registration and the time of its last heartbeat: RocketMQ's BrokerLiveInfo.
 ///
-/// The key is (cluster, address, broker name): brokers of two names at one address, one after the other or by mistake at
-/// one time, live and die each for itself. The first block is all that a heartbeat looks at.
+/// The key is (cluster, address, broker name), so brokers of two names at one address have independent entries, whether they
+/// follow each other or overlap by mistake. A heartbeat reads only the first block of fields.
 struct LiveEntry {
     var lastHeard: Instant = .zero
     /// Nanoseconds of silence after which the replica is taken for dead; 0 or less: at the next scan.
     var timeout: Int64 = 0
-    /// Nanoseconds between two signs of life, as observed; see `Hearing.interval`.
+    /// The observed nanoseconds between two heartbeats; see `Hearing.interval`.
     var interval: Int64 = 0
     var brokerID: Int64 = 0
     /// The body of the last accepted registration; nil when a repeated one is not to be taken for a heartbeat.
@@ -27,7 +27,7 @@ struct LiveEntry {
     /// `heartbeatTimeoutMillis` as given.
     var givenTimeout: Int64?
     var haAddress: String?
-    /// The address once more, as text: slaves are told their master's with each heartbeat.
+    /// The address as text, because the answer to each heartbeat of a slave contains its master's address.
     var addressText = ""
 
     var cluster = ClusterID(number: 0)
@@ -55,7 +55,7 @@ struct LiveEntry {
     /// Changed by `RouteTables.setTopics`.
     var topics = RegisteredTopics()
 
-    /// A sign of life.
+    /// Records a heartbeat, and updates the observed interval.
     @inline(__always)
     mutating func heard(at now: Instant) {
         let gap = now.nanoseconds &- lastHeard.nanoseconds
@@ -151,8 +151,8 @@ extension RouteTables {
         groupNames.release(entry.group)
     }
 
-    /// Binds the entry to the connection of its last registration (protocol.md 4.3). The former one, which may have been given up or
-    /// be the one that the broker goes on with, is remembered while it is open.
+    /// Binds the entry to the connection of its last registration (protocol.md 4.3). The former one is remembered while it is
+    /// open, because the broker may still use it.
     mutating func bind(_ id: LiveID, to connection: UInt64) {
         let old = live[id.index].connection
         guard old != connection else { return }
@@ -239,7 +239,7 @@ extension RouteTables {
         replica.index < live.count && live[replica.index].isInUse ? replica : nil
     }
 
-    /// Live entries by cluster, broker name and id; only those of one group if that is named.
+    /// The indices of the live entries, sorted by cluster, broker name and id. `name` selects one group.
     func sortedLive(named name: String?) -> [Int] {
         var used = live.indices.filter { live[$0].isInUse }
         if let name {
@@ -255,8 +255,7 @@ extension RouteTables {
         }
     }
 
-    /// Whether a request belongs to an older life of the replica: it came over the connection of an earlier registration,
-    /// and the replica has registered over a younger one.
+    /// Whether a request came over the connection of an earlier registration, and the replica has registered over a newer one.
     func isFromOlderConnection(_ arrival: Arrival, for id: LiveID) -> Bool {
         let entry = live[id.index]
         guard arrival.connection != 0, !entry.others.isEmpty else { return false }

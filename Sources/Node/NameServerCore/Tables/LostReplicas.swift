@@ -1,6 +1,6 @@
 import Basics
 
-/// Replicas that left without a goodbye and have not come back.
+/// The replicas that disappeared without unregistering and have not returned.
 struct LostReplicas {
     struct Entry {
         var replica: ReplicaIdentity
@@ -9,7 +9,7 @@ struct LostReplicas {
 
     /// How many are remembered; with more the oldest are forgotten.
     static let limit = 256
-    /// After so long nobody waits for them any more.
+    /// How long a replica is reported as lost.
     static let lifetime = Duration.seconds(3_600)
 
     private var entries: [Entry] = []
@@ -29,7 +29,7 @@ struct LostReplicas {
         }
     }
 
-    /// Whoever takes its place, or registers from there under another id, is no loss.
+    /// Forgets the lost replicas of the group that have this replica's id or address.
     private mutating func forget(_ replica: ReplicaIdentity) {
         if entries.isEmpty { return }
         entries.removeAll {
@@ -37,7 +37,7 @@ struct LostReplicas {
         }
     }
 
-    /// Those that are still missed, in the order in which they left.
+    /// The replicas that were lost within `lifetime`, oldest first.
     func missed(at now: WallTime) -> [Entry] {
         entries.filter { now.milliseconds - $0.at.milliseconds < Self.lifetime.wholeMilliseconds }
     }

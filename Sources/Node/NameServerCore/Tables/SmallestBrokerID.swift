@@ -1,14 +1,13 @@
 import Remoting
 
-// NOTIFY_MIN_BROKER_ID_CHANGE (905), protocol.md 2.22: tells a group who has its smallest id now.
+// NOTIFY_MIN_BROKER_ID_CHANGE (905, protocol.md 2.22) notifies a group's replicas of its new smallest id.
 
 extension RouteTables {
     /// Asks for the request to be sent to the group.
     ///
     /// - Parameters:
-    ///   - offline: after a departure, the address that left; then every replica is told.
-    ///   - haAddress: after a registration, the newcomer's; then the newcomer itself, who has the smallest id, is not told
-    ///     unless it is alone.
+    ///   - offline: after a removal, the address that left. Every replica is notified.
+    ///   - haAddress: after a registration, that of the new replica with the smallest id. It is notified only if it is alone.
     func notifySmallestID(
         of group: GroupID, offline: String?, haAddress: String?, _ directives: inout [Directive]
     ) {

@@ -1,17 +1,16 @@
-// A replica that was learned registers here: first-hand wins. But its table may come in pieces (protocol.md 6.3) or enter the
-// tables in steps, and a client that asks in between must not lose topics that it was told of a moment ago.
+// When a learned replica registers at this node, its learned entry "gives way" to the first-hand one. The topics may arrive in
+// pieces (protocol.md 6.3) or be applied in steps, and clients must not lose any of them in between.
 //
-//     a registration begins    the replica counts as heard; what was learned of its topics still shows where it has
-//                              registered none
-//     a registration ends      once it has registered everything that was learned, nothing more shows
-//     two periods pass         what it has not named by now is no topic of it any more
+//     a registration begins    the replica is first-hand; the learned topics that it has not registered yet are still served
+//     a registration ends      the learned entry is removed if all its topics are now registered
+//     two periods pass         the learned entry is removed, with the topics that the replica has not registered
 
 import Basics
 import FailureDetector
 import Remoting
 
 extension BrokerRegistry {
-    /// A registration was accepted: what was learned of the same replica gives way, what stands in its place goes.
+    /// For an accepted registration: the replica's learned entry gives way, and others with its id or address are removed.
     mutating func giveWay(
         to replica: ReplicaIdentity, _ arrival: Arrival, _ directives: inout [Directive]
     ) {
@@ -31,7 +30,7 @@ extension BrokerRegistry {
         }
     }
 
-    /// The topics of a registration are in the tables: looks whether anything learned of its replica is still to come.
+    /// Removes the replica's learned entry if this completed registration leaves no learned topic to wait for.
     mutating func endGivingWay(_ step: RegistrationUnderWay) {
         guard !learnedTable.isEmpty, let id = learnedTable.entryGivingWay(to: step.registration.request.identity) else {
             return
@@ -71,7 +70,7 @@ extension BrokerRegistry {
         firstHand?.markAdministered(group)
     }
 
-    /// The replica is no longer heard either.
+    /// Removes the entry that is giving way to a replica whose first-hand entry was removed.
     mutating func endGivingWay(of replica: ReplicaIdentity) {
         if let id = learnedTable.entryGivingWay(to: replica) { endGivingWay(id) }
     }

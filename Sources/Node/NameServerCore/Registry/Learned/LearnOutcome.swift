@@ -9,14 +9,14 @@ extension LearnedReplica {
 public enum LearnOutcome: Hashable, Sendable, CaseIterable {
     /// It is served from now on; whatever was learned of the same replica before is replaced.
     case learned
-    /// This node hears the replica itself, or did and has not dropped it yet: a live entry of its (cluster, address).
+    /// The replica has a first-hand entry, and the learned registration may not replace it.
     case isFirstHand
-    /// Its place in the group, (broker name, id) or (broker name, address), is held by a first-hand replica, or by a
-    /// learned one with a newer state.
+    /// Its id or address in the group belongs to a first-hand replica that it may not replace, or to a learned replica with a
+    /// newer state.
     case slotTaken
-    /// The image is not the one of the summary: its hash or its number of topics is another.
+    /// The image's hash or number of topics differs from the summary.
     case imageMismatch
-    /// The image is no `ImageCoding` run of one replica.
+    /// The images cannot be decoded (ImageCoding.swift).
     case malformed
     /// `NameServerLimits`: brokers, topics and clusters, each counted over first-hand and learned ones; lengths of names.
     case limit
@@ -24,7 +24,7 @@ public enum LearnOutcome: Hashable, Sendable, CaseIterable {
     case outdated
 }
 
-/// Why a learned replica is no longer served though nobody asked for it.
+/// Why the registry has dropped a learned replica without a request from the gossip layer.
 public enum LearnedDrop: String, Hashable, Sendable, CaseIterable {
     /// Its broker registered here, or another replica took its place in the group first-hand.
     case heardFirstHand = "it is now registered with this node"

@@ -1,12 +1,12 @@
-// Hearsay that is served: registrations learned from peers, apart from everything this node heard itself.
+// The registrations that were learned from peers. They are stored apart from the first-hand ones.
 //
-//     entries   one per learned replica: what is known of it, and where its queues lie
+//     entries   one per learned replica: its registration, and the positions of its queues
 //     groups    broker name -> its learned replicas by id
 //     topics    name -> the queues that learned replicas brought, in no particular order
 //
-// The names are this table's own, not those of `RouteTables`: hearsay leaves no trace there, not even in a count that a
-// limit looks at. Merging costs a look-up by name, but only while there is hearsay. Each queue knows its place in its
-// replica's list and the list knows the queue's place in its topic, so that a replica is forgotten without searching.
+// The table has its own names, so learned data changes nothing in `RouteTables`, not even a count that a limit uses. Merging
+// costs a lookup by name, but only while this table is not empty. Each queue stores its index in its replica's list, and the list
+// stores the queue's index in its topic, so that a replica is removed without a search.
 
 import Basics
 import Remoting
@@ -15,19 +15,19 @@ enum LearnedTopicKind {}
 enum LearnedGroupKind {}
 typealias LearnedTopicID = NameID<LearnedTopicKind>
 typealias LearnedGroupID = NameID<LearnedGroupKind>
-/// The number of a learned replica: numbered as live entries are, and so ordered by the same kind of queue.
+/// The number of a learned replica. It has the type of a live entry's number, so that `ExpiryQueue` works for both.
 typealias LearnedID = LiveID
 
-/// One learned replica's queues of one topic, in 28 bytes: as registered, so that another node can be told.
+/// One learned replica's queues of one topic, in 28 bytes. The values are as registered, so that a peer can copy them.
 struct LearnedQueue {
     var replica: LearnedID
-    /// Where in the replica's `places` this queue stands.
+    /// The index of this queue in the replica's `places`.
     var place: UInt32
     var topic: ImageTopic
-    /// An acting master brought it.
+    /// Whether an acting master registered it.
     var isReadOnly: Bool
 
-    /// As a route shows it: without the write bit when an acting master brought it (protocol.md 2.5 step 10b).
+    /// The permission in routes: without the write bit for an acting master (protocol.md 2.5 step 10b).
     var permission: Int32 { isReadOnly ? topic.permission & ~PermissionBits.write : topic.permission }
 
     var settings: QueueSettings {
@@ -39,7 +39,7 @@ struct LearnedQueue {
 
 /// One learned replica.
 struct LearnedEntry {
-    /// Where one of the replica's queues lies.
+    /// The position of one of the replica's queues in `LearnedTable.topics`.
     struct Place {
         var topic: LearnedTopicID
         var position: UInt32
@@ -48,14 +48,14 @@ struct LearnedEntry {
     var replica: LearnedReplica
     var group: LearnedGroupID
     var places: ContiguousArray<Place> = []
-    /// Of those topics that are static.
+    /// The mappings of its static topics.
     var mappings: [LearnedTopicID: ImageMapping] = [:]
     /// The registration hash as it was learned; that of `replica` follows `edits`.
     var learnedHash: UInt64
     var edits = LearnedEdits()
-    /// At least the bytes of its image.
+    /// An upper bound of the size of its encoded image.
     var imageBytes = RegistrationImage.countBytes
-    /// Whether the replica registers here by now, and only topics that it has not named yet still show; see GivingWay.swift.
+    /// Whether the replica is now first-hand, and this entry only adds topics that it has not registered yet (GivingWay.swift).
     var isGivingWay = false
 
     var identity: ReplicaIdentity { replica.summary.identity }
@@ -66,7 +66,7 @@ struct LearnedGroup {
     struct Slot {
         var brokerID: Int64
         var replica: LearnedID
-        /// Whether its topics are the group's when nobody with a smaller id is there: a 5.x slave's are, a 4.x slave's not.
+        /// Whether it supplies the group's topics when it has the smallest id. A 5.x slave does, a 4.x slave does not.
         var mayAct: Bool
     }
 
@@ -76,7 +76,7 @@ struct LearnedGroup {
     func slot(_ brokerID: Int64) -> Slot? { slots.first { $0.brokerID == brokerID } }
 }
 
-/// One replica's topics among those of others.
+/// One replica's image within a decoded run of images.
 struct LearnedImage {
     var images: RegistrationImages
     var replica: Int
@@ -92,7 +92,7 @@ struct LearnedImage {
 struct LearnedTable: ~Copyable {
     private(set) var topicNames = NameTable<LearnedTopicKind>()
     private(set) var groupNames = NameTable<LearnedGroupKind>()
-    /// Replicas that are served by hearsay, without those that are giving way.
+    /// The number of learned replicas, without those that are giving way.
     private(set) var count = 0
     private var givingWayCount = 0
 
@@ -136,7 +136,7 @@ struct LearnedTable: ~Copyable {
         return id
     }
 
-    /// The replica that registers here by now, if some of its topics still show as learned.
+    /// The entry of a replica that is now first-hand, if some of its learned topics are still served.
     func entryGivingWay(to identity: ReplicaIdentity) -> LearnedID? {
         guard givingWayCount > 0, let id = anyEntry(of: identity), self[id].isGivingWay else { return nil }
         return id
@@ -155,7 +155,7 @@ struct LearnedTable: ~Copyable {
     /// The replicas with this advertised address.
     func entries(at address: String) -> [LearnedID] { byAddress[address, default: []].filter { !self[$0].isGivingWay } }
 
-    /// All that cannot stand beside `identity`, itself included: the same id or the same address in the group.
+    /// The entries of the group with the same id or the same address as `identity`, including its own.
     func entries(excludedBy identity: ReplicaIdentity) -> [LearnedID] {
         guard let group = identity.name.withBytes({ groupNames.lookup($0) }) else { return [] }
         return groups[group.index].slots.filter {
@@ -165,7 +165,7 @@ struct LearnedTable: ~Copyable {
 
     // MARK: Changing
 
-    /// Adds a replica; nobody may be in its place.
+    /// Adds a replica. No entry of its group may have its id or its address.
     mutating func add(_ replica: LearnedReplica, _ image: LearnedImage) -> LearnedID {
         let identity = replica.summary.identity
         precondition(entries(excludedBy: identity).isEmpty, "\(identity.label) is to stand where another one stands")
@@ -215,12 +215,12 @@ struct LearnedTable: ~Copyable {
         while topics.count <= number.index { topics.append([]) }
         topics[number.index].append(
             LearnedQueue(replica: id, place: UInt32(place), topic: topic, isReadOnly: isReadOnly))
-        // Not before it has a queue: the directory may be cleared of those without one.
+        // The queue is added first, because `topicAppeared` may remove topics without queues from the directory.
         if topics[number.index].count == 1 { topicAppeared(number) }
         return .init(topic: number, position: UInt32(topics[number.index].count - 1))
     }
 
-    /// Adds a topic to what was learned of a replica, or changes one; the registration hash follows.
+    /// Adds or changes a topic of a replica, and updates the registration hash.
     mutating func put(_ topic: ImageTopic, named name: UnsafeRawBufferPointer, on id: LearnedID, hash: KeyedHash) {
         var entry = self[id]
         entry.edits.deleted[String(decoding: name, as: UTF8.self)] = nil
@@ -239,7 +239,7 @@ struct LearnedTable: ~Copyable {
         entries[id.index] = entry
     }
 
-    /// Takes a topic from a replica; the registration hash follows. Says whether the replica had it.
+    /// Removes a topic from a replica, and updates the registration hash. Returns whether the replica had it.
     mutating func removeTopic(named name: UnsafeRawBufferPointer, from id: LearnedID, hash: KeyedHash) -> Bool {
         guard let topic = topicNames.lookup(name), let queue = topics[topic.index].first(where: { $0.replica == id })
         else { return false }
@@ -258,7 +258,7 @@ struct LearnedTable: ~Copyable {
         return true
     }
 
-    /// Changes the permission of every topic of a replica; the registration hash follows.
+    /// Changes the permission of every topic of a replica, and updates the registration hash.
     mutating func changePermissions(of id: LearnedID, by edit: LearnedEdits.Permission, hash: KeyedHash) {
         var difference: UInt64 = 0
         for place in self[id].places {
@@ -310,7 +310,7 @@ struct LearnedTable: ~Copyable {
         expiry.set(id, due: usableUntil)
     }
 
-    /// From now on the replica counts as heard, and its topics show until `end` at the latest.
+    /// Marks the replica as first-hand. Its learned topics are served until `end` at the latest.
     mutating func beginGivingWay(_ id: LearnedID, end: Instant) {
         precondition(!self[id].isGivingWay, "learned entry \(id.number) gives way already")
         entries[id.index]?.isGivingWay = true
@@ -319,7 +319,7 @@ struct LearnedTable: ~Copyable {
         expiry.set(id, due: end)
     }
 
-    /// Forgets a replica and what it brought.
+    /// Removes a replica and its queues.
     @discardableResult
     mutating func remove(_ id: LearnedID) -> LearnedReplica {
         let entry = self[id]
@@ -344,7 +344,7 @@ struct LearnedTable: ~Copyable {
         return entry.replica
     }
 
-    /// The topic's last queue moves to where the one that goes has been.
+    /// Removes a queue by moving the topic's last queue to its position.
     private mutating func takeQueue(at place: LearnedEntry.Place) {
         let position = Int(place.position)
         guard let last = topics[place.topic.index].popLast() else {

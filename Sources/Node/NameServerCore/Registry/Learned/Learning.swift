@@ -1,9 +1,9 @@
-// What the gossip layer does with hearsay, and how hearsay gives way to what the node hears itself.
+// How learned replicas enter and leave the registry.
 //
-//     learn            puts a replica into the overlay, if nobody first-hand is in its place
-//     a registration   of the same replica, or into the same place: the learned one goes    (from `start`; GivingWay.swift)
-//     104              names it: it goes, though no first-hand entry has to exist            (from `unregisterBroker`)
-//     scan             its evidence has run out: it goes                                     (from `scan`)
+//     learn            adds a replica. It replaces a first-hand entry only if the gossip layer has found that one outdated
+//     a registration   of the same replica, or with its id or address, replaces the learned entry (GivingWay.swift)
+//     104              removes it, even if the replica never registered here
+//     removeDue        removes it when its lease has ended. The failure detector may find it dead earlier (Detection.swift)
 
 import Basics
 import FailureDetector
@@ -12,7 +12,7 @@ import Remoting
 extension BrokerRegistry {
     // MARK: From the gossip layer
 
-    /// Serves replicas that a peer hears and this node does not, each until its evidence runs out (gossip.md 2.8).
+    /// Serves replicas that are known only from a peer, each until its `usableUntil` (gossip.md 2.8).
     mutating func learn(
         _ replicas: [LearnedReplica], images bytes: [UInt8], now: Instant, wallTime: WallTime,
         directives: inout [Directive]
@@ -65,7 +65,7 @@ extension BrokerRegistry {
         dropLearned(id, cause, Arrival(now: now, wallTime: wallTime), &directives)
     }
 
-    /// Serves no learned replica any more; one event tells of all of them.
+    /// Removes all learned replicas, and logs one event for them.
     mutating func forgetAllLearned(
         cause: String, now: Instant, wallTime: WallTime, directives: inout [Directive]
     ) {
@@ -82,7 +82,7 @@ extension BrokerRegistry {
             Arrival(now: now, wallTime: wallTime), &directives)
     }
 
-    /// All learned replicas, in an order that only the history of this node decides.
+    /// All learned replicas, in an order that depends only on the history of this node.
     var learned: [LearnedReplica] {
         learnedTable.entries.compactMap { entry in entry.flatMap { $0.isGivingWay ? nil : $0.replica } }
     }
@@ -92,10 +92,10 @@ extension BrokerRegistry {
         learnedTable.entry(of: replica).map { learnedTable[$0].replica }
     }
 
-    /// How many replicas are served though this node does not hear them.
+    /// The number of learned replicas.
     var learnedCount: Int { learnedTable.count }
 
-    /// 217 for a broker group that this node knows by hearsay only: the topic shows, and is handed on, as its others do.
+    /// Applies 217 to a group whose topics are learned. The topic is served and passed on to peers like its other topics.
     mutating func putLearnedTopic(_ name: UnsafeRawBufferPointer, _ queue: QueueData) {
         guard !learnedTable.isEmpty, let hash = imageHash, ImageLimits.nameBytes.contains(name.count),
             tables.topicNames.count + learnedTable.topicNames.count < limits.topics,
@@ -110,7 +110,7 @@ extension BrokerRegistry {
         stamp(group: queue.brokerName)
     }
 
-    // MARK: May it be learned?
+    // MARK: Checks
 
     /// What keeps the replica from being learned, whatever its topics are.
     private func obstacle(to replica: LearnedReplica, now: Instant) -> LearnOutcome? {
@@ -127,7 +127,7 @@ extension BrokerRegistry {
         return exceedsNameLimits(replica.summary, replacing: rivals.count + holders.count) ? .limit : nil
     }
 
-    /// The first-hand entries that cannot stand beside the replica: its own, and those with its id or its address in the group.
+    /// The first-hand entries that conflict with the replica: its own, and those with its id or its address in the group.
     private func firstHandRivals(of identity: ReplicaIdentity) -> [LiveID] {
         var rivals = tables.live(of: identity).map { [$0] } ?? []
         guard let group = identity.name.withBytes({ tables.group(named: $0) }) else { return rivals }
@@ -211,9 +211,9 @@ extension BrokerRegistry {
         return learnedTable[own]
     }
 
-    // MARK: Giving way
+    // MARK: Removal
 
-    /// A replica said goodbye here, which may never have heard it. Its address decides, as for first-hand ones (2.9).
+    /// Removes a learned replica that has unregistered here. It is matched by address, as a first-hand one is (protocol.md 2.9).
     mutating func forgetUnregistered(
         _ replica: ReplicaIdentity, _ arrival: Arrival, _ directives: inout [Directive]
     ) {
@@ -233,7 +233,7 @@ extension BrokerRegistry {
     mutating func dropLearned(
         _ id: LearnedID, _ drop: LearnedDrop, _ arrival: Arrival, _ directives: inout [Directive]
     ) {
-        // That one was told of when it began to.
+        // The removal of such an entry was reported when it began to give way.
         if learnedTable[id].isGivingWay { return endGivingWay(id) }
         let identity = learnedTable[id].identity
         dropLearned(id, drop.rawValue, arrival, &directives)
@@ -259,7 +259,7 @@ extension BrokerRegistry {
             "\(identity.label), learned from \(replica.origin), is no longer served: \(cause)", arrival, &directives)
     }
 
-    /// The learned replica is about to leave, and with it the topics that only it has.
+    /// Records why the topics that only this learned replica has disappear. Call it before the replica is removed.
     mutating func recordRemovals(ofLearned id: LearnedID, at wallTime: WallTime) {
         let removal = TopicRemovals.Removal(cause: .brokerLeft, broker: learnedTable[id].identity.name, at: wallTime)
         for place in learnedTable[id].places.prefix(TopicRemovals.limit)
