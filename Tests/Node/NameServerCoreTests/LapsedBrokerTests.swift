@@ -62,6 +62,17 @@ import Testing
         #expect(answers(node) == answers(steady))
     }
 
+    @Test func aTopicThatWasAddedByRequestStays() {
+        let node = CoreNode.tracking()
+        node.register(Self.master)
+        let body = #"{"queueDatas":[{"brokerName":"broker-a","readQueueNums":2,"writeQueueNums":2,"perm":6}]}"#
+        _ = node.call(RequestCode.registerTopicInNameServer, ["topic": "Added"], body: body)
+        let before = answers(node)
+        lapse(node)
+        beat(node)
+        #expect(answers(node) == before && node.routeData("Added") != nil)
+    }
+
     @Test(arguments: ["unregistered", "id taken", "id learned", "other id", "usual expiry", "stock"])
     func itStaysAway(_ cause: String) {
         let node = CoreNode(tracking: Hearsay.key, detector: FailureDetector(policy: cause == "stock" ? .apache : .off))

@@ -180,6 +180,9 @@ extension BrokerRegistry {
         guard standing.contributesTopics else { return }
         if broker.hasSetPermissions { tables.groups[names.group.index].hasSetPermissions = true }
         if broker.isAdministered { firstHand?.markAdministered(names.group) }
+        for topic in broker.added.compactMap({ $0.withBytes { tables.topic(named: $0) } }) {
+            firstHand?.topicPut(topic, in: names.group, &tables)
+        }
         firstHand?.settleAdministration(of: names.group, &tables, &directives)
     }
 }

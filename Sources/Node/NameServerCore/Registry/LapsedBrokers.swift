@@ -13,6 +13,8 @@ struct LapsedBroker {
     fileprivate(set) var hasSetPermissions: Bool
     /// Whether an operator has changed the queues, so that they differ from the image.
     fileprivate(set) var isAdministered: Bool
+    /// The topics that 217 has added.
+    let added: [String]
     let registeredAt: Instant
     /// When the default timeout ends.
     let keptUntil: Instant
@@ -27,6 +29,7 @@ struct LapsedBroker {
         (self.request, self.keptUntil, registeredAt, topics) = (request, keptUntil, entry.registeredAt, entry.topics)
         hasSetPermissions = tables.groups[entry.group.index].hasSetPermissions
         isAdministered = tracking?.administered[entry.group] != nil
+        added = (tracking?.administered[entry.group]?.added ?? []).sorted().map { tables.topicNames.text(of: $0) }
         image = tracking?.takeImage(of: live)
         tables.live[live.index].topics = RegisteredTopics()
 

@@ -167,10 +167,9 @@ extension BrokerRegistry {
                 continue
             }
             let group = shownGroup(learnedTable.group(of: queue.replica))
-            guard contributor(to: group) == queue.replica, showsExcluded(name) || !isExcluded(group),
-                !shown.contains(where: { $0.brokerName == name })
-            else { continue }
-            shown.append((name, info))
+            guard contributor(to: group) == queue.replica, showsExcluded(name) || !isExcluded(group) else { continue }
+            if isMasterLearned(group) { shown.removeAll { $0.brokerName == name } }
+            if !shown.contains(where: { $0.brokerName == name }) { shown.append((name, info)) }
         }
         return shown.isEmpty ? nil : shown.sorted { $0.brokerName.precedes($1.brokerName) }
     }

@@ -17,7 +17,7 @@ final class ProbeTargets {
     /// The brokers that advertise a DNS name, with its last address inside `advertisedNetworks`.
     private var names: [BrokerID: (name: ProbeTarget, resolved: ProbeTarget?)] = [:]
     /// Names are looked up one at a time, so that a slow DNS server occupies only one worker thread.
-    private var waiting: Set<BrokerID> = []
+    private var waiting: ArraySlice<BrokerID> = []
     private var isLookingUp = false
     private lazy var timer = node.platform.makeTimer { [weak self] in self?.lookUpAgain() }
 
@@ -44,8 +44,7 @@ final class ProbeTargets {
 
     /// A broker has left the registry.
     func forget(_ broker: BrokerID) {
-        names[broker] = nil
-        waiting.remove(broker)
+        if names.removeValue(forKey: broker) != nil { waiting.removeAll { $0 == broker } }
         setAddress(nil, of: broker)
     }
 
@@ -55,7 +54,7 @@ final class ProbeTargets {
         if let address = options.nameToResolve(advertised: advertised) {
             let name = ProbeTarget(address, isSecure: source?.isSecure ?? false)
             if names[broker]?.name != name { names[broker] = (name, nil) }
-            waiting.insert(broker)
+            if !waiting.contains(broker) { waiting.append(broker) }
             target = names[broker]?.resolved ?? target
         }
         setAddress(target?.address, of: broker)
@@ -83,9 +82,8 @@ final class ProbeTargets {
     // MARK: DNS names
 
     private func lookUpNext() {
-        guard !isLookingUp, let broker = waiting.min(by: { $0.number < $1.number }), let name = names[broker]?.name
+        guard !isLookingUp, let broker = waiting.popFirst(), let name = names[broker]?.name
         else { return }
-        waiting.remove(broker)
         isLookingUp = true
         node.platform.resolve(name.address) { [weak self] result in
             guard let self else { return }
@@ -110,8 +108,9 @@ final class ProbeTargets {
     }
 
     private func lookUpAgain() {
-        for broker in names.keys where node.hot.pointee.core.detector.report(broker)?.probe != .probed {
-            waiting.insert(broker)
+        if waiting.isEmpty {
+            let unanswered = names.keys.filter { node.hot.pointee.core.detector.report($0)?.probe != .probed }
+            waiting += unanswered.sorted { $0.number < $1.number }
         }
         if !names.isEmpty { timer.start(at: node.platform.now + Self.lookupInterval) }
         lookUpNext()
