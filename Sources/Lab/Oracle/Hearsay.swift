@@ -18,6 +18,7 @@ public final class Hearsay {
         var cluster: String
         var timeout: Duration
         var heardAt: Instant
+        var registeredAt: Instant
     }
 
     private var claims: [String: [Claim]] = [:]
@@ -46,7 +47,7 @@ public final class Hearsay {
         claims[name, default: []].append(
             Claim(
                 id: registration.id, address: place.address, cluster: place.cluster, timeout: registration.timeout,
-                heardAt: time))
+                heardAt: time, registeredAt: time))
         zones[name, default: []].insert(registration.zone)
         acting[name, default: []].insert(registration.actingMaster == true)
         let sender = "\(name) \(place.address)"
@@ -94,6 +95,14 @@ public final class Hearsay {
     /// Whether somebody lives who registered this place of a group.
     func isClaimed(_ address: String, as id: Int64?, in name: String) -> Bool {
         claims[name]?.contains { $0.address == address && (id == nil || $0.id == id) && isAlive($0) } ?? false
+    }
+
+    /// Whether any node received a registration of the replica after a true time. After a pause the nodes may see another order.
+    func hasRegistered(_ replica: ReplicaIdentity, after time: Instant) -> Bool {
+        claims[replica.name]?.contains {
+            $0.address == replica.address && $0.id == replica.id
+                && ($0.registeredAt > time || standstill($0.registeredAt + .seconds(-1)) > .zero)
+        } ?? false
     }
 
     /// Whether a replica lives, or has topics, that a node has not heard of itself.
@@ -183,9 +192,11 @@ public struct HearsayRules {
     /// Call it after every change of `mayLearn`.
     public mutating func noteWhatMayBeInherited() { if mayLearn { inherited.formUnion(hearsay.administered) } }
 
-    /// Whether the broker may be excluded or dead: 34 s after its last heartbeat at the earliest, or after a close.
+    /// Whether the broker may be excluded or dead: 34 s after its last heartbeat at the earliest, after a close, or after
+    /// another name has taken its address.
     func isQuiet(_ entry: LiveBroker, at now: Instant) -> Bool {
         now - entry.sentAt(pauses) >= min(.seconds(34), entry.timeout) || entry.leavesBy != nil
+            || entry.mayHaveLostAddress(by: now)
     }
 
     /// Whether gossip may have a say about a group at all: not where the node hears all its living replicas well.

@@ -23,10 +23,7 @@ extension NameServerModel {
                 rules?.hearsay.administered.insert(name)
                 return withGroup(name) { groups in
                     let isRight = answer == nil || groups.learn { $0.topics.count == said } || mayLearn
-                    groups.change { group in
-                        _ = isWipe ? group.wipeWritePermission() : group.addWritePermission()
-                        group.hasSetPermissions = group.data != nil
-                    }
+                    groups.change { $0.setPermissions(isWipe: isWipe) }
                     return isRight
                 }
             } ?? (said ?? 0 == 0)
@@ -43,6 +40,9 @@ extension NameServerModel {
         for name in names(holding: topic).sorted() {
             withGroup(name) { groups in
                 groups.change { group in
+                    for place in group.expired.keys where cluster ?? place.cluster == place.cluster {
+                        group.expired[place]?.topics[topic] = nil
+                    }
                     guard cluster.map({ group.clusters.contains($0) }) ?? true else { return }
                     if group.topics.removeValue(forKey: topic) != nil { group.touchTopics() }
                 }

@@ -15,7 +15,7 @@ extension NameServerModel {
             return try checkOrder(request, answer)
         }
         overtake(by: request)
-        let registration: Registration
+        var registration: Registration
         do throws(Registration.Refusal) {
             registration = try Registration(request, on: connection, at: wallTime, tables: tables)
         } catch {
@@ -29,6 +29,8 @@ extension NameServerModel {
                 throw Complaint("103 \(describe(request)): taken, though it cannot be read")
             }
         }
+        registration.trueTime = rules?.hearsay.time ?? .zero
+        registration.revivalWindow = revivalWindow.flatMap { registration.timeout < $0 ? $0 : nil }
         note(registration)
         let said = answer.map { answer in
             RegistrationAnswer(
@@ -37,17 +39,20 @@ extension NameServerModel {
         }
         let (settings, now, rules) = (settings, now, rules)
         var owed: Set<Notice?> = []
+        var isNew: Set<Bool> = []
         let possible = withGroup(registration.name) { groups in
             var answers: [RegistrationAnswer] = []
             var next: [BrokerGroup] = []
+            if groups.isUnknown { isNew = [false, true] }
             for var group in groups.all {
-                let smallest = group.smallestID
+                let (smallest, wasLive) = (group.smallestID, group.live[registration.place] != nil)
                 let answer = group.register(registration, at: now, settings)
                 if settings.notifyMinBrokerIdChanged {
                     owed.insert(groups.isUnknown ? nil : group.notice(of: registration, smallestBefore: smallest))
                 }
                 if said == nil || said == answer || rules?.allows(said, from: registration) == true {
                     next.append(group)
+                    isNew.insert(!wasLive && group.live[registration.place] != nil)
                 }
                 answers.append(answer)
             }
@@ -57,6 +62,9 @@ extension NameServerModel {
         }
         if let one = possible.first {
             throw Complaint("103 \(describe(request)): answered \(said.map { "\($0)" } ?? ""), must be \(one)")
+        }
+        if isNew.contains(true) {
+            note(registration.name, isNewAt: registration.place.address, isCertain: isNew.count == 1)
         }
         guard let answer else { return }
         try checkOrder(request, answer)
@@ -102,6 +110,7 @@ extension NameServerModel {
             groups.change { group in
                 let smallest = group.smallestID
                 defer { owed.insert(group.notice(ofLeaving: place.address, smallestBefore: smallest)) }
+                group.forgetExpired(at: place.address)
                 // 2.24: it came over the connection of a registration that one over a younger connection has followed.
                 let all = group.live[place].map { $0.formerConnections + [$0.connection] } ?? []
                 if !all.contains(connection) || all.max() == connection { group.remove(place) }
@@ -126,13 +135,48 @@ extension NameServerModel {
             throw Complaint("904 without an address: answered \(answer.code)")
         }
         if let answer { try expect(answer, to: request) }
-        hear(names(at: place, named: request["brokerName"]), at: place, on: connection)
+        let names = names(at: place, named: request["brokerName"])
+        hear(names, at: place, on: connection)
+        try revive(names, at: place, by: request, answer, on: connection)
+    }
+
+    /// A light heartbeat registers a broker again that has missed its own short timeout.
+    private mutating func revive(
+        _ names: [String], at place: BrokerPlace, by request: RemotingCommand, _ answer: RemotingCommand?,
+        on connection: UInt64
+    )
+        throws(Complaint)
+    {
+        let (now, pauses, settings) = (now, pauses, settings)
+        for name in names where groups[name]?.all.contains(where: { $0.expired[place] != nil }) == true {
+            let id = request["brokerId"].flatMap { Int64($0) }
+            var owed: Set<Notice?> = []
+            var isCertain = true
+            withGroup(name) { groups in
+                isCertain = !groups.isUnknown
+                groups.branch { group in
+                    guard let broker = group.expired[place], id ?? broker.id == broker.id else {
+                        isCertain = false
+                        return [group]
+                    }
+                    var revived = group
+                    owed.insert(revived.revive(place, named: name, on: connection, at: now, settings))
+                    // A heartbeat that was read after a pause may count from the start of the pause.
+                    if now + (broker.entry.heardAt - broker.entry.sentAt(pauses)) < broker.until { return [revived] }
+                    isCertain = false
+                    return [revived, group]
+                }
+            }
+            if !owed.isEmpty { note(name, isNewAt: place.address, isCertain: isCertain) }
+            if isCertain, answer != nil, settings.notifyMinBrokerIdChanged { try expectNotice(owed, after: request) }
+        }
     }
 
     /// 2.24: of several brokers that had one address, the one that is named.
     private func names(at place: BrokerPlace, named name: String?) -> [String] {
         if let name { return [name] }
-        return groups.filter { $0.value.all.contains { $0.live[place] != nil } }.keys.sorted()
+        return groups.filter { $0.value.all.contains { $0.live[place] != nil || $0.expired[place] != nil } }.keys
+            .sorted()
     }
 
     // MARK: 322
@@ -168,6 +212,7 @@ extension NameServerModel {
             }
         }
         hear(names, at: place, on: connection)
+        try revive(names, at: place, by: request, answer, on: connection)
     }
 }
 

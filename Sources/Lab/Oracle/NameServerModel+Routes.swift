@@ -163,7 +163,7 @@ extension NameServerModel {
         let (now, pauses, rules) = (now, pauses, rules)
         return withGroup(name) { groups in
             groups.all.contains { group in
-                group.live.values.contains { now - $0.sentAt(pauses) >= drainAfter }
+                group.live.values.contains { now - $0.sentAt(pauses) >= drainAfter || $0.mayHaveLostAddress(by: now) }
                     || rules.map { $0.mayLearn && $0.hearsay.hasOthers(than: group, named: name, at: now) } == true
             }
         }

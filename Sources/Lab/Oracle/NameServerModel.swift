@@ -23,6 +23,9 @@ public struct NameServerModel {
     package var awaitsBrokers = false
     /// `probes.drainAfter`; nil if silent brokers are not drained.
     package var drainAfter: Duration?
+    /// The node's default timeout. A broker with a shorter one is remembered for so long after its last heartbeat. Nil under
+    /// Apache's rule.
+    package var revivalWindow: Duration?
 
     /// What gossip may change in its answers; nil = nothing.
     public var rules: HearsayRules?
@@ -49,6 +52,8 @@ public struct NameServerModel {
     private let inPlace = InPlace()
     /// Names that hold a topic or a mapping, or once did.
     private var namesByTopic: [String: Set<String>] = [:]
+    /// Names that have registered an address.
+    private var namesByAddress: [String: Set<String>] = [:]
     /// What each sender last registered.
     private var notedTables: [String: RegisteredTable] = [:]
     /// Names whose brokers registered over a connection.
@@ -257,13 +262,32 @@ public struct NameServerModel {
 
     mutating func note(_ name: String, holds topic: String) { namesByTopic[topic, default: []].insert(name) }
 
-    /// A sign of life that is no registration.
+    /// A light heartbeat (322, 904).
     mutating func hear(_ names: [String], at place: BrokerPlace, on connection: UInt64) {
         let now = now
         for name in names {
             rules?.hearsay.noteLife(of: name, at: place.address)
             namesByConnection[connection, default: []].insert(name)
             withGroup(name) { $0.change { $0.live[place]?.hear(at: now, on: connection) } }
+        }
+    }
+
+    /// A name is new at an address, which puts the brokers of other names at that address in doubt.
+    ///
+    /// - Parameter isCertain: whether it is new in every possible state. Without gossip, a broker that has no registration
+    ///   connection must then leave.
+    mutating func note(_ name: String, isNewAt address: String, isCertain: Bool) {
+        namesByAddress[address, default: []].insert(name)
+        let (now, mustLeave) = (now, isCertain && rules == nil)
+        for other in namesByAddress[address] ?? [] where other != name {
+            withGroup(other) { groups in
+                groups.change { group in
+                    for (place, entry) in group.live where place.address == address {
+                        group.live[place]?.addressTakenAt = entry.addressTakenAt ?? now
+                        if mustLeave { group.live[place]?.leavesBy = entry.leavesBy.map { min($0, now) } }
+                    }
+                }
+            }
         }
     }
 
@@ -285,6 +309,52 @@ public struct NameServerModel {
             withGroup(name) { groups in
                 groups.change { $0.closed(connection, at: now, grace: grace) }
             }
+        }
+    }
+
+    /// The node reports that a broker has expired. So it was not removed as dead, and one with a short timeout must be remembered.
+    package mutating func expired(_ broker: ReplicaIdentity, at now: Instant) {
+        self.now = now
+        let place = BrokerPlace(cluster: broker.cluster, address: broker.address)
+        withGroup(broker.name) { groups in
+            if groups.all.contains(where: { $0.live[place] != nil && $0.id(at: place) == nil }) { return }
+            _ = groups.learn { $0.expired[place] != nil }
+        }
+    }
+
+    /// The node reports that it has learned a broker. That replaces the first-hand entries with its id or its address.
+    ///
+    /// - Throws: if such an entry is not late, has a higher `stateVersion`, or is not older than the learned registration.
+    package mutating func learned(_ broker: ReplicaIdentity, stateVersion: Int64, at now: Instant) throws(Complaint) {
+        self.now = now
+        let (pauses, hearsay) = (pauses, rules?.hearsay)
+        let place = BrokerPlace(cluster: broker.cluster, address: broker.address)
+        func rivals(in group: BrokerGroup) -> [BrokerPlace: LiveBroker] {
+            group.live.filter { other, _ in group.id(at: other).map { $0 == broker.id || other == place } ?? false }
+        }
+        func yields(_ entry: LiveBroker) -> Bool {
+            now - entry.sentAt(pauses) >= entry.timeout / 4 && entry.version.stateVersion <= stateVersion
+                && hearsay?.hasRegistered(broker, after: entry.registeredAt) == true
+        }
+        let isAllowed = withGroup(broker.name) { groups in
+            guard groups.learn({ rivals(in: $0).values.allSatisfy(yields) }) else { return false }
+            groups.branch { group in
+                var group = group
+                for other in rivals(in: group).keys.sorted() { group.remove(other) }
+                let same = group.expired[place].flatMap { $0.id == broker.id ? $0 : nil }
+                group.forgetExpired(at: broker.address, orAs: broker.id)
+                // The model cannot compare the contents. An expired broker stays remembered if they are equal.
+                var remembering = group
+                remembering.expired[place] = same
+                return [group, remembering]
+            }
+            // An entry that has lost its id is in no route, so the node need not replace it.
+            groups.mayChange { if $0.live[place].map(yields) == true { $0.remove(place) } }
+            return true
+        }
+        note(broker.name, isNewAt: broker.address, isCertain: false)
+        if !isAllowed {
+            throw Complaint("the learned \(broker.label) replaces a first-hand entry that is fresh or newer")
         }
     }
 

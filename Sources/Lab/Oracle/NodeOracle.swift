@@ -90,6 +90,15 @@ public final class NodeOracle {
         model.closed(connection, at: now, grace: grace)
     }
 
+    /// See `NameServerModel.learned`.
+    package func learned(_ broker: ReplicaIdentity, stateVersion: Int64, at now: Instant) {
+        do throws(Complaint) {
+            try model.learned(broker, stateVersion: stateVersion, at: now)
+        } catch {
+            complain(error)
+        }
+    }
+
     private func serveOneway(on connection: UInt64, at now: Instant, _ wallTime: WallTime) {
         while let request = conversations[connection]?.requests.first, request.isOneway {
             conversations[connection]?.requests.removeFirst()

@@ -46,6 +46,53 @@ import Testing
         #expect(talk.route(.master, isRight: false))
     }
 
+    /// A broker with a timeout of 10 s, 20 s after its registration.
+    private func expired(window: Duration? = .seconds(120)) -> Talk {
+        var talk = Talk()
+        talk.model.revivalWindow = window
+        #expect(talk.register(timeout: 10) == nil)
+        return talk.at(20)
+    }
+
+    @Test("A light heartbeat undoes the expiry of a short timeout", arguments: [RequestCode.brokerHeartbeat, 322])
+    func revival(code: Int32) {
+        var talk = expired()
+        #expect(talk.route(.master, isRight: false))
+        #expect(talk.after(code).route(.master, isRight: true) && talk.after(code).noRoute(isRight: false))
+        #expect(talk.after(code).at(31).route(.master, isRight: false))
+        // One topic is left, which would not do for a registration.
+        talk.tell(216, ["topic": "B"])
+        talk.tell(205, ["brokerName": "a"])
+        #expect(
+            talk.after(code).route(.master, perm: 4, isRight: true) && talk.after(code).route(.master, isRight: false))
+        talk.tell(216, ["topic": "A"])
+        #expect(talk.after(code).noRoute(isRight: true))
+    }
+
+    @Test("An expired broker stays away if it unregistered, lost its id or is too late") func noRevival() {
+        var replaced = expired()
+        #expect(replaced.register("n:1", timeout: 1) == nil)
+        for talk in [
+            expired().after(104), expired().at(121), expired(window: nil), expired(window: .seconds(10)),
+            replaced.at(30),
+        ] {
+            #expect(talk.after(904).route(.master, isRight: false) && talk.after(904).noRoute(isRight: true))
+        }
+        #expect(expired().after(904, id: 1).route(.master, isRight: false))
+    }
+
+    @Test("Another name at its address puts a broker in doubt") func reusedAddress() {
+        var (alone, protected) = (Talk(), Talk())
+        protected.model.rules = HearsayRules(Hearsay(scan: .seconds(10)))
+        #expect(alone.register() == nil && protected.register() == nil)
+        alone.model.closed(1, at: alone.instant, grace: .seconds(30))
+        #expect(alone.register(name: "b", on: 2, topics: [:]) == nil)
+        #expect(alone.at(1).route(.master, isRight: false))
+        #expect(protected.register(name: "b", on: 2, topics: [:]) == nil)
+        #expect(protected.at(0.5).noRoute(isRight: false) && protected.at(1).noRoute(isRight: true))
+        #expect(protected.at(1).after(904).noRoute(isRight: false))
+    }
+
     // MARK: Tables
 
     @Test("A smallest slave acts where nothing can be written") func actingMaster() {
@@ -123,6 +170,23 @@ import Testing
 
     // MARK: Gossip
 
+    @Test("Only a later registration replaces a first-hand entry, and only a late one") func replacement() {
+        let hearsay = Hearsay(scan: .seconds(10))
+        var node = Talk()
+        node.model.rules = HearsayRules(hearsay)
+        var peer = node
+        func mayReplace(at time: Double, stateVersion: Int64 = 0) -> Bool {
+            var talk = node.at(time)
+            let broker = ReplicaIdentity(cluster: "C", name: "a", id: 0, address: "m:1")
+            return (try? talk.model.learned(broker, stateVersion: stateVersion, at: talk.instant)) != nil
+        }
+        #expect(node.register() == nil)
+        #expect(!mayReplace(at: 40))
+        hearsay.time = peer.at(10).instant
+        #expect(peer.register(topics: ["A": 4, "B": 4], version: 2) == nil)
+        #expect(mayReplace(at: 40) && !mayReplace(at: 20) && !mayReplace(at: 40, stateVersion: -1))
+    }
+
     @Test("Gossip may keep and learn what somebody heard, and hide who is silent") func hearsay() {
         let hearsay = Hearsay(scan: .seconds(10))
         var (node, peer) = (Talk(), Talk())
@@ -177,15 +241,22 @@ private struct Talk {
         #expect(judge(RemotingCommand(request: code, fields: fields), nil) == nil)
     }
 
+    /// The same after a request of the broker at `m:1`.
+    func after(_ code: Int32, id: Int64 = 0) -> Talk {
+        var later = self
+        later.tell(code, ["clusterName": "C", "brokerAddr": "m:1", "brokerName": "a", "brokerId": "\(id)"])
+        return later
+    }
+
     mutating func register(
-        id: Int64 = 0, _ address: String = "m:1", on connection: UInt64 = 1,
+        name: String = "a", id: Int64 = 0, _ address: String = "m:1", on connection: UInt64 = 1,
         topics: [String: Int32] = ["A": 8, "B": 8],
         version: Int64 = 1, timeout: Int = 120, acting: Bool = false, answer: RemotingCommand? = nil
     ) -> String? {
         let request = RemotingCommand(
             request: 103,
             fields: [
-                "brokerName": "a", "brokerAddr": address, "clusterName": "C", "brokerId": "\(id)",
+                "brokerName": name, "brokerAddr": address, "clusterName": "C", "brokerId": "\(id)",
                 "heartbeatTimeoutMillis": "\(timeout * 1_000)", "enableActingMaster": "\(acting)",
                 "haServerAddr": "ha:1",
             ], body: Self.body(topics, version))

@@ -11,8 +11,10 @@ struct RegistrationAnswer: Hashable {
 }
 
 extension BrokerGroup {
-    /// protocol.md 2.5, step by step.
-    mutating func register(_ new: Registration, at now: Instant, _ settings: AnswerSettings) -> RegistrationAnswer {
+    /// protocol.md 2.5, step by step. Step 7 does not apply to the revival of an expired broker.
+    mutating func register(_ new: Registration, at now: Instant, _ settings: AnswerSettings, isRevival: Bool = false)
+        -> RegistrationAnswer
+    {
         let before = self
         clusters.insert(new.place.cluster)  // 1
         var isFirst = data == nil  // 2: an existing group keeps its cluster, whatever this one says
@@ -27,15 +29,27 @@ extension BrokerGroup {
             live[new.place] = nil
             return RegistrationAnswer()
         }
-        if group.brokerAddrs[new.id] == nil, new.table.topics.count == 1 {  // 7
+        if group.brokerAddrs[new.id] == nil, new.table.topics.count == 1, !isRevival {  // 7
             self = before
             return RegistrationAnswer(code: ResponseCode.systemError, remark: "register broker failed")
         }
         isFirst = group.brokerAddrs.updateValue(new.place.address, forKey: new.id) == nil || isFirst  // 8
         data = group
+        forgetExpired(at: new.place.address, orAs: new.id)
         if contributesTopics(new) { takeTopics(of: new, isFirst: isFirst, settings) }  // 9, 10
         refreshLiveEntry(new, isFirst: isFirst, at: now)  // 11, 12
         return RegistrationAnswer(fields: masterFields(for: new))  // 13
+    }
+
+    /// Registers an expired broker again, and returns the notice that its group is owed.
+    mutating func revive(
+        _ place: BrokerPlace, named name: String, on connection: UInt64, at now: Instant, _ settings: AnswerSettings
+    ) -> Notice? {
+        guard let broker = expired[place] else { return nil }
+        let (new, smallest) = (Registration(broker, named: name, at: place, on: connection), smallestID)
+        _ = register(new, at: now, settings, isRevival: true)
+        if contributesTopics(new) { repeatedMappings.merge(broker.repeatedMappings) { $1 } }
+        return notice(of: new, smallestBefore: smallest)
     }
 
     /// Step 6: another address has the place, and registered under a later term of its controller.
@@ -90,7 +104,9 @@ extension BrokerGroup {
         var entry = LiveBroker(
             heardAt: now, since: known?.since ?? now, timeout: new.timeout, version: new.table.version,
             connection: new.connection,
-            haServer: new.haServer, filterServers: new.table.filterServers ?? known?.filterServers ?? [])
+            haServer: new.haServer, filterServers: new.table.filterServers ?? known?.filterServers ?? [],
+            zone: new.zone, actingMaster: new.actingMaster, registeredAt: new.trueTime, revivalWindow: new.revivalWindow
+        )
         if contributesTopics(new) {
             let before = isFirst || known?.version != entry.version ? nil : known?.named
             entry.named =

@@ -30,6 +30,14 @@ struct LiveBroker: Hashable {
     var formerConnections: [UInt64] = []
     var haServer: String?
     var filterServers: [String] = []
+    var zone: String?
+    var actingMaster: Bool?
+    /// Its last registration, by `Hearsay.time`.
+    var registeredAt = Instant.zero
+    /// For how long after its last heartbeat a light heartbeat undoes its expiry; nil if none does.
+    var revivalWindow: Duration?
+    /// When another broker name first appeared at its address since its last heartbeat.
+    var addressTakenAt: Instant?
     /// Its connection has ended, which may or may not have been its own end: then it may go at any time, and has to by this one.
     var leavesBy: Instant?
     /// What it registered, if to register it again would change no topic.
@@ -37,7 +45,7 @@ struct LiveBroker: Hashable {
 
     /// Who has lost its connection goes on over the one that it is heard on.
     mutating func hear(at now: Instant, on other: UInt64) {
-        heardAt = now
+        (heardAt, addressTakenAt) = (now, nil)
         if leavesBy != nil { (leavesBy, connection) = (nil, other) }
     }
 
@@ -47,6 +55,17 @@ struct LiveBroker: Hashable {
         static func == (left: Standing, right: Standing) -> Bool { true }
         func hash(into hasher: inout Hasher) {}
     }
+}
+
+/// A broker that missed its own short timeout, with the queues and mappings that its group had then.
+struct ExpiredBroker: Hashable {
+    var id: Int64
+    var entry: LiveBroker
+    /// The last instant at which a light heartbeat registers it again.
+    var until: Instant
+    var topics: [String: QueueData]
+    var mappings: [String: TopicQueueMappingInfo]
+    var repeatedMappings: [String: Set<TopicQueueMappingInfo>]
 }
 
 /// All that one node holds of one broker name, in one of the ways that are possible.
@@ -65,6 +84,31 @@ struct BrokerGroup: Hashable {
     var mappings: [String: TopicQueueMappingInfo] = [:]
     /// Those that came under a DataVersion that was known: they count if they are a piece of its table (2.24), else not (2.5 step 10c).
     var repeatedMappings: [String: Set<TopicQueueMappingInfo>] = [:]
+    /// The brokers that a light heartbeat registers again. No answer shows them.
+    var expired: [BrokerPlace: ExpiredBroker] = [:]
+
+    /// The id that an address holds; nil if another address has taken it.
+    func id(at place: BrokerPlace) -> Int64? { data?.brokerAddrs.first { $0.value == place.address }?.key }
+
+    /// Removes a broker at its timeout, and remembers it if that timeout is short and it holds its id.
+    mutating func expire(_ place: BrokerPlace, at now: Instant) {
+        if var entry = live[place], let window = entry.revivalWindow, now <= entry.heardAt + window,
+            let id = id(at: place)
+        {
+            // States that differ only in these fields become one.
+            (entry.connection, entry.formerConnections, entry.leavesBy) = (0, [], nil)
+            (entry.since, entry.named, entry.addressTakenAt) = (.zero, nil, nil)
+            expired[place] = ExpiredBroker(
+                id: id, entry: entry, until: entry.heardAt + window, topics: topics, mappings: mappings,
+                repeatedMappings: repeatedMappings)
+        }
+        remove(place)
+    }
+
+    /// Forgets the expired brokers that had this address or this id.
+    mutating func forgetExpired(at address: String, orAs id: Int64? = nil) {
+        if !expired.isEmpty { expired = expired.filter { $0.key.address != address && $0.value.id != id } }
+    }
 
     /// protocol.md 2.9: what an unregistration does, an expiry (4.2) and the end of a connection (4.6).
     ///
@@ -107,22 +151,30 @@ struct BrokerGroup: Hashable {
         }
     }
 
-    /// 2.13: takes the write bit from all topics, and says how many there are.
-    @discardableResult mutating func wipeWritePermission() -> Int {
-        changePermissions { $0 & ~PermissionBits.write }
+    private mutating func wipeWritePermission() {
+        touchTopics()
+        topics.setPermissions(isWipe: true)
     }
 
-    /// 2.13: read and write, whatever it was before, so that the inherit bit is lost.
-    mutating func addWritePermission() -> Int { changePermissions { _ in PermissionBits.read | PermissionBits.write } }
-
-    private mutating func changePermissions(_ change: (Int32) -> Int32) -> Int {
+    /// Requests 205 and 327, which also reach expired brokers.
+    mutating func setPermissions(isWipe: Bool) {
         touchTopics()
-        for (topic, held) in topics { topics[topic]?.perm = change(held.perm) }
-        return topics.count
+        topics.setPermissions(isWipe: isWipe)
+        for place in expired.keys { expired[place]?.topics.setPermissions(isWipe: isWipe) }
+        hasSetPermissions = data != nil
     }
 
     /// Topics no longer stand as their broker registered them.
     mutating func touchTopics() {
         for place in live.keys { live[place]?.standing.table = nil }
+    }
+}
+
+extension [String: QueueData] {
+    /// 2.13: a wipe clears the write bit. A grant sets read and write, so that the inherit bit is lost.
+    fileprivate mutating func setPermissions(isWipe: Bool) {
+        for (topic, held) in self {
+            self[topic]?.perm = isWipe ? held.perm & ~PermissionBits.write : PermissionBits.read | PermissionBits.write
+        }
     }
 }

@@ -119,10 +119,11 @@ struct PossibleGroups {
                                 name: name, cluster: place.cluster, address: place.address, timeout: entry.timeout),
                             entry.due
                         ))
-                } else {
-                    until = min(until, entry.sentAt(pauses) + entry.timeout)
                 }
+                let expiry = entry.sentAt(pauses) + entry.timeout
+                if now <= expiry { until = min(until, expiry) }
             }
+            for broker in all[state].expired.values { until = min(until, broker.until) }
         }
         settled = (until, silent)
         return silent.isEmpty
@@ -134,16 +135,29 @@ struct PossibleGroups {
         defer { survey(at: now, pauses) }
         let name = name
         branch { group in
+            var group = group
+            group.expired = group.expired.filter { now <= $0.value.until }
             let silent = group.live.filter { $0.value.mayHaveGone(by: now, pauses) }.sorted { $0.key < $1.key }
             return silent.reduce([group]) { groups, broker in
                 let (place, entry) = broker
                 let question = SilentBroker(
                     name: name, cluster: place.cluster, address: place.address, timeout: entry.timeout)
                 let mayStay = now <= entry.due + patience(question)
+                let mayExpire = now > entry.sentAt(pauses) + entry.timeout
+                // Only a short timeout makes an expiry differ from a death.
+                let mayDie = entry.leavesBy != nil && (!mayExpire || entry.revivalWindow != nil)
                 return groups.flatMap { group in
-                    var without = group
-                    without.remove(place)
-                    return mayStay ? [group, without] : [without]
+                    var next = mayStay ? [group] : []
+                    var (expired, dead) = (group, group)
+                    if mayExpire {
+                        expired.expire(place, at: now)
+                        next.append(expired)
+                    }
+                    if mayDie {
+                        dead.remove(place)
+                        next.append(dead)
+                    }
+                    return next
                 }
             }
         }
@@ -160,6 +174,10 @@ extension LiveBroker {
     func sentAt(_ pauses: [ClosedRange<Instant>]) -> Instant {
         pauses.first { $0.contains(heardAt) }?.lowerBound ?? heardAt
     }
+
+    /// Whether it may be unreachable because another name has its address: after `closeGrace`, less the time that a large
+    /// registration takes.
+    func mayHaveLostAddress(by now: Instant) -> Bool { addressTakenAt.map { now - $0 >= .milliseconds(900) } ?? false }
 
     /// By when it has gone from a node without patience.
     var due: Instant { leavesBy ?? heardAt + timeout }

@@ -36,6 +36,13 @@ final class RegisteredTable: Hashable, Sendable {
         mappings = body.mappingInfos
     }
 
+    /// The table with which an expired broker registers again.
+    init(_ broker: ExpiredBroker) {
+        (version, filterServers, keys) = (broker.entry.version, broker.entry.filterServers, Set(broker.topics.keys))
+        topics = broker.topics.map { Topic(name: $0.key, queues: $0.value) }
+        mappings = broker.mappings.map { TopicQueueMapping(topic: $0.key, info: $0.value) }
+    }
+
     static func == (left: RegisteredTable, right: RegisteredTable) -> Bool { left === right }
     func hash(into hasher: inout Hasher) { hasher.combine(ObjectIdentifier(self)) }
 }
@@ -53,6 +60,10 @@ struct Registration {
     var actingMaster: Bool?
     var connection: UInt64
     var table: RegisteredTable
+    /// When it arrived, by `Hearsay.time`.
+    var trueTime = Instant.zero
+    /// See `LiveBroker.revivalWindow`.
+    var revivalWindow: Duration?
 
     /// Why a request is refused, before anything is changed.
     enum Refusal: Error { case checksum, unreadable }
@@ -80,6 +91,15 @@ struct Registration {
         actingMaster = request["enableActingMaster"].map { $0.lowercased() == "true" }
         self.connection = connection
         self.table = table
+    }
+
+    /// The registration that a light heartbeat of an expired broker stands for.
+    init(_ broker: ExpiredBroker, named name: String, at place: BrokerPlace, on connection: UInt64) {
+        (self.name, self.place, self.connection) = (name, place, connection)
+        let entry = broker.entry
+        (id, haServer, zone, timeout) = (broker.id, entry.haServer, entry.zone, entry.timeout)
+        (actingMaster, table, trueTime) = (entry.actingMaster, RegisteredTable(broker), entry.registeredAt)
+        revivalWindow = entry.revivalWindow
     }
 }
 
