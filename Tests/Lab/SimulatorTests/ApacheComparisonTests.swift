@@ -16,25 +16,23 @@ struct ApacheComparisonTests {
         return SimulationOptions(cluster: cluster)
     }
 
-    private static let seeds: [KnownFailure: (mode: GossipMode, seed: UInt64)] = [
-        .keptBrokerHasStaleTopics: (.protect, 17), .exclusionLeavesNoWritableBroker: (.protect, 6),
-        .killedAfterRollingRestartStays: (.protect, 173), .killedBrokerReturnsUnderFormerID: (.replicate, 153),
-        .slaveMakesReadOnlyMasterWritable: (.protect, 32), .shortPauseCostsAFullPeriod: (.off, 652),
-    ]
-
-    /// When this fails because the node was fixed, delete the case of `KnownFailure`.
-    @Test(arguments: KnownFailure.allCases)
-    func aSeedFinds(failure: KnownFailure) throws {
-        let (mode, seed) = try #require(Self.seeds[failure])
-        var options = options(mode, seed: seed)
-        options.fatalFailures = [failure]
-        let violation = try #require(Simulation(options).run().violation)
-        #expect(violation.number == 39 && violation.text.hasSuffix("(known failure \(failure.rawValue))"))
-    }
-
-    @Test func aKnownFailureIsReportedAndTheRunGoesOn() {
-        let result = Simulation(options(.protect, seed: 17)).run()
-        #expect(result.violation == nil && result.knownFailures[.keptBrokerHasStaleTopics] != nil)
+    @Test(
+        arguments: [
+            // A broker that peers keep changes its topics.
+            (17, .protect),
+            // A topic's last writable broker is excluded.
+            (6, .protect),
+            // A broker is killed after a rolling restart of the nodes.
+            (173, .protect),
+            // A broker is killed after an election that a peer has missed.
+            (153, .replicate),
+            // A slave registers while its read-only master is learned.
+            (32, .protect),
+            // A broker pauses just beyond its short timeout.
+            (652, .off),
+        ] as [(UInt64, GossipMode)])
+    func holds(seed: UInt64, mode: GossipMode) {
+        #expect(Simulation(options(mode, seed: seed)).run().violation == nil)
     }
 
     /// A row that no run needs would only hide faults.
@@ -59,8 +57,6 @@ struct ApacheComparisonTests {
             let beginning = bound == 0 ? " when " : bound == 999 ? " T after " : " \(bound) s after "
             #expect(row[2].hasPrefix(beginning), "\(difference)")
         }
-        #expect(
-            try table(below: "### Known failures").map { $0[0] } == KnownFailure.allCases.map { " `\($0.rawValue)` " })
     }
 
     /// A setting that makes the nodes, but not their shadows, worse in a way that the list of brokers does not show.

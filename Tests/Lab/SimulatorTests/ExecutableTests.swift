@@ -49,11 +49,10 @@ import Testing
         #expect(sweep.lines.last?.hasPrefix("5 seeds from 1, 0 failed") == true, "\(sweep.lines)")
     }
 
-    @Test(arguments: [false, true])
-    func aKnownFailureIsNamedAndFailsOnlyWithStrict(isStrict: Bool) throws {
-        let run = try simulate("--seed", "17", "--mode", "protect", "--json", isStrict ? "--strict" : "--no-shrinking")
-        #expect(run.ending == .exit(isStrict ? 1 : 0))
-        #expect(run.lines.first?.contains(#""knownFailures":["kept-broker-has-stale-topics"]"#) == true)
+    @Test func aStrictRunHasNoKnownFailure() throws {
+        let run = try simulate("--seed", "17", "--mode", "protect", "--json", "--strict")
+        #expect(run.ending == .exit(0))
+        #expect(run.lines.first?.contains(#""knownFailures":[]"#) == true)
     }
 
     @Test(arguments: [

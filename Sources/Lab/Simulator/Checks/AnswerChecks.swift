@@ -35,6 +35,8 @@ final class AnswerChecks: Invariant {
         var turn: UInt64?
         /// How many brokers the node had removed as dead at the last look.
         var deaths = 0
+        /// The last of the node's events that the model knows.
+        var lastEvent: UInt64 = 0
         /// True time when it last served a learned broker.
         var learnedAt = Int64.min / 2
         /// True time of the end of the last pause that the model knows.
@@ -71,6 +73,7 @@ final class AnswerChecks: Invariant {
     private func complaint(about node: SimulatedNode) -> String? {
         endTurn(node.index)
         noteDeaths(at: node)
+        noteEvents(at: node)
         return lives[node.index]?.oracle.complaint.map { "\(node.host.name), \($0)" }
     }
 
@@ -80,6 +83,7 @@ final class AnswerChecks: Invariant {
     func received(_ bytes: UnsafeRawBufferPointer, by stream: SimulatedStream) {
         guard let node = node(of: stream) else { return }
         endTurn(node)
+        noteEvents(at: cluster.nodes[node])
         lives[node]?.turn = stream.id
         prepare(node).received(bytes, on: stream.id)
     }
@@ -124,6 +128,26 @@ final class AnswerChecks: Invariant {
         }
     }
 
+    /// Reports expiries and learned brokers to the model. No request shows when they happen.
+    private func noteEvents(at node: SimulatedNode) {
+        guard let life = lives[node.index], life.number == node.starts, let server = node.node else { return }
+        let events = server.inspectTables { $0.events(since: life.lastEvent) }
+        guard let first = events.first, let last = events.last else { return }
+        // The node keeps only its last events.
+        let isComplete = first.sequence == life.lastEvent + 1
+        life.lastEvent = last.sequence
+        for broker in events.filter({ $0.kind == .expired }).compactMap(\.broker) {
+            prepare(node.index).model.expired(broker, at: node.host.now)
+        }
+        let named = events.filter { $0.kind == .learned }.compactMap(\.broker)
+        guard !named.isEmpty else { return }
+        noteDeaths(at: node)
+        for broker in isComplete ? named : server.inspectTables({ $0.learned.map(\.summary.identity) }) {
+            let stateVersion = server.inspectTables { $0.learned(broker)?.summary.version.stateVersion }
+            prepare(node.index).learned(broker, stateVersion: stateVersion ?? .max, at: node.host.now)
+        }
+    }
+
     /// Which node's remoting port it was accepted at; nil for all other streams.
     private func node(of stream: SimulatedStream) -> Int? {
         let index = stream.platform.owner
@@ -159,6 +183,7 @@ final class AnswerChecks: Invariant {
             settings: settings, keyValues: keyValues, tables: tables, startedAt: node.startedByItsClock)
         let notices = Notices()
         (model.notices, model.drainAfter) = (notices, cluster.options.drainAfter)
+        if node.startedWith?.removesAsStock == false { model.revivalWindow = cluster.options.timeout }
         server.onNotice = { [host = node.host] in notices.add($1, to: $0, at: host.now) }
         model.patience = { [unowned self, unowned node] in patience(for: $0, at: node) }
         if cluster.options.mode >= .protect { model.rules = HearsayRules(hearsay) }
@@ -183,7 +208,7 @@ final class AnswerChecks: Invariant {
         let stoodEarly = cluster.truth.pausedAt[host] - cluster.nodes[node].startedAt < handedOver.wholeNanoseconds
         let awake = cluster.world.time - cluster.truth.resumedAt[host]
         let isWaking = awake < (stoodEarly ? cluster.options.timeout.wholeNanoseconds : 100_000_000)
-        // Mode protect keeps what it was handed for as long as peers receive its heartbeats.
+        // Mode protect keeps what it was handed, and what replaced a late entry, for as long as heartbeats arrive.
         if cluster.nodes[node].node?.inspectTables({ $0.learnedCount > 0 }) == true {
             life.learnedAt = cluster.world.time
         }

@@ -57,7 +57,7 @@ final class GapsAreBridged: Invariant {
     }
 }
 
-/// 34, of content: when nothing has changed for a while, what mode replicate serves by hearsay is what a peer was told.
+/// 34, of content: when nothing has changed for a while, what a node serves by hearsay is what a peer was told.
 final class LearnedAsRegistered: Invariant {
     let number = 34
     let name = "gaps are bridged"
@@ -70,7 +70,7 @@ final class LearnedAsRegistered: Invariant {
     init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
-        guard node == nil, cluster.options.mode == .replicate, watch.time >= nextLook,
+        guard node == nil, cluster.options.mode >= .protect, watch.time >= nextLook,
             watch.calm.steadiness > Self.patience,
             watch.looks.contains(where: { $0?.learned.isEmpty == false })
         else { return nil }
@@ -129,7 +129,7 @@ final class LearnedAsRegistered: Invariant {
     }
 }
 
-/// 34, of rest: while nothing changes, what mode replicate serves by hearsay does not go to and fro, though peers differ.
+/// 34, of rest: while nothing changes, what a node serves by hearsay does not go to and fro, though peers differ.
 final class LearningEnds: Invariant {
     let number = 34
     let name = "gaps are bridged"
@@ -140,7 +140,7 @@ final class LearningEnds: Invariant {
     init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
-        guard node == nil, cluster.options.mode == .replicate else { return nil }
+        guard node == nil, cluster.options.mode >= .protect else { return nil }
         guard watch.calm.steadiness > 0 else {
             if !served.isEmpty { served = [:] }
             return nil

@@ -105,7 +105,12 @@ final class DepartureChecks: Invariant {
                 && cluster.truth.lastHeard[broker].map {
                     .nanoseconds(watch.time - $0) + slack < node.host.now - tombstone.latest
                 } == true
-            if isBacked || isHandedOn { continue }
+            let isExtended =
+                learned != nil
+                && cluster.truth.views[node.index][broker].extendedAt.map {
+                    .nanoseconds(watch.time - $0) < node.host.now - tombstone.latest
+                } == true
+            if isBacked || isHandedOn || isExtended { continue }
             let key = node.index * cluster.brokers.count + broker
             if suspected.contains(key) {
                 return fail(

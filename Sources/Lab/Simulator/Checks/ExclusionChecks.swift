@@ -25,16 +25,22 @@ final class NotExcludedEarly: Invariant {
         for broker in cluster.brokers {
             let isAnswering = node == nil && lasts(broker, cluster)
             for node in node.map({ [$0] }) ?? cluster.nodes where node.runs {
-                guard let hearing = watch.hearing(of: broker.index, at: node), hearing.aside != nil else { continue }
+                let view = cluster.truth.views[node.index][broker.index]
+                guard !view.isServed, let report = node.report(of: broker), report.excludedAt != nil else { continue }
                 if node.startedWith?.gossip?.settings.mode == .observe {
                     return "\(node.host.name) excludes \(broker.replica.label) in mode observe"
                 }
-                let silence = (node.host.now - hearing.lastSign).wholeNanoseconds
+                let silence = (node.host.now - report.lastSign).wholeNanoseconds
                 if silence < unreachable(cluster) {
                     return
                         "\(node.host.name) excludes \(broker.replica.label) \(seconds(silence)) after its last answer"
                 }
-                if isAnswering { return "\(node.host.name) excludes \(broker.replica.label), which answers a peer" }
+                // A node can ask its peers about a learned broker only once it has learned it.
+                let hasAsked =
+                    view.token != nil || report.excludedAt.map { node.host.now - $0 > .nanoseconds(Self.relay) } == true
+                if isAnswering, hasAsked {
+                    return "\(node.host.name) excludes \(broker.replica.label), which answers a peer"
+                }
             }
         }
         return nil
@@ -82,13 +88,10 @@ final class DeadBrokersLeave: Invariant {
 
     private func serves(_ node: SimulatedNode, _ broker: SimulatedBroker, _ cluster: Cluster) -> Bool {
         guard node.runs, cluster.truth.views[node.index][broker.index].isServed, !cluster.hasJustResumed(node.host),
-            let portAnswer = watch.hearing(of: broker.index, at: node)?.portAnswer
+            let report = node.report(of: broker), let portAnswer = report.portAnswer
         else { return false }
-        return node.node?.inspectTables { tables in
-            // A broker that answered only the peers in the end is judged by what they could report.
-            let lastSign = tables.brokerID(of: broker.replica).flatMap { tables.detector.report($0)?.lastSign }
-            return !tables.detector.isOutage && lastSign ?? .zero < portAnswer + .seconds(10)
-        } == true
+        // A broker that answered only the peers in the end is judged by what they could report.
+        return node.node?.inspectTables { $0.detector.isOutage } == false && report.lastSign < portAnswer + .seconds(10)
     }
 }
 
@@ -126,14 +129,37 @@ final class OutageChecks: Invariant {
         var hosts: [String?: (isSilent: Bool, isExcluded: Bool)] = [:]
         for replica in replicas.map(\.identity) {
             guard let report = tables.brokerID(of: replica).flatMap({ tables.detector.report($0) }) else { continue }
+            // A broker whose address another name has taken is unreachable without a long silence.
+            let isSilent = report.ownSign + suspect <= now || report.state == .unreachable
             let host = hosts[Address(replica.address)?.host] ?? (true, true)
             hosts[Address(replica.address)?.host] = (
-                host.isSilent && report.ownSign + suspect <= now, host.isExcluded && report.excludedAt != nil
+                host.isSilent && isSilent, host.isExcluded && report.excludedAt != nil
             )
         }
         return (
             hosts.values.count { $0.isSilent }, hosts.values.count { $0.isExcluded }, hosts.count,
             tables.detector.isOutage
         )
+    }
+}
+
+extension SimulatedNode {
+    /// The failure detector's state of a first-hand or learned broker.
+    fileprivate func report(of broker: SimulatedBroker) -> BrokerReport? {
+        node?.inspectTables { tables in tables.brokerID(of: broker.replica).flatMap { tables.detector.report($0) } }
+    }
+
+    /// The addresses of the first-hand and learned brokers that it excludes, by broker name.
+    var excludedAddresses: [String: Set<String>] {
+        var addresses: [String: Set<String>] = [:]
+        node?.inspectTables { tables in
+            guard tables.detector.excludedCount > 0 else { return }
+            let firstHand = tables.firstHandTokens.filter { tables.detector.isExcluded(.firstHand($0)) }
+            let learned = tables.learned.map(\.summary.identity).filter { !tables.serves($0) }
+            for replica in firstHand.compactMap({ tables.summary(of: $0)?.identity }) + learned {
+                addresses[replica.name, default: []].insert(replica.address)
+            }
+        }
+        return addresses
     }
 }

@@ -317,6 +317,11 @@ final class GossipWatch {
                 goodbyes[node][broker] = time
                 hasLeft = true
             } else if let old = heard[node][broker].last {
+                // An entry that a learned one has replaced leaves no floor. Invariant 32 judges the replacement.
+                let replica = cluster.brokers[broker].replica
+                if !closed, !expired, cluster.nodes[node].node?.inspectTables({ $0.learned(replica) }) != nil {
+                    continue
+                }
                 // A heartbeat that was read after a pause is older than it seems: an expired one is a timeout old.
                 let expiry = time - cluster.brokers[broker].timeout.wholeNanoseconds
                 floors[node][broker] = (expired ? min(old.time, expiry) : closed ? time : old.time, time)
@@ -330,9 +335,10 @@ final class GossipWatch {
 
     // MARK: What is really so
 
-    /// When any other node than this one last heard the broker.
+    /// When any other node than this one last received a heartbeat of the broker, or any node one for its learned entry.
     func lastHeard(of broker: Int, except node: Int) -> Int64? {
-        heard.indices.filter { $0 != node }.compactMap { heard[$0][broker].last?.time }.max()
+        let firstHand = heard.indices.filter { $0 != node }.map { heard[$0][broker].last?.time }
+        return (firstHand + [truth.lastExtended[broker]]).compactMap { $0 }.max()
     }
 
     /// Whether it may have been gone between the last two looks.

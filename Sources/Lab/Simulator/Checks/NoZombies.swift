@@ -10,7 +10,7 @@ final class NoZombies: Invariant {
     let name = "no zombies"
 
     /// A second, and what a clock 500 ppm slow measures too little of.
-    fileprivate static func slack(_ limit: Int64) -> Int64 { 1_000_000_000 + limit / 1_000 }
+    static func slack(_ limit: Int64) -> Int64 { 1_000_000_000 + limit / 1_000 }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         guard let node else {
@@ -29,7 +29,7 @@ final class NoZombies: Invariant {
             let limit = (node.startedWith?.removesAsStock == true ? timeout + cluster.options.scan : timeout)
                 .wholeNanoseconds
             let allowed = limit + NoZombies.slack(limit)
-            guard let heard = cluster.truth.lastHeard[index].map({ max($0, view.heardAt ?? 0) }) else {
+            guard let heard = cluster.truth.lastHeard[index].map({ max($0, view.lastHeartbeat) }) else {
                 return
                     "\(node.host.name) serves \(cluster.allBrokers[index].replica.label), which never sent a heartbeat"
             }

@@ -66,11 +66,14 @@ final class OneView: Invariant {
         let queues = route?.queueDatas.first { $0.brokerName == name }
         // A drain clears the write bit in answers only.
         let ignored = node.isDrained(name) ? PermissionBits.write : 0
+        let takesSends = route?.writableGroups.contains(name) == true
         let wrong =
-            replicas(of: route, all) ?? lists(topic, route, all, asker)
+            replicas(of: route, all, node) ?? lists(topic, route, all, asker)
             ?? all.brokerAddrTable[name].flatMap { group in
                 asLearned(queues, of: topic, group, learned, node, ignoring: ignored)
-                    ?? broker.flatMap { topic == $0.ownTopic ? asOwn(queues, of: $0, group, node) : nil }
+                    ?? broker.flatMap {
+                        topic == $0.ownTopic ? asOwn(queues, of: $0, group, node, takesSends: takesSends) : nil
+                    }
             }
         return wrong.map { "route of \(topic): \($0)" }
     }
@@ -94,13 +97,21 @@ final class OneView: Invariant {
             ? nil : "304 names \(names), 106 \(listed)"
     }
 
-    /// But that a slave may act under the id 0.
-    private func replicas(of route: TopicRouteData?, _ all: ClusterInfo) -> String? {
+    /// But that a slave may act under the id 0, and that excluded masters are restored if no other master takes sends.
+    private func replicas(of route: TopicRouteData?, _ all: ClusterInfo, _ node: SimulatedNode) -> String? {
         // A route names excluded brokers if it has no others.
         guard route?.brokerDatas.contains(where: { all.brokerAddrTable[$0.brokerName] != nil }) == true else {
             return nil
         }
+        let writable = route?.writableGroups ?? []
+        let restored = writable.allSatisfy { all.brokerAddrTable[$0]?.brokerAddrs[0] == nil } ? writable : []
+        let excluded = restored.isEmpty ? [:] : node.excludedAddresses
         for shown in route?.brokerDatas ?? [] {
+            if restored.contains(shown.brokerName) {
+                let others = shown.brokerAddrs.filter { excluded[shown.brokerName]?.contains($0.value) != true }
+                if others == all.brokerAddrTable[shown.brokerName]?.brokerAddrs ?? [:] { continue }
+                return "\(shown) has other replicas than the excluded ones and those of 106"
+            }
             guard var group = all.brokerAddrTable[shown.brokerName] else { return "\(shown.brokerName) is not in 106" }
             if shown.brokerAddrs[0] != nil, group.enableActingMaster == true,
                 let smallest = group.brokerAddrs.keys.min()
@@ -130,16 +141,19 @@ final class OneView: Invariant {
 
     // MARK: Answers and registrations
 
-    /// A group that the node does not hear at all has the topics of its learned master.
+    /// A group has the queues of its learned master. A first-hand slave adds only the topics that the master lacks.
     private func asLearned(
         _ queues: QueueData?, of topic: String, _ group: BrokerData,
         _ learned: [(replica: ReplicaIdentity, content: Registered)], _ node: SimulatedNode, ignoring bits: Int32
     ) -> String? {
-        guard let master = learned.first(where: { $0.replica.id == 0 })?.content,
-            !node.heardVersions.keys.contains(where: { $0.name == group.brokerName }),
-            learned.count == group.brokerAddrs.count
+        let firstHand = node.heardVersions.keys.filter { $0.name == group.brokerName }
+        guard let (replica, master) = learned.first(where: { $0.replica.id == 0 }),
+            group.brokerAddrs[0] == replica.address, !firstHand.contains(replica),
+            firstHand.isEmpty || master.topics[topic] != nil
         else { return nil }
-        if group.zoneName != master.fields.zone { return "\(group.brokerName) is not in the zone that was learned" }
+        if firstHand.isEmpty, group.zoneName != master.fields.zone {
+            return "\(group.brokerName) is not in the zone that was learned"
+        }
         let shown = queues.map {
             ImageTopic(
                 readQueues: $0.readQueueNums, writeQueues: $0.writeQueueNums, permission: $0.perm | bits,
@@ -151,7 +165,9 @@ final class OneView: Invariant {
     }
 
     /// The own topic of a broker that stays who it is: there with its master, and read-only while a slave acts.
-    private func asOwn(_ queues: QueueData?, of master: SimulatedBroker, _ group: BrokerData, _ node: SimulatedNode)
+    private func asOwn(
+        _ queues: QueueData?, of master: SimulatedBroker, _ group: BrokerData, _ node: SimulatedNode, takesSends: Bool
+    )
         -> String?
     {
         let hasMaster = group.brokerAddrs[0] != nil
@@ -165,6 +181,10 @@ final class OneView: Invariant {
             || node.isDrained(group.brokerName)
         {
             return nil
+        }
+        // No other group has the topic, so an excluded master is restored.
+        if !hasMaster, node.excludedAddresses[group.brokerName]?.contains(master.replica.address) == true {
+            return takesSends ? nil : "lacks its last writable broker, the excluded \(master.replica.label)"
         }
         let isWritable = queues.perm & PermissionBits.write != 0
         return isWritable == (hasMaster || group.enableActingMaster != true)

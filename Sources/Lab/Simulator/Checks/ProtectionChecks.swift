@@ -44,10 +44,11 @@ final class Witnessed: Invariant {
         return witnesses >= wanted ? nil : "held on \(witnesses) of \(wanted) witnesses"
     }
 
-    /// So is one that is learned, unless it was only handed over.
+    /// So is one that is learned, unless it was only handed over or its light heartbeats reach this node.
     private func learnedUnwitnessed(_ node: SimulatedNode, _ look: GossipWatch.Look, _ broker: Int) -> String? {
         let replica = watch.cluster.brokers[broker].replica
         guard look.learned.contains(where: { $0.identity == replica && !$0.isProvisional }),
+            !watch.cluster.truth.isExtended(replica, at: node),
             let wanted = node.node?.inspectGossip({ $0.settings.witnesses })
         else { return nil }
         let witnesses = look.evidence[broker].count { $0.trusted != nil }
@@ -107,6 +108,34 @@ final class NoFalseEviction: Invariant {
             node.node?.inspectGossip { $0.inspectTombstone(of: watch.hashes[broker]) == nil } ?? false
         let isAwake = time - truth.resumedAt[node.host.index] > 15_000_000_000
         return isSteady && isUndisputed && isAwake ? time - heard.time : nil
+    }
+}
+
+/// 19, of learned brokers: a light heartbeat keeps a running broker for its timeout, without any witness.
+final class LightHeartbeatsKeep: Invariant {
+    let number = 19
+    let name = "no false eviction"
+    private let watch: GossipWatch
+
+    init(_ watch: GossipWatch) { self.watch = watch }
+
+    func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
+        // A broker that cannot answer a probe may be removed after a doubt.
+        for node in cluster.nodes where node.runs && node.startedWith?.probes.isEnabled == true {
+            for (broker, view) in zip(cluster.brokers, cluster.truth.views[node.index]) where !view.isServed {
+                guard let at = view.extendedAt, watch.time - at < broker.timeout.wholeNanoseconds - 1_000_000_000,
+                    broker.listens, !view.mayLackProbeTarget, broker.isUp, broker.host.pause == nil,
+                    broker.startedAt < at,
+                    cluster.world.soundSince(node.host, broker.host) ?? at < at, watch.aged[node.index] == 0,
+                    [node.host, broker.host].allSatisfy({ cluster.truth.resumedAt[$0.index] < at - 1_000_000_000 }),
+                    node.node?.inspectTables({ $0.brokerID(of: broker.replica) == nil }) == true,
+                    node.node?.inspectGossip({ $0.inspectTombstone(of: watch.hashes[broker.index]) == nil }) == true
+                else { continue }
+                return
+                    "\(node.host.name) lacks \(broker.replica.label) \(seconds(watch.time - at)) after its light heartbeat"
+            }
+        }
+        return nil
     }
 }
 
@@ -195,7 +224,9 @@ final class WarmUpChecks: Invariant {
 
     private func provisional(_ cluster: Cluster, _ node: SimulatedNode) -> String? {
         guard let look = watch.looks[node.index], node.host.pause == nil,
-            let entry = look.learned.first(where: { $0.isProvisional })
+            let entry = look.learned.first(where: {
+                $0.isProvisional && !cluster.truth.isExtended($0.identity, at: node)
+            })
         else { return nil }
         let limit = (cluster.options.heartbeat * 7 / 3 + .seconds(3)).wholeNanoseconds
         let age = watch.time - node.startedAt - watch.frozen(node.index, since: node.startedAt)

@@ -1,5 +1,6 @@
 import Basics
 import BrokerAgent
+import NameServerCore
 import NameServerNode
 import Remoting
 
@@ -29,11 +30,13 @@ final class RoutingRules: Invariant {
         guard let reader = readers[node.index]?.reader else { return nil }
         let topic = random.pick(["topic-0", TopicTable.defaultTopic, random.pick(cluster.allBrokers).ownTopic])
         let inside = reader.lookUp(topic, from: .inside)
+        let excluded = node.excludedAddresses
         for place in ClientPlace.all(cluster.options.traits) {
             let answer = place == .inside ? inside : reader.lookUp(topic, from: place)
             let wrong =
                 drains(answer.route, server.drainMarks)
-                ?? (place == .outside ? view(answer, inside: inside, node, cluster) : nil)
+                ?? exclusion(answer.route, of: topic, excluded, server)
+                ?? (place == .outside ? view(answer, inside: inside, excluded, node, cluster) : nil)
             if let wrong { return "\(node.host.name), route of \(topic) \(place): \(wrong)" }
         }
         return nil
@@ -46,9 +49,44 @@ final class RoutingRules: Invariant {
             .map { "\($0) is drained, and producers send to \(writable)" }
     }
 
+    /// A route names excluded brokers only if it has no others, or in a group whose excluded master takes sends because no other
+    /// master can. A master that is drained without `--force` can.
+    private func exclusion(
+        _ route: TopicRouteData, of topic: String, _ excluded: [String: Set<String>], _ server: NameServerNode
+    ) -> String? {
+        func excludedIDs(_ group: BrokerData) -> [Int64] {
+            group.brokerAddrs.filter {
+                excluded[group.brokerName]?.contains(Gateway.inner($0.value) ?? $0.value) == true
+            }.map(\.key)
+        }
+        guard !excluded.isEmpty, route.brokerDatas.contains(where: { excludedIDs($0).count < $0.brokerAddrs.count }),
+            let restored = route.brokerDatas.first(where: { !excludedIDs($0).isEmpty })
+        else { return nil }
+        let (writable, marks) = (route.writableGroups, server.drainMarks)
+        for group in route.brokerDatas {
+            let (name, ids) = (group.brokerName, excludedIDs(group))
+            if !ids.isEmpty {
+                if ids.contains(0), writable.contains(name) { continue }
+                return "names excluded replicas of \(name), although no excluded master takes its sends"
+            }
+            guard let address = group.brokerAddrs[0], marks[name]?.isForced != true,
+                route.queueDatas.contains(where: { $0.brokerName == name && $0.writeQueueNums > 0 })
+            else { continue }
+            let master = ReplicaIdentity(
+                cluster: group.cluster, name: name, id: 0, address: Gateway.inner(address) ?? address)
+            if writable.contains(name)
+                || server.inspectTables({ $0.token(of: master) != nil && $0.inspectIsWritable(topic, at: name) })
+            {
+                return "names the excluded \(restored.brokerName), although \(name) can take sends"
+            }
+        }
+        return nil
+    }
+
     /// A view has the route of the main port with outer addresses. It omits brokers without one, and the slaves of such a master.
     private func view(
-        _ answer: RemotingCommand, inside: RemotingCommand, _ node: SimulatedNode, _ cluster: Cluster
+        _ answer: RemotingCommand, inside: RemotingCommand, _ excluded: [String: Set<String>], _ node: SimulatedNode,
+        _ cluster: Cluster
     ) -> String? {
         guard answer.code == inside.code else { return "code \(answer.code), at the main port \(inside.code)" }
         let (route, main) = (answer.route, inside.route)
@@ -67,13 +105,32 @@ final class RoutingRules: Invariant {
             let lacksMaster = group.brokerAddrs[0] != nil && shown.brokerAddrs[0] == nil
             return shown.brokerAddrs.isEmpty || lacksMaster ? nil : shown
         }
-        guard route.brokerDatas == expected else { return "has \(route.brokerDatas), must have \(expected)" }
-        for (queues, group) in zip(route.queueDatas, expected) {
+        // Each view restores excluded brokers for itself, which `exclusion` judges. The other replicas must be the same.
+        var differing: Set<String> = []
+        for (name, addresses) in excluded.sorted(by: { $0.key < $1.key }) {
+            let (shown, wanted) = (
+                route.brokerDatas.first { $0.brokerName == name }, expected.first { $0.brokerName == name }
+            )
+            if shown == wanted { continue }
+            differing.insert(name)
+            let sets = [shown, wanted].map { Set(($0?.brokerAddrs ?? [:]).values) }
+            let mapped = addresses.compactMap(outer)
+            let isRestored = sets[0].isStrictSuperset(of: sets[1]) && sets[0].subtracting(sets[1]).isSubset(of: mapped)
+            // The master that only one of the two routes shows decides whether the view omits the whole group.
+            let master = main.brokerDatas.first { $0.brokerName == name }?.brokerAddrs[0]
+            let isOmitted = shown == nil ? mapped.count < addresses.count : master.map { outer($0) == nil } == true
+            if !isRestored, !isOmitted { return "has \(sets[0].sorted()) of \(name), must have \(sets[1].sorted())" }
+        }
+        guard
+            route.brokerDatas.filter({ !differing.contains($0.brokerName) })
+                == expected.filter({ !differing.contains($0.brokerName) })
+        else { return "has \(route.brokerDatas), must have \(expected)" }
+        for (queues, group) in zip(route.queueDatas, route.brokerDatas) where !differing.contains(group.brokerName) {
             var same = main.queueDatas.first { $0.brokerName == group.brokerName }
             // The view may lack the other brokers, and then a drained one is the last.
             if node.isDrained(group.brokerName) { same?.perm |= queues.perm & PermissionBits.write }
             if queues != same { return "\(group.brokerName) has other queues than at the main port" }
         }
-        return route.queueDatas.count == expected.count ? nil : "has queues of other brokers than it names"
+        return route.queueDatas.count == route.brokerDatas.count ? nil : "has queues of other brokers than it names"
     }
 }

@@ -133,7 +133,8 @@ public final class Simulation {
             GossipLiveness(watch), DeadBrokersLeave(watch), OutageChecks(),
             DifferencesAreTold(watch), GapsAreBridged(watch),
             LearnedAsRegistered(watch), LearningEnds(watch), WritesArrive(watch), GoodbyesArrive(watch),
-            ToldAsRegistered(watch), NodesMeet(watch), StatesInTime(watch),
+            ToldAsRegistered(watch), NodesMeet(watch), StatesInTime(watch), LateEntriesAreReplaced(watch),
+            LightHeartbeatsKeep(watch),
         ]
     }
 

@@ -30,7 +30,7 @@ final class FirstHandUntouched: Invariant {
     }
 }
 
-/// 20: a place in a broker group has one address, and what was heard wins.
+/// 20: a place in a broker group has one address, and no broker is both first-hand and learned.
 final class OneAddress: Invariant {
     let number = 20
     let name = "one address per broker id"
@@ -53,6 +53,70 @@ final class OneAddress: Invariant {
             }
             return nil
         }
+    }
+}
+
+/// 20, of late entries: a later, different registration at the witnesses replaces one within 10 s. Mode protect learns no other
+/// broker after its warm-up. Invariant 32 checks that no fresh entry is replaced.
+final class LateEntriesAreReplaced: Invariant {
+    let number = 20
+    let name = "late entries are replaced"
+    private let watch: GossipWatch
+    private var outdated = Lasting()
+    /// The pairs of node and broker that had no entry at the last look.
+    private var absent: Set<Int> = []
+
+    private static let limit: Int64 = 10_000_000_000
+    /// A request for an image that was lost before the calm is repeated after 20 s.
+    private static let retry: Int64 = 20_000_000_000
+
+    init(_ watch: GossipWatch) { self.watch = watch }
+
+    func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
+        guard cluster.options.mode >= .protect else { return nil }
+        let isCalm = watch.calm.duration > Self.retry && watch.calm.steadiness > 0 && watch.aged.allSatisfy { $0 == 0 }
+        let wasAbsent = absent
+        absent = []
+        for node in cluster.nodes {
+            for (broker, view) in zip(cluster.brokers, cluster.truth.views[node.index]) {
+                let key = node.index * cluster.brokers.count + broker.index
+                if outdated.note(key, isCalm && isOutdated(broker, at: node), at: watch.time) > Self.limit {
+                    return
+                        "\(node.host.name) keeps a registration of \(broker.replica.label) that is older than its peers'"
+                }
+                guard view.token == nil, node.startedWith?.gossip?.settings.mode == .protect else { continue }
+                if node.node?.inspectTables({ $0.learned(broker.replica) }) == nil {
+                    absent.insert(key)
+                } else if wasAbsent.contains(key), isPastWarmUp(node), !cluster.hasJustResumed(node.host) {
+                    return "\(node.host.name) adds \(broker.replica.label) in mode protect"
+                }
+            }
+        }
+        return nil
+    }
+
+    private func isPastWarmUp(_ node: SimulatedNode) -> Bool {
+        let uptime = watch.time - node.startedAt - watch.cluster.truth.pausedTime(of: node.host, since: node.startedAt)
+        return .nanoseconds(uptime) > watch.cluster.options.heartbeat * 7 / 3 + .seconds(3)
+    }
+
+    private func isOutdated(_ broker: SimulatedBroker, at node: SimulatedNode) -> Bool {
+        guard let own = watch.looks[node.index]?.hearings[broker.index], own.isLate(at: node.host.now),
+            let wanted = node.node?.inspectGossip({ $0.settings.witnesses }),
+            node.node?.inspectGossip({ $0.inspectTombstone(of: watch.hashes[broker.index]) == nil }) == true
+        else { return false }
+        func content(at node: SimulatedNode) -> UInt64? {
+            node.node?.inspectTables { tables in
+                tables.token(of: broker.replica).flatMap { tables.summary(of: $0)?.registrationHash }
+            }
+        }
+        // Five seconds exceed the width of the age bounds. Only a registration during the calm surely counts as evidence.
+        let age = min(node.host.now - own.lastHeard - .seconds(5), .nanoseconds(watch.calm.duration))
+        let later = watch.cluster.nodes.filter { peer in
+            guard let theirs = watch.hearing(of: broker.index, at: peer) else { return false }
+            return theirs.isConnected && !theirs.isLate(at: peer.host.now) && peer.host.now - theirs.registeredAt < age
+        }.map(content)
+        return later.count >= wanted && Set(later).count == 1 && later[0] != content(at: node)
     }
 }
 
@@ -153,8 +217,16 @@ final class LearnedAnswersNobody: Invariant {
 
     private func ask(_ cluster: Cluster, _ node: SimulatedNode, _ replica: LearnedReplica) {
         let (identity, version) = (replica.summary.identity, replica.summary.version)
+        // The request is a light heartbeat. Under the broker's name it would keep a dead broker, or register an expired one over
+        // the operator's connection. So it has that name only if the broker could send it, and otherwise only the address.
+        let couldSend = cluster.allBrokers.contains {
+            $0.roles.contains(identity) && $0.isUp && $0.host.pause == nil && cluster.world.isSound($0.host, node.host)
+                && ($0.timeout >= cluster.options.timeout || cluster.truth.views[node.index][$0.index].heardAt == nil)
+        }
+        var sender = identity
+        if !couldSend { sender.name = identity.name.uppercased() }
         cluster.administrator.queryDataVersion(
-            of: identity, counter: version.counter, timestamp: version.timestamp, stateVersion: version.stateVersion,
+            of: sender, counter: version.counter, timestamp: version.timestamp, stateVersion: version.stateVersion,
             to: node.index
         ) { [weak self] isUnchanged in
             let isHeard = node.node?.inspectTables { $0.token(of: identity) != nil } ?? false

@@ -135,6 +135,10 @@ final class TrueAccounts: Invariant {
     private func masterless(_ tables: borrowing NameServer, _ wallTime: WallTime) -> String? {
         let masters = Set(tables.served.filter { $0.contains(":0 at ") }.map { $0.prefix { $0 != ":" } })
         let groups = Set(tables.served.map { $0.prefix { $0 != ":" } })
+        let (reported, real) = (
+            tables.masterlessGroups.map(\.name), groups.subtracting(masters).map(String.init).sorted()
+        )
+        if reported != real { return "reports \(reported) as masterless, really \(real)" }
         return tables.troubles(at: wallTime).masterless <= groups.count - masters.count
             ? nil : "groups count as masterless that have a master"
     }

@@ -1,6 +1,7 @@
 import Basics
 import NameServerCore
 import NameServerNode
+import Remoting
 
 /// What really happened, in true time: what no node can know and every check needs.
 public final class Truth {
@@ -17,6 +18,17 @@ public final class Truth {
         fileprivate var lastHeard: Instant?
         /// Its first-hand entry.
         var token: ReplicaToken?
+        /// True time of the last light heartbeat that this node processed while the broker was learned.
+        var extendedAt: Int64?
+        /// True time when light heartbeats last began to keep it without a registration: after an expiry, or as a learned broker.
+        var revivedAt: Int64?
+        /// True time when this life of the node first served it.
+        var firstServedAt: Int64?
+        /// Whether its last entry was learned, and may have passed a node of an earlier release, which drops the probe target.
+        var mayLackProbeTarget = false
+
+        /// True time of the last heartbeat that this node processed, for a first-hand or a learned entry; 0 for none.
+        var lastHeartbeat: Int64 { max(heardAt ?? 0, extendedAt ?? 0) }
     }
 
     /// A node's answers began or ceased to name a broker.
@@ -38,6 +50,8 @@ public final class Truth {
     /// True time of the last heartbeat that any node processed, by broker; nil = none ever. One that had waited for a node which stood
     /// still came when the broker died, at the latest.
     public private(set) var lastHeard: [Int64?]
+    /// The latest `View.extendedAt` of all nodes and their lives, by broker.
+    private(set) var lastExtended: [Int: Int64] = [:]
     /// Which nodes the last event touched.
     public private(set) var touched: [Int] = []
     /// Of which of these the views were looked at anew: of the others they are as they were.
@@ -60,6 +74,9 @@ public final class Truth {
     private var requests: [Int]
     private var ticks: [UInt64]
     private var shadowTicks: [UInt64]
+    /// By node: from the last light heartbeat of each learned broker to its timeout, in true time. It includes nomads.
+    private var leases: [Int: [ReplicaIdentity: ClosedRange<Int64>]] = [:]
+    private var header = CommandHeader()
 
     init(_ cluster: Cluster) {
         self.cluster = cluster
@@ -75,6 +92,7 @@ public final class Truth {
         resumedAt = Array(repeating: 0, count: cluster.hosts.count)
         pauses = frozen
         pausedAt = resumedAt
+        world.onRequests = { [weak self] in self?.noteLightHeartbeats(in: $0, on: $1) }
     }
 
     /// Notes what the last event changed. After every event.
@@ -113,6 +131,7 @@ public final class Truth {
     }
 
     private func forget(_ node: Int) {
+        leases[node] = nil
         for broker in views[node].indices {
             if views[node][broker].isServed { note(node, broker, false) }
             let old = views[node][broker]
@@ -129,13 +148,29 @@ public final class Truth {
         let (token, isServed) = server.inspectTables { ($0.token(of: broker), $0.serves(broker)) }
         let time = world.time
         var view = views[node.index][broker.index]
+        if view.token == nil, let token, let hearing = server.inspectTables({ $0.hearing(of: token) }),
+            hearing.lastHeard - hearing.registeredAt >= hearing.timeout
+        {
+            view.revivedAt = time
+        }
         view.token = token
+        if isServed {
+            view.firstServedAt = view.firstServedAt ?? time
+            view.mayLackProbeTarget = token == nil && mayHavePassedOlderNode(broker, to: node)
+        }
         if isServed != view.isServed { note(node.index, broker.index, isServed) }
         view.isServed = isServed
         let isShadowed = node.shadow?.inspectTables { $0.serves(broker) } ?? false
         if view.isServedByShadow || isShadowed { view.lastServedByShadow = time }
         view.isServedByShadow = isShadowed
         views[node.index][broker.index] = view
+    }
+
+    private func mayHavePassedOlderNode(_ broker: SimulatedBroker, to node: SimulatedNode) -> Bool {
+        guard let older = cluster.options.olderNode?.index else { return false }
+        let entries = node.node?.inspectTables { tables in broker.roles.compactMap { tables.learned($0) } } ?? []
+        return older == node.index
+            || entries.contains { $0.originSource != nil || $0.origin == SimulatedNode.name(older) }
     }
 
     private func noteHeartbeats(in tables: borrowing NameServer, of node: SimulatedNode) {
@@ -146,9 +181,53 @@ public final class Truth {
             else { continue }
             views[index][broker].lastHeard = heard
             views[index][broker].heardAt = time
-            let sent = readsBacklog(node.host) ? min(time, cluster.allBrokers[broker].downSince ?? time) : time
-            lastHeard[broker] = max(lastHeard[broker] ?? sent, sent)
+            noteHeartbeat(of: broker, at: node)
         }
+    }
+
+    private func noteHeartbeat(of broker: Int, at node: SimulatedNode) {
+        let time = world.time
+        let sent = readsBacklog(node.host) ? min(time, cluster.allBrokers[broker].downSince ?? time) : time
+        lastHeard[broker] = max(lastHeard[broker] ?? sent, sent)
+    }
+
+    /// Finds the requests 322 and 904 for learned brokers among those that a node has just processed.
+    private func noteLightHeartbeats(in bytes: UnsafeRawBufferPointer, on stream: SimulatedStream) {
+        guard stream.platform.owner >= 0, !stream.platform.isShadow else { return }
+        let node = cluster.nodes[stream.platform.owner]
+        guard stream.listener?.address.port == node.address.port, let server = node.node,
+            server.inspectTables({ $0.learnedCount > 0 })
+        else { return }
+        var rest = bytes
+        while case .frame(let frame)? = try? Frame.first(in: rest) {
+            rest = UnsafeRawBufferPointer(rebasing: rest[frame.length...])
+            guard (try? header.decode(frame)) != nil,
+                header.code == RequestCode.brokerHeartbeat || header.code == RequestCode.queryDataVersion,
+                let clusterName = header.string("clusterName"), let name = header.string("brokerName"),
+                let address = header.string("brokerAddr")
+            else { continue }
+            // Simulated brokers have the ids 0 to 2, and the entry may have a former one.
+            for id: Int64 in 0...2 {
+                let replica = ReplicaIdentity(cluster: clusterName, name: name, id: id, address: address)
+                if let entry = server.inspectTables({ $0.learned(replica) }) { extend(entry.summary, at: node) }
+            }
+        }
+    }
+
+    private func extend(_ learned: RegistrationSummary, at node: SimulatedNode) {
+        let (time, wasExtended) = (world.time, isExtended(learned.identity, at: node))
+        leases[node.index, default: [:]][learned.identity] = time...time + learned.timeoutMillis * 1_000_000
+        guard let broker = cluster.allBrokers.firstIndex(where: { $0.roles.contains(learned.identity) }) else { return }
+        if !wasExtended { views[node.index][broker].revivedAt = time }
+        (views[node.index][broker].extendedAt, lastExtended[broker]) = (time, time)
+        noteHeartbeat(of: broker, at: node)
+    }
+
+    /// Whether a light heartbeat at this node may still keep a learned broker. The slack is that of invariant 3.
+    func isExtended(_ replica: ReplicaIdentity, at node: SimulatedNode) -> Bool {
+        guard let lease = leases[node.index]?[replica] else { return false }
+        let slack = NoZombies.slack(lease.upperBound - lease.lowerBound)
+        return world.time <= lease.upperBound + slack + pausedTime(of: node.host, since: lease.lowerBound)
     }
 
     /// Whether the host stood still until a moment ago, though its clock ran. (One whose clock stood, too, cannot know.)

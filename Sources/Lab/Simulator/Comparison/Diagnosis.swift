@@ -36,7 +36,7 @@ struct Diagnosis {
     func cause(of difference: RouteDifference) -> Cause {
         if difference.isRefused, let cause = causeOfRefusal(difference.topic) { return cause }
         if !history.answersClients(broker) { return causeOfServingFailed() }
-        if !view.isServed, difference.own < difference.apache { return causeOfAbsence(difference) }
+        if !view.isServed, difference.own < difference.apache, let cause = causeOfAbsence(difference) { return cause }
         if difference.use == .send, difference.own == 0, let cause = causeOfDrain(difference) { return cause }
         let master = Diagnosis(
             cluster: cluster, history: history, node: node, server: server, broker: history.master(of: broker))
@@ -76,34 +76,35 @@ struct Diagnosis {
         if broker.platform == nil, !view.isServedByShadow, let killed = broker.endedAt, let reaches = reachesSince {
             let dropped = view.lastServedByShadow ?? 0
             if dropped >= killed, dropped > node.startedAt {
-                let hasReturned = view.token == nil && broker.roles.count > 1
-                let failure: KnownFailure? = hasReturned ? .killedBrokerReturnsUnderFormerID : nil
-                return Cause(row: .closeGrace, since: max(dropped, reaches), failure: failure)
+                return Cause(row: .closeGrace, since: max(dropped, reaches))
             }
             // Apache's rule had dropped the living broker, or lost it in a restart. Only a probe can notice the kill.
-            if broker.listens, node.startedWith?.probes.isEnabled == true {
-                let probed = max(reaches, node.startedAt) + IntendedDifference.recovery.wholeNanoseconds
-                let failure: KnownFailure? = view.token == nil ? .killedAfterRollingRestartStays : nil
-                return Cause(row: .closeGrace, since: max(killed, probed), failure: failure)
+            if broker.listens, node.startedWith?.probes.isEnabled == true, !view.mayLackProbeTarget {
+                let probed =
+                    max(reaches, view.firstServedAt ?? node.startedAt) + IntendedDifference.recovery.wholeNanoseconds
+                return Cause(row: .closeGrace, since: max(killed, probed))
             }
         }
         if cluster.hasJustResumed(node.host) || cluster.isProvisional(broker, at: node) {
             return Cause(row: .keptBrokerFails, since: now)
         }
-        let heard = max(cluster.truth.lastHeard[broker.index] ?? 0, view.heardAt ?? 0)
+        let heard = max(cluster.truth.lastHeard[broker.index] ?? 0, view.lastHeartbeat)
         return Cause(row: .keptBrokerFails, since: withPauses(heard))
     }
 
     // MARK: The node lacks a broker that works
 
-    private func causeOfAbsence(_ difference: RouteDifference) -> Cause {
+    /// Nil for an excluded broker in a route without a writable one. The node would restore it if its queues took sends, so the
+    /// question is why they do not.
+    private func causeOfAbsence(_ difference: RouteDifference) -> Cause? {
         if let id = detectorID {
             guard server.inspectTables({ $0.detector.isExcluded(id) }) else { return Cause() }
             let cause = Cause(row: .unreachable, since: max(reachesSince ?? now, broker.startedAt))
             let takesLast = difference.use == .send && !difference.isWritable
-            return takesLast ? Cause(failure: .exclusionLeavesNoWritableBroker) : cause
+            return takesLast ? nil : cause
         }
-        guard let heard = view.heardAt else { return Cause() }
+        guard view.heardAt != nil else { return Cause() }
+        let heard = view.lastHeartbeat
         if heard < broker.startedAt || hasAppliedUnregistration {
             return Cause(row: .restartedBroker, since: max(reachesSince ?? now, broker.startedAt))
         }
@@ -111,9 +112,7 @@ struct Diagnosis {
         // A heartbeat that was read after a pause is as old as the pause.
         let waited = cluster.truth.pausedTime(of: node.host, since: heard - timeout)
         guard now - heard + waited >= timeout / 1_000 * 999 else { return Cause() }
-        return Cause(
-            row: .exactTimeout, since: withPauses(heard) + timeout,
-            failure: broker.sendsLightHeartbeats ? .shortPauseCostsAFullPeriod : nil)
+        return Cause(row: .exactTimeout, since: withPauses(heard) + timeout)
     }
 
     /// Whether a peer's report of the former process's unregistration may have removed the broker.
@@ -140,36 +139,20 @@ struct Diagnosis {
     /// Why the group of this master has other queues than it really has.
     private func causeOfOtherQueues(_ difference: RouteDifference) -> Cause {
         if !history.has(difference.topic, broker) { return Cause(row: .droppedTopic, since: now) }
-        let isHiddenBySlave = detectorID?.isLearned == true && hasFirstHandSlave
-        let failure: KnownFailure? =
-            isHiddenBySlave ? .slaveMakesReadOnlyMasterWritable : hasOutdatedEntry ? .keptBrokerHasStaleTopics : nil
         let change = history.changedAt(difference.topic, at: broker)
+        let missed = max(withPauses(change), registrationDue ?? 0)
         if let command = lastCommand(behind: difference) {
             // It lasts until the broker changes the topic, which the node may miss like any other change.
-            return Cause(row: .operatorCommand, since: command >= change ? now : withPauses(change), failure: failure)
+            return Cause(row: .operatorCommand, since: command >= change ? now : missed)
         }
-        return Cause(row: isHiddenBySlave ? nil : .missedChange, since: withPauses(change), failure: failure)
+        return Cause(row: .missedChange, since: missed)
     }
 
-    /// Whether gossip keeps an entry of the group that is older than the master's present registration.
-    private var hasOutdatedEntry: Bool {
-        guard cluster.options.mode >= .protect else { return false }
-        var master = broker.replica
-        master.id = 0
-        let summary = server.inspectTables { tables in
-            tables.token(of: master).flatMap { tables.summary(of: $0) } ?? tables.learned(master)?.summary
-        }
-        // Without the master, the node has the queues of a former master or of a slave.
-        guard let version = summary?.version else { return true }
-        let present = broker.topics.dataVersion
-        return version.counter != present.counter || version.stateVersion != present.stateVersion
-    }
-
-    private var hasFirstHandSlave: Bool {
-        cluster.allBrokers.contains {
-            $0 !== broker && $0.replica.name == broker.replica.name
-                && cluster.truth.views[node.index][$0.index].heardAt != nil
-        }
+    /// True time of the next full registration of a replica that light heartbeats have brought back with its former queues.
+    private var registrationDue: Int64? {
+        let revivals = cluster.allBrokers.filter { $0.replica.name == broker.replica.name && $0.sendsLightHeartbeats }
+            .compactMap { cluster.truth.views[node.index][$0.index].revivedAt }
+        return revivals.max().map { withPauses($0) + cluster.options.heartbeat.wholeNanoseconds }
     }
 
     /// True time of the last command, at any node, that can have given the group these queues.

@@ -31,18 +31,11 @@ package enum IntendedDifference: String, CaseIterable, Sendable {
 
 /// A way in which the node is worse than Apache's rule and should not be. A run reports it and goes on.
 ///
-/// Delete a case together with its fault: a test fails when the seed that shows it no longer does.
-package enum KnownFailure: String, CaseIterable, Sendable {
-    /// A broker that the node keeps on its peers' heartbeats is served as it last registered here.
-    case keptBrokerHasStaleTopics = "kept-broker-has-stale-topics"
-    /// Exclusion takes the last broker that a producer can send to.
-    case exclusionLeavesNoWritableBroker = "exclusion-leaves-no-writable-broker"
-    /// A learned broker is not probed, so it stays after a kill unless a peer has it first-hand.
-    case killedAfterRollingRestartStays = "killed-after-rolling-restart-stays"
-    /// After an election and a kill, the broker is learned again under its former id from a peer that has missed both.
-    case killedBrokerReturnsUnderFormerID = "killed-broker-returns-under-former-id"
-    /// The queues that a slave registered here hide those of its learned master.
-    case slaveMakesReadOnlyMasterWritable = "slave-makes-read-only-master-writable"
-    /// After its timeout a broker is missing until its next full registration, although light heartbeats arrive.
-    case shortPauseCostsAFullPeriod = "short-pause-costs-a-full-period"
+/// There is none at present. To add one, list it in `allCases` and name it in the `Cause` that `Diagnosis` finds.
+package struct KnownFailure: CaseIterable, Hashable, Sendable {
+    /// Its name in reports.
+    package let rawValue: String
+
+    /// All known failures.
+    package static let allCases: [KnownFailure] = []
 }

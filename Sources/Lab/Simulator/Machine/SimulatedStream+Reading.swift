@@ -178,7 +178,9 @@ extension SimulatedStream {
             used.consumed >= 0 && used.consumed <= bytes.count && used.needed >= 0,
             "stream \(id): consumed \(used.consumed) of \(bytes.count), needs \(used.needed)")
         if listener != nil {
-            world.answerChecks?.received(UnsafeRawBufferPointer(rebasing: bytes[..<used.consumed]), by: self)
+            let consumed = UnsafeRawBufferPointer(rebasing: bytes[..<used.consumed])
+            world.onRequests?(consumed, self)
+            world.answerChecks?.received(consumed, by: self)
         }
         if phase != .closed {
             needed = used.needed

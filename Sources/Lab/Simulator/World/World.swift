@@ -38,6 +38,8 @@ public final class World {
     public var onLog: ((LogLine) -> Void)?
     /// Hears what nodes are asked and answer.
     var answerChecks: AnswerChecks?
+    /// Called with the bytes that a process has consumed from an accepted connection.
+    var onRequests: ((UnsafeRawBufferPointer, SimulatedStream) -> Void)?
     /// Called after each event.
     public var afterEvent: (() -> Void)?
     /// Events that have happened.
