@@ -145,7 +145,20 @@ struct Diagnosis {
             // It lasts until the broker changes the topic, which the node may miss like any other change.
             return Cause(row: .operatorCommand, since: command >= change ? now : missed)
         }
-        return Cause(row: .missedChange, since: missed)
+        return hasPresentQueues(difference) ? Cause() : Cause(row: .missedChange, since: missed)
+    }
+
+    /// Whether the node has missed no change of a learned or excluded master: its entry has the topic as the master has it now.
+    private func hasPresentQueues(_ difference: RouteDifference) -> Bool {
+        guard difference.broker === broker, let master = broker.roles.first(where: { $0.id == 0 }),
+            let present = broker.topics[difference.topic]
+        else { return false }
+        let learned = node.learnedRegistrations(of: master.name).first { $0.replica == master }?.content
+        let entry = learned ?? (view.isServed ? nil : node.heardRegistration(of: master))
+        return entry?.topics[difference.topic]
+            == ImageTopic(
+                readQueues: present.readQueueNums, writeQueues: present.writeQueueNums, permission: present.perm,
+                systemFlag: present.topicSysFlag)
     }
 
     /// True time of the next full registration of a replica that light heartbeats have brought back with its former queues.
