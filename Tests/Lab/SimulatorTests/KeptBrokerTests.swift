@@ -16,7 +16,7 @@ import Testing
     }
 
     private func route(at node: Int, in run: ScriptedCluster) -> String? {
-        run.cluster.nodes[node].node?.inspect { core in
+        run.cluster.nodes[node].node?.inspectTables { core in
             var output = ByteWriter()
             _ = core.encodeRoute(of: "topic-0", now: .zero, into: &output)
             return String(decoding: output.bytes, as: UTF8.self)
@@ -46,7 +46,9 @@ import Testing
         run.run(until: start + 18)
         for node in run.cluster.nodes {
             #expect(
-                node.node?.inspect { $0.learned.contains { $0.summary.identity == run.cluster.brokers[0].identity } }
+                node.node?.inspectTables {
+                    $0.learned.contains { $0.summary.identity == run.cluster.brokers[0].replica }
+                }
                     == true)
         }
         run.at(start + 19, .kill(.broker(0), restartAfter: nil))

@@ -60,8 +60,8 @@ import Testing
                 to: address, timeout: .seconds(3), options: StreamOptions(), handler: handler)
         }
 
-        var topics: Int { node.inspectTables { $0.tables.topicCount } }
-        var pendingBytes: Int { node.inspectTables { $0.pendingBytes } }
+        var topics: Int { node.inspectTables { $0.registry.tables.topicCount } }
+        var pendingBytes: Int { node.inspectTables { $0.registrations.pendingBytes } }
     }
 
     @Test func sharesTurns() throws {

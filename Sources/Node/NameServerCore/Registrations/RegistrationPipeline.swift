@@ -21,7 +21,7 @@ struct RegistrationPipeline: ~Copyable {
     private var pending: [PendingRegistration.Ticket] = []
     private var lastTicket: UInt64 = 0
     /// The total weight of the bodies of `pending`; see `NameServerLimits.pendingBytes`.
-    private var pendingBytes = 0
+    private(set) var pendingBytes = 0
     /// Memory of bodies that were decoded, for the next ones.
     private var spareBodies: [[UInt8]] = []
     /// The one registration whose topics are entering the tables in several steps.
