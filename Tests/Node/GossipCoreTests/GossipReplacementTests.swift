@@ -128,7 +128,7 @@ struct GossipReplacementTests {
         #expect(cluster.run(until: { a.learned[new] != nil }, limit: .seconds(6)))
     }
 
-    @Test("an edited image stays marked when it is handed on, and protect keeps it until the broker changes")
+    @Test("an edited image stays marked when it is handed on, until it is fetched again")
     func edited() {
         let (cluster, a, b, c) = start(.protect, at: "b")
         cluster.restart(a, incarnation: 10)
@@ -139,11 +139,12 @@ struct GossipReplacementTests {
         cluster.restart(c, incarnation: 11)
         cluster.run(.seconds(4))
         cluster.cut = []
+        #expect(c.learned[master]?.isAsRegistered == false && c.learned[master]?.summary.registrationHash == 99)
         for _ in 0..<4 {
             cluster.register(1, at: b, counter: 5)
             cluster.run(.seconds(30))
         }
-        #expect(c.learned[master]?.isAsRegistered == false && c.learned[master]?.summary.registrationHash == 99)
+        #expect(c.learned[master]?.isAsRegistered == true)
         cluster.register(1, at: b, content: 2)
         cluster.run(.seconds(6))
         #expect(c.learned[master]?.summary.registrationHash == 2)

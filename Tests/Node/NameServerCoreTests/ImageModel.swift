@@ -72,7 +72,8 @@ struct ImageModel {
             (image.topics, image.confirmedAt, image.last) = ([:], [:], [])
         }
         if !isRepetition { image.expire(now: now, window: window) }
-        if !isRepetition, image.contributes { image.dropDeleted(model) }
+        let isIncrement = model.deletesUnnamedTopics && request.topics.count == 1
+        if !isRepetition, image.contributes, !isIncrement { image.dropDeleted(model) }
         images[key] = image
     }
 

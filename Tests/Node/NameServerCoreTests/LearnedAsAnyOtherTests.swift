@@ -33,7 +33,7 @@ import Testing
     @Test func aLearnedMasterOutranksAFirstHandSlave() {
         node.learn(Self.readOnly)
         node.register(Registration.slave(acting: "false"), from: 2)
-        #expect(permission() == 4)
+        #expect(permission() == 4 && permission("B") == 4)
     }
 
     /// After a kill, a broker can register another permission under a DataVersion that it has used before.
@@ -43,6 +43,16 @@ import Testing
         #expect(node.learn(learned) == .learned)
         node.register()
         #expect(permission() == (isAsRegistered ? 6 : 4))
+    }
+
+    @Test(arguments: [false, true]) func aHandedOverPermissionLastsUntilTheNextDataVersion(isNext: Bool) {
+        node.learn(Self.readOnly)
+        var fetched = Hearsay(stateVersion: isNext ? 1 : 0).registration(at: node.now)
+        fetched.replica.isAsRegistered = true
+        for _ in 0..<2 {
+            #expect(node.learn(fetched) == .learned)
+            #expect(permission() == (isNext ? 6 : 4) && permission("B") == 6)
+        }
     }
 
     @Test func routesAreCachedUntilALearnedBrokerChanges() {

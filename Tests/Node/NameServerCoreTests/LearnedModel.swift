@@ -120,6 +120,7 @@ struct LearnedModel {
             let own = model.groups[replica.name]
             // A master's queues outrank its slave's.
             let rewrites = replica.id == 0 && own?.slots[0] == nil
+            for name in model.topics.keys where rewrites { merged.topics[name]?[replica.name]?.perm &= ~2 }
             for (name, topic) in replica.topics where rewrites || model.topics[name]?[replica.name] == nil {
                 let isReadOnly = replica.id != 0 && replica.actingMaster == true
                 merged.topics[name, default: [:]][replica.name] = QueueData(

@@ -192,7 +192,7 @@ extension Gossip {
         refresh(replica, now: now)
     }
 
-    /// A request has changed a learned replica, so that it has this registration hash. Mode replicate fetches it again if a peer
+    /// A request has changed a learned replica, so that it has this registration hash. It is fetched again if a peer
     /// has another.
     public mutating func learnedChanged(_ identity: ReplicaIdentity, registration: UInt64) {
         let replica = settings.hash.replica(identity)
@@ -206,7 +206,7 @@ extension Gossip {
 
     mutating func pruneLearned(now: Instant) {
         // By then a broker has registered all its topics, so any other topic of a handover is obsolete.
-        let refetchesEdited = settings.mode == .replicate && now - startedAt >= settings.brokersReturn
+        let refetchesEdited = now - startedAt >= settings.brokersReturn
         learned.prune(now: now, provisionalEnd: warmUp.provisionalEnd, refetchesEdited: refetchesEdited, &outbox)
     }
 }

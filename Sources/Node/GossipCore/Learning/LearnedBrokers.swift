@@ -59,8 +59,6 @@ struct LearnedBrokers {
         let holders = holders(of: replica, reports.peers)
         let (oldState, newState) = (old.summary.version.stateVersion, new.version.stateVersion)
         let isSame = old.identity == new.identity
-        // An operator's change lasts until the next DataVersion.
-        if settings.mode == .protect, isSame, old.isEdited, old.summary.version == new.version { return false }
         // A broker with a wiped store has a lower stateVersion, and its heartbeats would keep the old entry for ever.
         if newState < oldState, !isSame || !holders.isEmpty { return false }
         if newState > oldState, old.identity.address != new.identity.address { return true }

@@ -56,7 +56,9 @@ struct FirstHandTracking {
         _ directives: inout [Directive]
     ) {
         updateImage(step, removesUnnamed: removesUnnamed, limits, &tables)
-        if images[step.live.index].lacksTopics { _ = dropDeletedTopics(of: step.live, &tables) }
+        // A registration of one topic is an increment. It does not show that the broker has dropped the others.
+        let isIncrement = removesUnnamed && step.body.topicCount == 1
+        if images[step.live.index].lacksTopics, !isIncrement { _ = dropDeletedTopics(of: step.live, &tables) }
         settleAdministration(of: step.registration.names.group, &tables, &directives)
         guard let new = firstHandMark(of: step.live, tables) else { return }
         let told = images[step.live.index].toldResidue

@@ -147,7 +147,10 @@ extension BrokerRegistry {
         }
         guard let id = topic.firstHand, id.index < tables.topics.count else { return }
         for entry in tables.topics[id.index].entries where replaced.isEmpty || !replaced.contains(entry.group) {
-            body(ShownQueue(group: shownGroup(entry.group), settings: tables.queueSettings[entry.settings]))
+            var queue = ShownQueue(group: shownGroup(entry.group), settings: tables.queueSettings[entry.settings])
+            // Only a slave has the topic, so the master may not take sends for it.
+            if isMasterLearned(queue.group) { queue.settings.permission &= ~PermissionBits.write }
+            body(queue)
         }
     }
 

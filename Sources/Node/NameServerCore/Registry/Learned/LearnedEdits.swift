@@ -66,7 +66,7 @@ extension BrokerRegistry {
             permission.set(grants: grants)
             edits.permission = permission
             learnedTable.setEdits(edits, of: id)
-            learnedTable.changePermissions(of: id, by: permission, hash: hash)
+            learnedTable.changePermissions(of: id, hash: hash) { permission.applied(to: $1.permission) }
             count = max(count, learnedTable[id].places.count)
         }
         stamp(group: learnedTable.groupNames.text(of: group))
@@ -84,7 +84,7 @@ extension BrokerRegistry {
         }
         if let permission = earlier.permission, permission.version == learnedTable[id].replica.summary.version {
             edits.permission = permission
-            learnedTable.changePermissions(of: id, by: permission, hash: hash)
+            learnedTable.changePermissions(of: id, hash: hash) { permission.applied(to: $1.permission) }
         }
         learnedTable.setEdits(edits, of: id)
     }
@@ -103,5 +103,19 @@ extension BrokerRegistry {
             directives.append(
                 .learnedChanged(learnedTable[id].identity, learnedTable[id].replica.summary.registrationHash))
         }
+    }
+
+    /// The topics of a learned entry that may contain permissions which an operator set at a peer. These last until the next
+    /// DataVersion, so they must survive when the same registration is fetched without them.
+    func handedOverPermissions(of new: RegistrationSummary) -> [String: ImageTopic] {
+        guard let id = learnedTable.entry(of: new.identity), !learnedTable[id].replica.isAsRegistered,
+            learnedTable[id].replica.summary.version == new.version
+        else { return [:] }
+        var topics: [String: ImageTopic] = [:]
+        for place in learnedTable[id].places {
+            topics[learnedTable.topicNames.text(of: place.topic)] =
+                learnedTable.topics[place.topic.index][Int(place.position)].topic
+        }
+        return topics
     }
 }

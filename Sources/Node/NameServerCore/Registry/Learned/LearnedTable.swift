@@ -259,16 +259,27 @@ struct LearnedTable: ~Copyable {
     }
 
     /// Changes the permission of every topic of a replica, and updates the registration hash.
-    mutating func changePermissions(of id: LearnedID, by edit: LearnedEdits.Permission, hash: KeyedHash) {
+    mutating func changePermissions(
+        of id: LearnedID, hash: KeyedHash, _ permission: (UnsafeRawBufferPointer, ImageTopic) -> Int32
+    ) {
         var difference: UInt64 = 0
         for place in self[id].places {
             let (name, old) = (topicNames.bytes(of: place.topic), topics[place.topic.index][Int(place.position)].topic)
             var new = old
-            new.permission = edit.applied(to: old.permission)
+            new.permission = permission(name, old)
             topics[place.topic.index][Int(place.position)].topic = new
             difference ^= old.hash(name: name, under: hash) ^ new.hash(name: name, under: hash)
         }
         entries[id.index]?.replica.summary.registrationHash ^= difference
+    }
+
+    /// Gives each topic the permission that it has in `earlier`.
+    mutating func restore(_ earlier: [String: ImageTopic], on id: LearnedID, hash: KeyedHash) {
+        if earlier.isEmpty { return }
+        changePermissions(of: id, hash: hash) { (earlier[String(decoding: $0, as: UTF8.self)] ?? $1).permission }
+        if self[id].replica.summary.registrationHash != self[id].learnedHash {
+            entries[id.index]?.replica.isAsRegistered = false
+        }
     }
 
     /// Computes the registration hash of every replica from the beginning.

@@ -38,9 +38,11 @@ extension BrokerRegistry {
         if exceedsTopicLimits(image) { return .limit }
         willTakePlace(identity, learnedHash: summary.registrationHash)
         let target = probeTarget(of: replica)
+        let permissions = replica.isAsRegistered ? handedOverPermissions(of: summary) : [:]
         let known = removeRivals(of: replica, arrival, &directives)
         let id = learnedTable.add(replica, image)
         stamp(group: identity.name)
+        if let hash = imageHash { learnedTable.restore(permissions, on: id, hash: hash) }
         // An entry that is refreshed gets its number back, so the detector keeps its evidence and its probe connection.
         if let known { keep(known.edits, on: id) } else { watch(.learned(id), as: identity, arrival, &directives) }
         directives.append(.learned(.learned(id), address: identity.address, witnessed: target))
