@@ -27,10 +27,12 @@ struct Broker {
     /// The last heartbeat plus the pauses of this node that the broker answered after.
     private var excusedHeartbeat = Instant.never
 
-    /// A learned broker has no timeout here: it leaves when its lease from the peers ends.
+    /// A learned broker does not expire by it: it leaves when its lease from the peers ends.
     private var timeout = Duration.zero
     private var overdueAfter: Int64 = 0
     private var isConnected = false
+    /// Whether its port is known to work although it has not answered here yet, so that a close or a refusal counts.
+    private(set) var isPortWitnessed = false
     private var diedWithConnection = false
     /// When the unanswered probe on the registration connection was sent.
     private var askedAt: Instant?
@@ -114,11 +116,14 @@ struct Broker {
         case .target(let target):
             port.setTarget(step.policy == .apache ? nil : target, &step)
             if port.wantsRetry(at: step.now) { port.probe(&step) }
+        case .portWitnessed: isPortWitnessed = true
+        case .replaced(let heartbeat, let timeout, let isConnected):
+            (self.heartbeat, self.timeout, self.isConnected) = (heartbeat, timeout, isConnected)
         case .targetShared(let isShared): port.setShared(isShared, &step)
         case .disconnected:
             (isConnected, askedAt) = (false, nil)
             // This connection has been idle for the whole timeout while peers received heartbeats, so its end shows nothing.
-            if step.now >= heartbeat + timeout, step.now < peerHeartbeat + timeout { return }
+            if step.now >= heartbeat + timeout, id.isLearned || step.now < peerHeartbeat + timeout { return }
             if step.policy == .apache || step.timeouts.closeGrace == .zero || planted(.closeIsDeath) {
                 diedWithConnection = true
                 return
@@ -137,6 +142,7 @@ struct Broker {
                 return
             }
             doubt?.isRefusedHere = false
+            isPortWitnessed = false
             answered(sentAt, &step)
             // A late answer shows life only at the time of its probe.
             if step.now - sentAt > step.timeouts.probeInterval { port.askIfIdle(&step) }
@@ -157,7 +163,7 @@ struct Broker {
     }
 
     private mutating func probeEnded(_ serial: UInt32, _ end: ProbeEnd, _ step: inout Step) {
-        let counts = isProbeable
+        let counts = isProbeable || isPortWitnessed
         guard let failure = port.ended(serial, end, isReliable: counts, step) else { return }
         if doubt?.deadline != nil, doubt?.isRefusedHere == true { return }
         // Under RocketMQ's rules a broker stays while its registration connection is open.
@@ -228,7 +234,10 @@ struct Broker {
         guard let open = doubt.take() else { return }
         if open.isUnreportedClose, !isConnected { step.effects.append(.survivedClose(id)) }
         // The broker lives although its port refuses, so further refusals mean nothing.
-        if open.isRefusedHere { port.forgetAnswers() }
+        if open.isRefusedHere {
+            port.forgetAnswers()
+            isPortWitnessed = false
+        }
     }
 
     /// Whether the broker is dead. A doubt is judged once: at its deadline, or as soon as nobody is left who could clear it.
@@ -332,8 +341,9 @@ struct Broker {
         let (now, timeouts) = (step.now, step.timeouts)
         // Without gossip a probe connection only stands in for a closed registration connection.
         let isWanted = step.policy.isWatching || !isConnected
-        let isRegular = isProbeable && !port.isSparing
-        if isWanted, isProbeable {
+        let isProbed = isProbeable || isPortWitnessed
+        let isRegular = isProbed && !port.isSparing
+        if isWanted, isProbed {
             let from = isRegular ? .never : overdueAt
             if now >= max(from, port.nextProbe) { port.probe(&step) }
             next.add(max(from, port.nextProbe))

@@ -63,6 +63,10 @@ public enum BrokerEvent: Sendable {
     case connected(ProbeTarget?)
     /// It is to be probed at this target from now on: it is learned, or its DNS name has been resolved.
     case target(ProbeTarget?)
+    /// It is learned, and its port has answered another node or an earlier entry.
+    case portWitnessed
+    /// It is learned in place of its first-hand entry, which had this last heartbeat and timeout.
+    case replaced(heartbeat: Instant, timeout: Duration, isConnected: Bool)
     /// Another broker has begun, or ceased, to have the same probe address.
     case targetShared(Bool)
     /// A broker with another name has registered with the same advertised address.

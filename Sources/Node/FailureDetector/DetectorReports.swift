@@ -39,7 +39,7 @@ public struct BrokerReport: Hashable, Sendable {
     public var leasedSince: Instant?
     /// The last instant at which it has not expired.
     public var expiry: Instant
-    /// Where it is probed.
+    /// Where it is probed; nil unless it has answered there.
     package var target: ProbeTarget?
 }
 
@@ -84,7 +84,8 @@ extension FailureDetector {
             portAnswer: probe == .probed ? broker.port.answeredAt : nil,
             silence: broker.state != .unreachable ? nil : isHostUp ? .processHung : .machineSilent,
             excludedAt: broker.excludedAt, keptUntil: broker.peerHeartbeat > broker.heartbeat ? broker.expiry : nil,
-            leasedSince: broker.leasedSince, expiry: broker.expiry, target: broker.port.target)
+            leasedSince: broker.leasedSince, expiry: broker.expiry,
+            target: broker.port.answeredAt != .never || broker.isPortWitnessed ? broker.port.target : nil)
     }
 
     /// Counts all brokers.

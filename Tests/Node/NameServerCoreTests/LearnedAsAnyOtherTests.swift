@@ -18,7 +18,11 @@ import Testing
         node.register(Registration().with { $0.actingMaster = "true" })
         node.register(Registration.slave(acting: "true"), from: 2)
         let target = ProbeTarget(Address(host: "10.9.9.9", port: 10_911), isSecure: true)
-        node.detect(.broker(.firstHand(try #require(node.token())), .connected(target)))
+        for event in [
+            BrokerEvent.connected(target), .probeOpened(serial: 1), .probeAnswered(serial: 1, isAccessDenied: false),
+        ] {
+            node.detect(.broker(.firstHand(try #require(node.token())), event))
+        }
         var later = Self.readOnly.registration(at: node.now)
         #expect(node.learn(later) == .isFirstHand && permission() == 6)
         _ = node.takeDirectives()
@@ -28,6 +32,8 @@ import Testing
         #expect(permission() == 4 && permission("New") == 6 && node.group().count == 2)
         #expect(node.token() == nil && node.notifications.isEmpty && node.closed.isEmpty)
         #expect(node.directives.contains { if case .learned(_, _, target) = $0 { true } else { false } })
+        node.close(1)
+        #expect(node.group()[0] == nil, "the learned entry has kept the connection")
     }
 
     @Test func aLearnedMasterOutranksAFirstHandSlave() {

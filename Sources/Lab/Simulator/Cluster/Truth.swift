@@ -153,6 +153,12 @@ public final class Truth {
         {
             view.revivedAt = time
         }
+        // A learned entry keeps the last heartbeat of the first-hand one that it has replaced.
+        if view.token != nil, token == nil, let heard = view.heardAt {
+            for role in broker.roles where server.inspectTables({ $0.learned(role) }) != nil {
+                leases[node.index, default: [:]][role] = heard...heard + broker.timeout.wholeNanoseconds
+            }
+        }
         view.token = token
         if isServed {
             view.firstServedAt = view.firstServedAt ?? time

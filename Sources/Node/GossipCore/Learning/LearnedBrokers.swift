@@ -15,7 +15,7 @@ struct LearnedBrokers {
         fileprivate var handedOn: HandedOn?
         /// The item of the served image. It differs from the registered one if an operator changed the image, here or at the source.
         fileprivate var servedItem: UInt64?
-        /// The last light heartbeat that this node received itself.
+        /// The last heartbeat that this node received itself: a light one, or that of the first-hand entry which it replaced.
         fileprivate var heartbeat: AgeBound?
         /// Whether it replaced a registration that a witness still had.
         fileprivate var wasDisputed = false
@@ -90,14 +90,18 @@ struct LearnedBrokers {
     /// Adds a registration whose image was fetched from a witness, and returns what the tables must serve.
     mutating func learn(
         _ remote: RemoteItem, item: UInt64, target: ProbeEndpoint?, replacing rivals: [Rival], from origin: String,
-        until: Instant, _ reports: PeerReports
+        until proven: Instant, _ reports: PeerReports
     ) -> LearnedReplica {
-        let until = max(until, ownLease(of: remote.replica, reports) ?? .never)
         let entry = Entry(
             summary: remote.summary, probeTarget: target, registeredItem: item, item: item, isProvisional: false,
-            usableUntil: until,
+            usableUntil: proven,
             wasDisputed: rivals.contains { !holders(of: $0.replica, reports.peers).isEmpty })
         add(entry, as: remote.replica)
+        for rival in rivals where rival.summary.identity.address == entry.identity.address {
+            if let hearing = rival.hearing { heartbeatReceived(from: remote.replica, sentAt: hearing.lastHeard) }
+        }
+        let until = max(proven, ownLease(of: remote.replica, reports) ?? .never)
+        entries[remote.replica]?.usableUntil = until
         var result = LearnedReplica(summary: remote.summary, origin: origin, isProvisional: false, usableUntil: until)
         (result.probeTarget, result.replaces, result.isAsRegistered) = (target, rivals.map(\.summary.identity), true)
         return result

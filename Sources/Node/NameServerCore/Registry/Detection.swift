@@ -31,6 +31,10 @@ extension BrokerRegistry {
             tables.unbind(id)
             detect(.broker(.firstHand(id), .disconnected), arrival, &directives)
         }
+        for id in learnedTable.entries(on: connection) {
+            learnedTable.connections[id] = nil
+            detect(.broker(.learned(id), .disconnected), arrival, &directives)
+        }
         settleContests(closed: connection, arrival, &directives)
     }
 
@@ -38,9 +42,9 @@ extension BrokerRegistry {
     mutating func probeAnswered(
         on connection: UInt64, now: Instant, wallTime: WallTime, directives: inout [Directive]
     ) {
-        for id in tables.live(on: connection) {
-            detect(
-                .broker(.firstHand(id), .registrationAnswered), now: now, wallTime: wallTime, directives: &directives)
+        let learned = learnedTable.entries(on: connection).map(BrokerID.learned)
+        for id in tables.live(on: connection).map(BrokerID.firstHand) + learned {
+            detect(.broker(id, .registrationAnswered), now: now, wallTime: wallTime, directives: &directives)
         }
     }
 
@@ -81,7 +85,9 @@ extension BrokerRegistry {
     private mutating func apply(_ effect: DetectorEffect, _ arrival: Arrival, _ directives: inout [Directive]) {
         switch effect {
         case .probe(let command): directives.append(.probePort(command))
-        case .askOverRegistration(let id): directives.append(.probe(tables.live[id.entry.index].connection))
+        case .askOverRegistration(let id):
+            let connection = id.isLearned ? learnedTable.connections[id.entry] : tables.live[id.entry.index].connection
+            if let connection { directives.append(.probe(connection)) }
         case .consultPeers(let id, let doubt): directives.append(.consultPeers(identity(of: id), doubt))
         case .outage(let isOver, let silent, let hosts):
             directives.append(.outage(isOver: isOver, silentHosts: silent, hosts: hosts))
@@ -175,6 +181,17 @@ extension BrokerRegistry {
     /// Stops failure detection and probes for a learned replica.
     mutating func unwatch(_ id: LearnedID, _ arrival: Arrival, _ directives: inout [Directive]) {
         detect(.removed(.learned(id)), arrival, &directives)
+        learnedTable.connections[id] = nil
         directives.append(.learnedForgotten(.learned(id)))
+    }
+
+    /// A learned entry keeps the connection and the last heartbeat of the first-hand one that it replaces. So it leaves no earlier
+    /// and no later than that one would have.
+    mutating func takeOver(_ old: LiveEntry, as id: LearnedID, _ arrival: Arrival, _ directives: inout [Directive]) {
+        if old.connection != 0 { learnedTable.connections[id] = old.connection }
+        let event = BrokerEvent.replaced(
+            heartbeat: old.lastHeard, timeout: Duration(wholeNanoseconds: old.timeout), isConnected: old.connection != 0
+        )
+        detect(.broker(.learned(id), event), arrival, &directives)
     }
 }

@@ -33,8 +33,6 @@ extension BrokerRegistry {
         var hearing = Hearing(
             lastHeard: .never, registeredAt: .never, isConnected: false, interval: .zero, timeout: .zero)
         hearing.add(report)
-        // A node that does not probe still passes the target on to its peers.
-        if hearing.probeTarget == nil { hearing.probeTarget = learnedTable[id].replica.probeTarget }
         return hearing
     }
 

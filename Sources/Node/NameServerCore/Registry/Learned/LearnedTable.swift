@@ -105,6 +105,8 @@ struct LearnedTable: ~Copyable {
     private(set) var groups: ContiguousArray<LearnedGroup> = []
     /// How many learned replicas registered under each cluster name.
     private(set) var clusters: [String: Int] = [:]
+    /// The registration connections of the entries that have replaced a first-hand one.
+    var connections: [LearnedID: UInt64] = [:]
     private var byAddress: [String: [LearnedID]] = [:]
     private var expiry = ExpiryQueue()
     private(set) var topicCount = 0
@@ -370,5 +372,9 @@ struct LearnedTable: ~Copyable {
             topicCount -= 1
             directory.removed()
         }
+    }
+
+    func entries(on connection: UInt64) -> [LearnedID] {
+        connections.isEmpty ? [] : connections.filter { $0.value == connection }.keys.sorted { $0.number < $1.number }
     }
 }

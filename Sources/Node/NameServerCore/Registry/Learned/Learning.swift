@@ -39,12 +39,15 @@ extension BrokerRegistry {
         willTakePlace(identity, learnedHash: summary.registrationHash)
         let target = probeTarget(of: replica)
         let permissions = replica.isAsRegistered ? handedOverPermissions(of: summary) : [:]
+        let replaced = tables.live(of: identity).map { tables.live[$0.index] }
         let known = removeRivals(of: replica, arrival, &directives)
         let id = learnedTable.add(replica, image)
         stamp(group: identity.name)
         if let hash = imageHash { learnedTable.restore(permissions, on: id, hash: hash) }
         // An entry that is refreshed gets its number back, so the detector keeps its evidence and its probe connection.
         if let known { keep(known.edits, on: id) } else { watch(.learned(id), as: identity, arrival, &directives) }
+        if known == nil, target != nil { detect(.broker(.learned(id), .portWitnessed), arrival, &directives) }
+        if let replaced { takeOver(replaced, as: id, arrival, &directives) }
         directives.append(.learned(.learned(id), address: identity.address, witnessed: target))
         if known?.learnedHash != summary.registrationHash {
             events.note(
