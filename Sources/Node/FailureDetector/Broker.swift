@@ -261,7 +261,9 @@ struct Broker {
     /// The answer to a probe names no broker, so from now on only heartbeats and the registration connection count.
     private mutating func addressReused(_ step: inout Step) {
         if step.policy != .protect, !isConnected, port.answeredAt != .never { diedWithConnection = true }
-        guard step.policy.isWatching, reuse == nil else { return }
+        // If its port has never answered, no probe can be mistaken for its answer.
+        let wasProbed = max(port.answeredAt, peerPortAnswer) != .never || isPortWitnessed
+        guard step.policy.isWatching, wasProbed, reuse == nil else { return }
         reuse = (step.now, state == .unreachable ? step.now : step.now + step.timeouts.doubt)
         answer = .never
         askOverRegistration(&step)

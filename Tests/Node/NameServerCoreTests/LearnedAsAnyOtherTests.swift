@@ -94,8 +94,10 @@ import Testing
         #expect(node.core.masterlessGroups.isEmpty)
     }
 
-    @Test(arguments: [false, true]) func anotherNameAtItsAddressRaisesADoubt(isLearned: Bool) {
+    @Test(arguments: [false, true]) func anotherNameAtItsAddressRaisesADoubt(isLearned: Bool) throws {
         if isLearned { node.learn() } else { node.register() }
+        let id = node.core.brokerID(of: Registration().identity)
+        node.detect(.broker(try #require(id), .portWitnessed))
         node.register(Registration().with { $0.name = "broker-x" }, from: 2)
         node.pass(.seconds(1))
         node.scan()
