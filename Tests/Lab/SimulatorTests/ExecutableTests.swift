@@ -49,10 +49,12 @@ import Testing
         #expect(sweep.lines.last?.hasPrefix("5 seeds from 1, 0 failed") == true, "\(sweep.lines)")
     }
 
-    @Test func aStrictRunHasNoKnownFailure() throws {
-        let run = try simulate("--seed", "17", "--mode", "protect", "--json", "--strict")
-        #expect(run.ending == .exit(0))
-        #expect(run.lines.first?.contains(#""knownFailures":[]"#) == true)
+    @Test(arguments: [false, true])
+    func aKnownFailureIsNamedAndFailsOnlyWithStrict(isStrict: Bool) throws {
+        let run = try simulate(
+            "--seed", "3209", "--mode", "observe", "--json", isStrict ? "--strict" : "--no-shrinking")
+        #expect(run.ending == .exit(isStrict ? 1 : 0))
+        #expect(run.lines.first?.contains(#""knownFailures":["slave-returns-without-queues"]"#) == true)
     }
 
     @Test(arguments: [

@@ -103,7 +103,7 @@ struct MutantTests {
         Catch(.excludesLate, 30, .protect, written: WrittenRuns.brokerDies, stopAt: 110),
         Catch(.doubtNeverKills, 39, .protect, written: WrittenRuns.brokerIsKilled, stopAt: 90),
         Catch(.lifeIsNoVeto, 29, .protect, written: WrittenRuns.heardByOneNode, stopAt: 160),
-        Catch(.asideForEver, 39, .protect, written: WrittenRuns.heardAgainElsewhere, stopAt: 140),
+        Catch(.asideForEver, 29, .protect, written: WrittenRuns.heardAgainElsewhere, stopAt: 140),
         Catch(.observePutsAside, 29, .observe, written: WrittenRuns.brokerDies, stopAt: 110),
         Catch(.noMassGuard, 31, .protect, written: WrittenRuns.manyDieTogether, stopAt: 160),
         // Departures
@@ -139,7 +139,7 @@ struct MutantTests {
         Catch(.slavesUnlearned, 34, .replicate, written: WrittenRuns.nodeHearsNobody, stopAt: 365),
         Catch(.learnedOnOneWord, 4, .replicate, written: WrittenRuns.witnessLosesBroker, stopAt: 245),
         Catch(.learnedOnce, 34, .replicate, written: WrittenRuns.nodeHearsNobody, stopAt: 130),
-        Catch(.learnedInTurn, 34, .replicate, written: WrittenRuns.peersDiffer, stopAt: 130),
+        Catch(.learnedInTurn, 34, .replicate, written: WrittenRuns.peersDiffer, stopAt: 180),
         // Comparing
         Catch(.sketchKeepsOld, 7, .protect, 1, 300, 109),
         Catch(.compareEquals, 17, .protect, 1, 300, 2),

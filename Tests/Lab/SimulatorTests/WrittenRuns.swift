@@ -117,8 +117,11 @@ enum WrittenRuns {
     /// Node 1 knows broker 1 by hearsay only, and one of its two peers misses a change.
     static func peersDiffer(_ run: Simulation) {
         run.at(0, .partition(.broker(0), .node(0), for: 600 * second))
-        run.at(40, .partition(.broker(0), .node(1), for: 600 * second))
-        run.at(41, .topics(broker: 0, creates: true))
+        // The peers differ until the broker is late at node 2.
+        run.when(node: 1, hears: 0, after: 100) {
+            run.at($0 + 0.1, .partition(.broker(0), .node(1), for: 600 * second))
+            run.at($0 + 0.2, .topics(broker: 0, creates: true))
+        }
     }
 
     /// Node 1 misses a change of broker 1.

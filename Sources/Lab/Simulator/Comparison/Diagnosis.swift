@@ -40,7 +40,31 @@ struct Diagnosis {
         if difference.use == .send, difference.own == 0, let cause = causeOfDrain(difference) { return cause }
         let master = Diagnosis(
             cluster: cluster, history: history, node: node, server: server, broker: history.master(of: broker))
-        return master.causeOfOtherQueues(difference)
+        var cause = master.causeOfOtherQueues(difference)
+        if master.hasDelayedRegistration(of: difference.topic) { cause.failure = .delayedRegistrationWins }
+        if difference.own == 0, isSlaveWithout(difference.topic) { cause.failure = .slaveReturnsWithoutQueues }
+        return cause
+    }
+
+    /// Whether a registration from before the topic's last change arrived after it, and the broker is not late since.
+    private func hasDelayedRegistration(of topic: String) -> Bool {
+        guard let token = view.token, let hearing = server.inspectTables({ $0.hearing(of: token) }),
+            let version = server.inspectTables({ $0.summary(of: token)?.version })
+        else { return false }
+        let age = node.host.now - hearing.registeredAt
+        return version.counter != broker.topics.dataVersion.counter
+            && now - age.wholeNanoseconds > history.changedAt(topic, at: broker)
+            && age < cluster.options.heartbeat * 5 / 4 + .seconds(10)
+    }
+
+    /// Whether the node has only slaves of the group, and this one does not register the topic. A 4.x slave registers none.
+    private func isSlaveWithout(_ topic: String) -> Bool {
+        server.inspectTables { tables in
+            guard let summary = view.token.flatMap({ tables.summary(of: $0) }) else { return false }
+            let hasMaster =
+                tables.isRegistered(summary.identity.name, id: 0) || tables.serves(summary.identity.name, id: 0)
+            return !hasMaster && (summary.actingMaster == nil || broker.topics[topic] == nil)
+        }
     }
 
     /// Since when the node has run and has been able to reach the broker's host; nil while it cannot.

@@ -31,11 +31,10 @@ package enum IntendedDifference: String, CaseIterable, Sendable {
 
 /// A way in which the node is worse than Apache's rule and should not be. A run reports it and goes on.
 ///
-/// There is none at present. To add one, list it in `allCases` and name it in the `Cause` that `Diagnosis` finds.
-package struct KnownFailure: CaseIterable, Hashable, Sendable {
-    /// Its name in reports.
-    package let rawValue: String
-
-    /// All known failures.
-    package static let allCases: [KnownFailure] = []
+/// Delete a case together with its fault: a test fails when the seed that shows it no longer does.
+package enum KnownFailure: String, CaseIterable, Sendable {
+    /// A registration that waited in a connection which the broker has given up replaces a later one.
+    case delayedRegistrationWins = "delayed-registration-wins"
+    /// A broker leaves at its exact timeout, and before Apache's scan a slave registers without some of the group's queues.
+    case slaveReturnsWithoutQueues = "slave-returns-without-queues"
 }
