@@ -121,6 +121,13 @@ struct LearnedBrokers {
         var until = proven ?? reports.provisionalUntil(of: replica, timeout: timeout, handedOn: handedOn) ?? .zero
         // An entry that was handed on replaces only one with a shorter lease.
         if entry.origin != nil, let known, known.usableUntil >= until { until = .zero }
+        // The second source may have missed a change that the first one has.
+        if let known, known.item != entry.item, let peer = reports.peers.firstIndex(where: { $0 === source }),
+            let registered = reports.evidence[replica, from: peer]?.registered,
+            registered.latest < reports.registeredAt(replica)
+        {
+            until = .zero
+        }
         if until > reports.now { until = max(until, ownLease(of: replica, reports) ?? .never) }
         let added = Entry(
             summary: summary, probeTarget: entry.record.probeTarget, registeredItem: entry.item, item: entry.item,
@@ -257,11 +264,10 @@ struct LearnedBrokers {
 
     mutating func discardHandedOn(of replica: UInt64) { entries[replica]?.handedOn = nil }
 
-    /// Makes heartbeats older by the pause of a peer's clock, or of this node's clock if `peer` is nil.
+    /// Makes reported heartbeats older by the pause of a peer's clock, or of this node's clock if `peer` is nil.
     mutating func age(by loss: Duration, from peer: Int?) {
         for (replica, known) in entries where peer == nil || peer == known.handedOn?.reporter {
             entries[replica]?.handedOn?.life.age(by: loss)
-            if peer == nil { entries[replica]?.heartbeat?.age(by: loss) }
         }
     }
 }
