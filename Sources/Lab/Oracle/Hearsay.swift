@@ -239,8 +239,11 @@ public struct HearsayRules {
         guard let queues = said.queues else {
             return group.topics[topic] == nil || allows(nil as BrokerData?, of: name, instead: group, at: now)
         }
+        // Beside a learned master, a topic that only the first-hand table has is read-only.
+        let isMasterLearned = mayLearn && group.data?.brokerAddrs[0] == nil
+        let isSlavesOwn = isMasterLearned && group.topics[topic].map { $0.perm & ~PermissionBits.write } == queues.perm
         guard said.data != nil, allows(said.data, of: name, instead: group, at: now),
-            hearsay.allows(permission: queues.perm, of: topic, by: name)
+            isSlavesOwn || hearsay.allows(permission: queues.perm, of: topic, by: name)
         else { return false }
         return group.topics[topic].map(Hearsay.withoutPermission) == Hearsay.withoutPermission(queues)
             || mayLearn && hearsay.hasRegistered(queues, of: topic, by: name)

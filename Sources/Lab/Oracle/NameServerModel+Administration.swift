@@ -22,7 +22,8 @@ extension NameServerModel {
             request["brokerName"].map { name in
                 rules?.hearsay.administered.insert(name)
                 return withGroup(name) { groups in
-                    let isRight = answer == nil || groups.learn { $0.topics.count == said } || mayLearn
+                    // The count may be that of a learned replica, and then it rules out no state.
+                    let isRight = answer == nil || mayLearn || groups.learn { $0.topics.count == said }
                     groups.change { $0.setPermissions(isWipe: isWipe) }
                     return isRight
                 }

@@ -182,6 +182,11 @@ final class OneView: Invariant {
         {
             return nil
         }
+        if let learned = node.learnedRegistrations(of: group.brokerName).first(where: { $0.replica == master.replica }),
+            learned.content.topics[master.ownTopic] == nil, node.heardRegistration(of: master.replica) == nil
+        {
+            return takesSends ? "is writable although the learned \(master.replica.label) lacks it" : nil
+        }
         // No other group has the topic, so an excluded master is restored.
         if !hasMaster, node.excludedAddresses[group.brokerName]?.contains(master.replica.address) == true {
             return takesSends ? nil : "lacks its last writable broker, the excluded \(master.replica.label)"

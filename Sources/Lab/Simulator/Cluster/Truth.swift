@@ -24,6 +24,8 @@ public final class Truth {
         var revivedAt: Int64?
         /// True time when this life of the node first served it.
         var firstServedAt: Int64?
+        /// True time when a learned replica took its id after an election; nil once it is served again.
+        var displacedAt: Int64?
         /// Whether its last entry was learned, and may have passed a node of an earlier release, which drops the probe target.
         var mayLackProbeTarget = false
 
@@ -164,12 +166,22 @@ public final class Truth {
             view.firstServedAt = view.firstServedAt ?? time
             view.mayLackProbeTarget = token == nil && mayHavePassedOlderNode(broker, to: node)
         }
+        if isServed != view.isServed {
+            view.displacedAt = !isServed && hasLearnedRival(broker, at: server) ? time : nil
+        }
         if isServed != view.isServed { note(node.index, broker.index, isServed) }
         view.isServed = isServed
         let isShadowed = node.shadow?.inspectTables { $0.serves(broker) } ?? false
         if view.isServedByShadow || isShadowed { view.lastServedByShadow = time }
         view.isServedByShadow = isShadowed
         views[node.index][broker.index] = view
+    }
+
+    private func hasLearnedRival(_ broker: SimulatedBroker, at server: NameServerNode) -> Bool {
+        broker.roles.count > 1
+            && server.inspectTables { $0.learned.map(\.summary.identity) }.contains {
+                $0.name == broker.replica.name && $0.address != broker.replica.address
+            }
     }
 
     private func mayHavePassedOlderNode(_ broker: SimulatedBroker, to node: SimulatedNode) -> Bool {

@@ -36,11 +36,13 @@ struct Diagnosis {
     func cause(of difference: RouteDifference) -> Cause {
         if difference.isRefused, let cause = causeOfRefusal(difference.topic) { return cause }
         if !history.answersClients(broker) { return causeOfServingFailed() }
-        if !view.isServed, difference.own < difference.apache, let cause = causeOfAbsence(difference) { return cause }
-        if difference.use == .send, difference.own == 0, let cause = causeOfDrain(difference) { return cause }
+        let absence = !view.isServed && difference.own < difference.apache ? causeOfAbsence(difference) : nil
+        if absence == nil, difference.use == .send, difference.own == 0, let cause = causeOfDrain(difference) {
+            return cause
+        }
         let master = Diagnosis(
             cluster: cluster, history: history, node: node, server: server, broker: history.master(of: broker))
-        var cause = master.causeOfOtherQueues(difference)
+        var cause = absence ?? master.causeOfOtherQueues(difference)
         if master.hasDelayedRegistration(of: difference.topic) { cause.failure = .delayedRegistrationWins }
         if difference.own == 0, isSlaveWithout(difference.topic) { cause.failure = .slaveReturnsWithoutQueues }
         return cause
@@ -49,10 +51,10 @@ struct Diagnosis {
     /// Whether a registration from before the topic's last change arrived after it, and the broker is not late since.
     private func hasDelayedRegistration(of topic: String) -> Bool {
         guard let token = view.token, let hearing = server.inspectTables({ $0.hearing(of: token) }),
-            let version = server.inspectTables({ $0.summary(of: token)?.version })
+            let summary = server.inspectTables({ $0.summary(of: token) })
         else { return false }
         let age = node.host.now - hearing.registeredAt
-        return version.counter != broker.topics.dataVersion.counter
+        return (summary.version.counter != broker.topics.dataVersion.counter || summary.identity.id != 0)
             && now - age.wholeNanoseconds > history.changedAt(topic, at: broker)
             && age < cluster.options.heartbeat * 5 / 4 + .seconds(10)
     }
@@ -127,6 +129,7 @@ struct Diagnosis {
             let takesLast = difference.use == .send && !difference.isWritable
             return takesLast ? nil : cause
         }
+        if let displaced = view.displacedAt { return Cause(row: .missedChange, since: withPauses(displaced)) }
         guard view.heardAt != nil else { return Cause() }
         let heard = view.lastHeartbeat
         if heard < broker.startedAt || hasAppliedUnregistration {
