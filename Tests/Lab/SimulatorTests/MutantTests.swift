@@ -93,7 +93,7 @@ struct MutantTests {
         Catch(.newestChargedToo, 2, .protect, 29, 300, 163),
         Catch(.relayHearsay, 7, .protect, 45, 300, 141),
         Catch(.adoptUnasked, 13, .protect, 90, 300, 273),
-        Catch(.adoptTwice, 12, .protect, 5, 300, 289),
+        Catch(.adoptTwice, 12, .protect, written: WrittenRuns.twoLives, seed: 2, stopAt: 94),
         Catch(.adoptBeforeContact, 13, .protect, 5, 300, 286),
         Catch(.ignorePeerStalls, 15, .protect, written: WrittenRuns.peerStandsStill, stopAt: 260),
         Catch(.ignoreOwnStalls, 15, .protect, 141, 300, 136),
@@ -159,7 +159,7 @@ struct MutantTests {
         Catch(.anyKeyFits, 22, .observe, written: { $0.at(5, .oddity(.visit(.otherKey), node: 0)) }, stopAt: 10),
         Catch(.timingsUntold, 33, .observe, written: WrittenRuns.otherTimings, stopAt: 90),
         Catch(.lateDigestCounts, 22, .protect, 16, 300, 26),
-        Catch(.oldLinkSpeaks, 12, .protect, written: WrittenRuns.twoLives, seed: 3, stopAt: 94),
+        Catch(.oldLinkSpeaks, 12, .protect, written: WrittenRuns.twoLives, seed: 4, stopAt: 94),
         Catch(.deadLinkKept, 36, .observe, written: WrittenRuns.linkGoesDead, stopAt: 130),
         Catch(.trustDuplicates, 12, .protect, written: WrittenRuns.twoOfOneName, stopAt: 100),
         // Answers
