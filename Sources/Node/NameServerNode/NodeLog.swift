@@ -155,7 +155,7 @@ final class NodeLog {
     private static func level(of kind: TableEvent.Kind) -> LogLevel {
         switch kind {
         case .refused, .conflict, .contested, .expired, .connectionClosed, .closing, .held, .lateUnregister, .putAside,
-            .autoDrained:
+            .autoDrained, .replaced:
             .warning
         case .registered, .reregistered, .uncontested, .unregistered, .writePermissionWiped, .writePermissionAdded,
             .topicDeleted, .autoUndrained,

@@ -223,7 +223,7 @@ public struct BrokerExplanation: Sendable, Encodable {
     }
 
     private static func absence(of key: ReplicaKey, at node: NodeReading) -> String {
-        if let (event, ago) = node.lastEvent(of: key, ReplicaWords.departures) {
+        if let (event, ago) = node.lastEvent(of: key, ReplicaWords.departures.union(["learnedDropped"])) {
             let verb = ["refused", "conflict"].contains(event.kind) ? "refused" : "removed"
             return "\(verb) \(DurationText.short(ago)) ago: \(event.text)"
         }

@@ -12,7 +12,9 @@ struct ReplicaWords {
     /// A node this young may simply not have heard everybody yet: one and a half of RocketMQ's registration periods.
     static let settledUptime: Int64 = 45_000
     /// Events that say why a replica is not there.
-    static let departures: Set<String> = ["expired", "connectionClosed", "unregistered", "refused", "conflict"]
+    static let departures: Set<String> = [
+        "expired", "connectionClosed", "unregistered", "refused", "conflict", "replaced",
+    ]
 
     /// The first node that lacks it speaks for all.
     private var lacking: NodeReading { there[0].node }
@@ -72,6 +74,7 @@ struct ReplicaWords {
             case "expired": return "removed \(key) \(ago) ago after its timeout"
             case "connectionClosed": return "removed \(key) \(ago) ago when its connection closed"
             case "unregistered": return "removed \(key) \(ago) ago when it unregistered"
+            case "replaced": return "replaced \(key) \(ago) ago by a peer's later registration"
             default: return "refused \(key) \(ago) ago (\(departure.event.text))"
             }
         }

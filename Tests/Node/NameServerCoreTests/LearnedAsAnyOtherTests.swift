@@ -30,6 +30,7 @@ import Testing
         later.replica.replaces = [Self.readOnly.identity]
         #expect(node.learn(later) == .learned)
         #expect(permission() == 4 && permission("New") == 6 && node.group().count == 2)
+        #expect(node.eventKinds == [.replaced, .learned])
         #expect(node.token() == nil && node.notifications.isEmpty && node.closed.isEmpty)
         #expect(node.directives.contains { if case .learned(_, _, target) = $0 { true } else { false } })
         node.close(1)

@@ -39,7 +39,7 @@ final class EventsTellAll: Invariant {
             // Learned brokers are excluded too, and are not followed here.
             case .broughtBack: told[address]? = false
             case .putAside: told[address]? = true
-            case .unregistered, .expired, .connectionClosed, .conflict: told[address] = nil
+            case .unregistered, .expired, .connectionClosed, .replaced: told[address] = nil
             default: break
             }
         }

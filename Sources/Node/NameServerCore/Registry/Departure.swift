@@ -137,7 +137,9 @@ extension BrokerRegistry {
         endFirstHand(id, broker, entry.group, removal ?? FirstHandRemoval(kind), &directives)
         let standing = hadSlot ? "" : "; another broker had already replaced it in its group"
         events.note(
-            kind, broker, "\(broker.name):\(broker.id) at \(broker.address) removed: \(cause)\(standing)", arrival,
+            kind, broker,
+            "\(broker.name):\(broker.id) at \(broker.address) \(kind == .replaced ? "replaced" : "removed"): \(cause)\(standing)",
+            arrival,
             &directives)
         settleContests(arrival, &directives)
     }

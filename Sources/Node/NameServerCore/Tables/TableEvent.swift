@@ -54,6 +54,8 @@ public struct TableEvent: Hashable, Sendable {
         case learned
         /// Such a replica is served no longer, and why.
         case learnedDropped
+        /// A late first-hand entry gave its place to a later registration that a peer has received.
+        case replaced
     }
 
     /// Counts up from 1 over the life of the node.

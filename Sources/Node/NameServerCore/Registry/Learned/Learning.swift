@@ -205,7 +205,7 @@ extension BrokerRegistry {
         let identity = newcomer.summary.identity
         for live in newcomer.replaces.compactMap({ token(of: $0) }) {
             let cause = "its heartbeats do not reach this node, and \(newcomer.origin) has a later registration"
-            remove(live, .conflict, cause, as: .replaced, arrival, &directives)
+            remove(live, .replaced, cause, as: .replaced, arrival, &directives)
         }
         let own = learnedTable.entry(of: identity)
         for rival in learnedTable.entries(excludedBy: identity) where rival != own {
