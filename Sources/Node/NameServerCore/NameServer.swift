@@ -17,9 +17,9 @@ import Remoting
 /// belongs to an older registration can never undo a newer one that was handed in before it.
 public struct NameServer: ~Copyable {
     /// RocketMQ's settings, as changed by 318 since the start.
-    public internal(set) var properties: NamesrvProperties { didSet { registry.properties = properties } }
+    public var properties: NamesrvProperties { _read { yield registry.properties } }
     /// The bounds in force.
-    public internal(set) var limits: NameServerLimits { didSet { registry.limits = limits } }
+    public var limits: NameServerLimits { registry.limits }
     /// The counts of requests and of their outcomes.
     public var counters: Counters { registry.counters.adding(requestCounters) }
     /// What `registry` does not count.
@@ -69,8 +69,6 @@ public struct NameServer: ~Copyable {
         registry = BrokerRegistry(properties: properties, limits: limits, detector: detector)
         self.name = name
         self.software = software
-        self.properties = properties
-        self.limits = limits
         self.startedAt = startedAt
         refusedKeys = properties.refusedKeys
         keyValues = KeyValueStore(kv)

@@ -57,7 +57,7 @@ extension NameServer {
 
     /// When service begins that `needWaitForService` puts off; nil when it has begun.
     public func waitForService(now: Instant) -> Duration? {
-        guard properties.needWaitForService, !readiness.hasHeardOfAll else { return nil }
+        guard registry.properties.needWaitForService, !readiness.hasHeardOfAll else { return nil }
         let rest = Duration.seconds(Int64(properties.waitSecondsForService)) - (now - startedAt)
         return rest > .zero ? rest : nil
     }

@@ -42,7 +42,7 @@ extension NameServer {
         let remark = remark(on: changes)
         if changed != properties {
             registrations.completeSteps(of: nil, &registry, &directives)
-            properties = changed
+            registry.properties = changed
             propertiesChanged()
             let keys = text.entries.map(\.key).joined(separator: ", ")
             let forgets = properties.origin?.file == nil && properties.configStorePath.isEmpty
@@ -88,7 +88,7 @@ extension NameServer {
             former[change.name] = write.before.value(of: change.name)
         }
         registrations.completeSteps(of: nil, &registry, &directives)
-        properties.update(former)
+        registry.properties.update(former)
         propertiesChanged()
         registry.events.note(
             .propertiesChanged, nil, "the settings change was rolled back: \(refusal)", write.arrival, &directives)
@@ -97,16 +97,16 @@ extension NameServer {
 
     /// Takes over settings that the operator changed in a file, as far as they count while the node runs.
     public mutating func change(_ new: NamesrvProperties) {
-        properties.takeOver(new)
+        registry.properties.takeOver(new)
         propertiesChanged()
     }
 
     /// Takes over other bounds of topics, of brokers and of encoded routes; what is held already stays, above them too. The
     /// other bounds stay as they were at the start.
     public mutating func change(_ new: NameServerLimits) {
-        limits.topics = new.topics
-        limits.brokers = new.brokers
-        limits.routeCacheBytes = new.routeCacheBytes
+        registry.limits.topics = new.topics
+        registry.limits.brokers = new.brokers
+        registry.limits.routeCacheBytes = new.routeCacheBytes
         responder.change(cacheBytes: new.routeCacheBytes)
     }
 
