@@ -62,6 +62,19 @@ import Testing
         #expect(answers(node) == answers(steady))
     }
 
+    /// A heartbeat that waited in a socket is as old as the node's pause, although it has only just been read.
+    @Test func theDefaultTimeoutIsFinalAlsoAfterAPause() {
+        let node = CoreNode()
+        node.register()
+        let start = node.now
+        node.pass(.seconds(300))
+        node.detect(.resumed(pausedSince: start))
+        node.register()
+        lapse(node)
+        beat(node)
+        #expect(node.group().isEmpty)
+    }
+
     @Test func aTopicThatWasAddedByRequestStays() {
         let node = CoreNode.tracking()
         node.register(Self.master)
@@ -87,7 +100,9 @@ import Testing
         case "usual expiry": node.pass(.seconds(110))
         default: break
         }
-        beat(node, code: RequestCode.queryDataVersion, id: cause == "other id" ? "1" : "0")
+        for code in [RequestCode.queryDataVersion, RequestCode.brokerHeartbeat] {
+            beat(node, code: code, id: cause == "other id" ? "1" : "0")
+        }
         #expect(node.group()[0] != "10.0.0.1:10911")
         node.pass(.seconds(120))
         node.scan()

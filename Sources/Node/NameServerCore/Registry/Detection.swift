@@ -170,7 +170,8 @@ extension BrokerRegistry {
         counters.expirations += 1
         let usualEnd = lastHeard + limits.brokerTimeout
         let isWhole = tables.isInPlace(id) && tables.live[id.index].underWay == 0
-        if arrival.now < usualEnd, detector.policy != .apache, isWhole, lapsed.count < limits.brokers {
+        let isShort = tables.live[id.index].timeout < limits.brokerTimeout.wholeNanoseconds
+        if isShort, arrival.now < usualEnd, detector.policy != .apache, isWhole, lapsed.count < limits.brokers {
             lapsed.add(LapsedBroker(id, keptUntil: usualEnd, &tables, &firstHand))
         }
         remove(id, .expired, "no heartbeat for \(arrival.now.milliseconds(since: lastHeard)) ms", arrival, &directives)

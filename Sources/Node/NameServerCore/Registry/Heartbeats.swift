@@ -11,7 +11,7 @@ struct LightHeartbeat {
     /// Every real broker gives its name.
     let name: UnsafeRawBufferPointer?
 
-    /// Only 322 gives the id.
+    /// Brokers give it with 322, and usually not with 904.
     let id: Int64?
 
     init(_ header: borrowing CommandHeader) throws(RequestError) {
@@ -19,7 +19,7 @@ struct LightHeartbeat {
             throw RequestError("clusterName or brokerAddr is missing")
         }
         (self.cluster, self.address, name) = (cluster, address, header.field("brokerName"))
-        id = header.code == RequestCode.queryDataVersion ? header.integer("brokerId") : nil
+        id = header.integer("brokerId")
     }
 
     func isFrom(_ broker: ReplicaIdentity) -> Bool {
