@@ -1,5 +1,6 @@
 // Whoever takes a node's lines may stop, go away, or have a full disk: the node serves, ends, and says later what is missing.
 
+import Foundation
 import Glibc
 import TestSupport
 import Testing
@@ -127,11 +128,20 @@ import Testing
         #expect(try process.terminate() == .exit(0))
     }
 
+    /// Whether all threads of the process sleep.
+    private func isIdle(_ process: NodeProcess) -> Bool {
+        let tasks = "/proc/\(process.pid)/task"
+        let threads = try? FileManager.default.contentsOfDirectory(atPath: tasks)
+        return threads?.allSatisfy { text(of: "\(tasks)/\($0)/stat")?.contains(") S ") == true } == true
+    }
+
     /// The system refuses lines beyond a size, as it does on a full disk, until somebody makes room.
     @Test func aFullLogSaysLaterWhatIsMissing() throws {
         let path = directory.file("log")
         let (process, port) = try node("2>>\(path)", before: "ulimit -f 32;")
         try administer(0..<500, port)
+        // The log has its own thread. A line that it wrote between the read and the truncation would not be counted.
+        try #require(poll { text(of: path)?.utf8.count == 32 * 512 && isIdle(process) })
         let before = told(text(of: path) ?? "")
         #expect(before.numbers.count < 500)
         #expect(truncate(path, 0) == 0)
