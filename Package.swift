@@ -18,7 +18,7 @@ let wantedTests = Context.environment["HEARSAY_TESTS"]
 /// The modules in which the tests spend most of their time. For the others, optimising takes longer than it saves.
 let busyInTests = [
     "Basics", "Remoting", "Platform", "RemotingTransport", "NameServerCore", "GossipCore", "NameServerNode",
-    "FailureDetector", "BrokerAgent", "Simulator", "Oracle", "TestSupport",
+    "FailureDetector", "Serving", "BrokerAgent", "Simulator", "Oracle", "TestSupport",
 ]
 
 /// How a module is optimised, by its place below Sources. See docs/building.md.
@@ -115,14 +115,15 @@ let package = Package(
         // Node: its settings, four cores, which decide without IO, and the shell around them.
         module("Node/ClusterSettings", ["Basics"]),
         module("Node/FailureDetector", ["Basics"]),
-        module("Node/NameServerCore", ["Basics", "Remoting", "FailureDetector"]),
-        module("Node/GossipCore", ["Basics"]),
+        module("Node/Serving", ["Basics"]),
+        module("Node/NameServerCore", ["Basics", "Remoting", "FailureDetector", "Serving"]),
+        module("Node/GossipCore", ["Basics", "Serving"]),
         module("Node/AccessControl", ["Basics", "Remoting", "COpenSSL"]),
         module(
             "Node/NameServerNode",
             [
                 "Basics", "Platform", "Remoting", "RemotingTransport", "SecureTransport", "HTTPServer",
-                "FailureDetector", "NameServerCore", "GossipCore", "AccessControl", "ClusterSettings",
+                "FailureDetector", "Serving", "NameServerCore", "GossipCore", "AccessControl", "ClusterSettings",
             ]),
 
         // Peers: who speaks with a node.
@@ -155,14 +156,15 @@ let package = Package(
             "Lab/Simulator",
             [
                 "Basics", "Platform", "Remoting", "RemotingTransport", "NameServerCore", "NameServerNode", "GossipCore",
-                "FailureDetector", "BrokerAgent", "RouteClient", "AccessControl", "ClusterSettings", "Oracle",
+                "FailureDetector", "Serving", "BrokerAgent", "RouteClient", "AccessControl", "ClusterSettings",
+                "Oracle",
             ]),
         // One scenario vocabulary, drivers in virtual time and on real processes, figures, the report.
         module(
             "Lab/Experiments",
             [
                 "Basics", "Platform", "Remoting", "RemotingTransport", "EventLoop", "NameServerCore", "NameServerNode",
-                "GossipCore", "BrokerAgent", "RouteClient", "ClusterConfiguration", "TerminalText", "ClusterView",
+                "Serving", "BrokerAgent", "RouteClient", "ClusterConfiguration", "TerminalText", "ClusterView",
                 "ClusterPage", "Supervisor", "LocalCluster", "Simulator", "AccessControl",
             ]),
         // Everything that a socket or a file brings in, under fire; with libFuzzer, or in small with the tests.
@@ -230,8 +232,9 @@ let package = Package(
             "Machine/SecureTransportTests",
             ["Basics", "Platform", "EventLoop", "SecureTransport", "COpenSSL", "TestSupport"]),
         tests("Node/FailureDetectorTests", ["Basics", "FailureDetector"]),
-        tests("Node/NameServerCoreTests", ["Basics", "Remoting", "FailureDetector", "NameServerCore"]),
-        tests("Node/GossipCoreTests", ["Basics", "GossipCore"]),
+        tests("Node/ServingTests", ["Basics", "Serving"]),
+        tests("Node/NameServerCoreTests", ["Basics", "Remoting", "FailureDetector", "Serving", "NameServerCore"]),
+        tests("Node/GossipCoreTests", ["Basics", "Serving", "GossipCore"]),
         // CI runs the program Fuzz of the tests' build.
         tests("Lab/FuzzTests", ["FuzzTargets", "Fuzz"], exclude: ["Corpus"]),
         tests("Lab/OracleTests", ["Basics", "Remoting", "Oracle", "TestSupport"], exclude: ["Captures"]),

@@ -158,6 +158,19 @@ private final class Stage {
                 try $0.limitFiles(to: "unlimited")
             }
         case .noBrokers: Story(nodes: 2, begin: { try $0.register("a") }, end: { try $0.register("a", at: 1) })
+        case .notReady:
+            Story(events: ("state", "state")) { stage in
+                try stage.register("gone")
+                try #require(poll { stage.stored("brokers").contains("gone") })
+                try stage.nodes[0].terminate()
+                try stage.nodes[0].start()
+                let status = try stage.run("status", "--strict")
+                #expect(
+                    status.status == .exit(1) && status.output.contains("gone") && status.output.contains("unready"),
+                    "\(status)")
+            } end: {
+                try $0.register("gone")
+            }
         case .oldNodeList:
             Story(
                 nodes: 2, events: ("configured", "configured"), begin: { try $0.reload(0, listing: 3) },
@@ -274,7 +287,7 @@ private final class Stage {
         try stage.register("a")
         try stage.run("drain", "a", "--force")
         try wait("the drain is recorded") { try !stage.times(of: "problemBegan drained").isEmpty }
-        try wait("the history is on disk") { stage.storedHistory.contains("problemBegan") }
+        try wait("the history is on disk") { stage.stored("history").contains("problemBegan") }
         #expect(try stage.times(of: "crashed").isEmpty)
         try stage.nodes[0].kill()
         let killed = now
@@ -309,7 +322,7 @@ private final class Stage {
 }
 
 extension Stage {
-    fileprivate var storedHistory: String {
-        (try? String(contentsOfFile: directory.file("data/ns-1/kvConfig.json.history"), encoding: .utf8)) ?? ""
+    fileprivate func stored(_ suffix: String) -> String {
+        (try? String(contentsOfFile: directory.file("data/ns-1/kvConfig.json.\(suffix)"), encoding: .utf8)) ?? ""
     }
 }

@@ -9,6 +9,8 @@ import Testing
     private let node: ClusterMember
     private var list: String { directory.file("data/kvConfig.json.brokers") }
 
+    private var waits: String { directory.file("data/kvConfig.json.waits") }
+
     private static let north = Registration {
         ($0.broker, $0.address, $0.topics) = ("north", "10.0.0.1:10911", [.init("orders"), .init("parcels")])
     }
@@ -67,7 +69,61 @@ import Testing
         try node.start()
         #expect(try poll(within: .seconds(30)) { try codes("orders") == [17] })
         #expect(poll { text(of: list) == #"{"brokers":[]}"# })
-        #expect(node.logCount("north, south did not register again") == 1)
+        #expect(node.logCount("north, south did not register") == 1)
+    }
+
+    @Test func theWaitGoesOnAfterAKill() throws {
+        try configure()
+        try liveOnce()
+        try directory.write(#"{"waitedMillis":{"north":62000,"south":62000}}"#, to: "data/kvConfig.json.waits")
+        // Each run is killed as soon as it has stored a time.
+        let isOver = try poll(within: .seconds(120)) {
+            let before = text(of: waits)
+            try node.start()
+            defer { try? node.kill() }
+            try #require(try poll { try text(of: waits) != before || codes("orders") == [17] })
+            return try codes("orders") == [17]
+        }
+        #expect(isOver)
+    }
+
+    @Test func anUnregistrationEndsTheWait() throws {
+        try configure()
+        try liveOnce()
+        try node.start()
+        let brokers = try node.connect()
+        try brokers.register(Self.south).expectOK()
+        for (id, code) in [("1", 1), ("0", 17)] as [(String, Int64)] {
+            try brokers.call(
+                104, ["brokerName": "north", "brokerAddr": "10.0.0.9:1", "clusterName": "C", "brokerId": id]
+            ).expectOK()
+            #expect(try codes("orders") == [code])
+        }
+    }
+
+    @Test func aRenamedBrokerEndsTheWait() throws {
+        try configure()
+        try liveOnce()
+        try node.start()
+        var renamed = Self.south
+        renamed.broker = "west"
+        let brokers = try node.connect()
+        try brokers.register(renamed).expectOK()
+        #expect(try codes("TBW102", "orders") == [0, 17])
+        #expect(poll { text(of: list) == #"{"brokers":["west"]}"# })
+    }
+
+    @Test(
+        arguments: [
+            ("", 1), (#"{"waitedMillis":{"nor"#, 1), (#"{"waitedMillis":{"north":-9000000000000,"south":65000}}"#, 1),
+            (#"{"later":[1],"withoutMaster":["north"],"waitedMillis":{"south":9000000000000000000}}"#, 17),
+        ] as [(String, Int64)])
+    func theSecondFileOnlyShortensWaits(content: String, code: Int64) throws {
+        try configure()
+        try liveOnce()
+        try directory.write(content, to: "data/kvConfig.json.waits")
+        try node.start()
+        #expect(try codes("orders") == [code])
     }
 
     @Test func anExplicitFalseNeverRefuses() throws {

@@ -109,9 +109,10 @@ public final class SwitchedCluster: PageSwitches {
     /// Processes that run now.
     public var runningCount: Int { supervisor.children.count { $0.ending == nil } }
 
-    /// Starts all nodes.
+    /// Starts all nodes. They get the complete list of broker groups, and are ready as soon as those have registered.
     public func startNodes() throws(PlatformError) {
-        for member in members where member.replica == nil { try start(member) }
+        let groups = members.compactMap(\.replica).filter { $0.id == 0 }.map { "--broker-group=\($0.group)" }
+        for member in members where member.replica == nil { try start(member, with: groups) }
     }
 
     /// Starts all brokers.
@@ -131,10 +132,10 @@ public final class SwitchedCluster: PageSwitches {
         }
     }
 
-    private func start(_ member: Member) throws(PlatformError) {
+    private func start(_ member: Member, with more: [String] = []) throws(PlatformError) {
         try processes.start(
             member.name, name: member.fileName, executable: setting.executable,
-            arguments: arguments(member) + ["--exit-with-parent"], output: "\(setting.logs)/\(member.fileName)")
+            arguments: arguments(member) + more + ["--exit-with-parent"], output: "\(setting.logs)/\(member.fileName)")
     }
 
     private func arguments(_ member: Member) -> [String] {

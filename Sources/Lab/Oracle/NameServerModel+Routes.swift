@@ -83,7 +83,9 @@ extension NameServerModel {
         let names = topic.map { self.names(holding: $0) } ?? []
         let gates = rules?.mayGate == true || awaitsBrokers
         let isGated = gates && answer.code == ResponseCode.systemError
-        if isGated, topic == "TBW102" { return }
+        if isGated, topic == "TBW102" || awaitsBrokers && mayLackMaster(topic ?? "", names, ZoneFilter(request)) {
+            return
+        }
         if isGated || answer.code == ResponseCode.topicNotExist {
             let remark =
                 "No topic route info in name server for the topic: \(topic ?? "null")\n"
@@ -108,6 +110,24 @@ extension NameServerModel {
         let route = try body(TopicRouteData.self, of: answer, to: request)
         try checkDialect(request, answer)
         try check(route, of: topic ?? "", names, ZoneFilter(request))
+    }
+
+    /// Whether the route may have a group of only slaves, and no writable queue (readiness.md).
+    private mutating func mayLackMaster(_ topic: String, _ names: Set<String>, _ zone: ZoneFilter?) -> Bool {
+        var hasSlavesOnly = rules?.mayLearn == true
+        for name in names.sorted() {
+            let (groups, isUnknown) = withGroup(name) { ($0.all, $0.isUnknown) }
+            let takesSends = groups.allSatisfy { group in
+                guard let queues = group.topics[topic], group.data?.brokerAddrs[0] != nil else { return false }
+                return queues.perm & PermissionBits.write != 0 && queues.writeQueueNums > 0
+                    && zone?.excludes(group.route(of: topic, settings)) != true
+            }
+            if takesSends, !isUnknown, !mayBeDrained(name) { return false }
+            if isUnknown || groups.contains(where: { $0.topics[topic] != nil && $0.data?.brokerAddrs[0] == nil }) {
+                hasSlavesOnly = true
+            }
+        }
+        return hasSlavesOnly
     }
 
     private mutating func check(

@@ -1,7 +1,8 @@
 // swift-format-ignore-file: AllPublicDeclarationsHaveDocumentation
-// Public names of release 0.1.0. The message of each declaration is its documentation.
+// Public names of earlier releases. The message of each declaration is its documentation.
 
 import Basics
+import Serving
 
 // MARK: Deprecated
 
@@ -12,6 +13,22 @@ extension Gossip {
     public func stamping(readAt now: Instant, _ wallTime: WallTime) -> WallTime {
         if canOrderWrites(at: now) { return wallTime }
         return WallTime(milliseconds: wallTime.milliseconds - (now - stalls.sent(heardAt: now)).wholeMilliseconds)
+    }
+}
+
+extension Gossip {
+    @available(*, deprecated, message: "NameServerNode decides when a node is ready")
+    public mutating func knownBrokersAreBack() { standalone?.hasAllBrokers = true }
+
+    @available(*, deprecated, message: "NameServerNode decides when a node is ready")
+    public func isFilling(now: Instant) -> Bool {
+        guard case .running = handover(now: now) else { return false }
+        return now - startedAt < settings.servingTimeouts.handover
+    }
+
+    @available(*, deprecated, message: "NameServerNode decides when a node is ready")
+    public func peersWithAllBrokers(at now: Instant) -> [String] {
+        now - startedAt < settings.servingTimeouts.firstStart ? [] : progress(now: now).withBrokers
     }
 }
 

@@ -3,8 +3,6 @@ import Basics
 // What time brings: dials, exchanges, lateness, the end of evidence, and the node's own state.
 
 extension Gossip {
-    /// Share of replicas, in tenths, that must be late at once for a node without peers to take itself for cut off.
-    static let isolationTenths = 8
     /// Old evidence, goodbyes and alarms are swept once in so many periods.
     static let sweepPeriods = 10
 
@@ -16,8 +14,9 @@ extension Gossip {
             lookForLate(tables, now: now)
             if planted(.agesStandStill) { renewHearsayOfTheAbsent() }
             pruneLearned(now: now)
+            contact = findContact(tables, now: now)
             advanceWarmUp(now: now)
-            lookForIsolation(tables, now: now)
+            decideOwnState(now: now)
             periods += 1
             if periods.isMultiple(of: Self.sweepPeriods) { sweep(now: now) }
         }
@@ -36,26 +35,6 @@ extension Gossip {
         for link in links.keys.sorted() { outbox.append(.close(link)) }
         links = [:]
         for peer in peers.indices where peers[peer].link != nil { peers[peer].unlink(at: now) }
-    }
-
-    private mutating func lookForIsolation(_ tables: borrowing some FirstHandTables & ~Copyable, now: Instant) {
-        guard state == .ready || state == .isolated, !contacts.allSatisfy(\.isUnused) else { return }
-        let isAlone = peers.allSatisfy { $0.link == nil }
-        // A broker that answers probes is not silent, however seldom it registers.
-        let silent = late.count { number in
-            isAlone
-                && tables.hearing(of: ReplicaToken(number: number)).map { $0.lastSign + Self.lateAfter($0) <= now }
-                    == true
-        }
-        let mostAreLate = own.count > 0 && silent * 10 >= own.count * Self.isolationTenths
-        if isAlone, mostAreLate {
-            become(
-                .isolated,
-                "no peer answers and \(silent) of \(own.count) brokers send no heartbeats. Check this host's "
-                    + "network; clients should use another node")
-        } else if state == .isolated, !isAlone || silent * 2 < own.count {
-            become(.ready, "a peer or most brokers are reachable again")
-        }
     }
 
     private mutating func sweep(now: Instant) {

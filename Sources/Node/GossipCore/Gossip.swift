@@ -8,6 +8,7 @@
 // All that follows from an input stands in the outbox when it returns. gossip-proofs.md says why it is safe.
 
 import Basics
+import Serving
 
 /// Compares what this node heard with what its peers heard, and decides what may follow from the difference.
 ///
@@ -57,6 +58,10 @@ public struct Gossip: ~Copyable {
     /// Until then no peer makes this node switch its key.
     var keepsKeyUntil = Instant.zero
     var warmUp = WarmUp()
+    /// As found in the last period.
+    var contact = PeerProgress.Contact.present
+    /// Nil in a node, which has the `ServingState`.
+    var standalone: StandaloneReadiness? = StandaloneReadiness()
     var localHealth = LocalHealth()
     var nextHousekeeping: Instant
     var periods = 0

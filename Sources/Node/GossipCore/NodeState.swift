@@ -4,7 +4,7 @@ public enum NodeState: UInt8, Hashable, Sendable, CaseIterable {
     case warming = 0
     /// Its table is complete as far as it can know.
     case ready = 1
-    /// Cut off: all peers silent, and most brokers late at once.
+    /// Cut off: no peer is connected, and all brokers are silent.
     case isolated = 2
     /// About to stop.
     case draining = 3

@@ -1,4 +1,5 @@
 import Basics
+import Serving
 
 // How long the gossip layer waits, as far as that follows from how fast this cluster lives: an experiment with ten times faster
 // timings has all of these ten times faster. In brackets: with RocketMQ's heartbeat of 30 s and a period of 1 s. What belongs to
@@ -24,12 +25,12 @@ extension GossipSettings {
     var firstMeetings: Duration { period * 3 / 2 }
     /// By when every broker has come by itself to a node that has started (35 s).
     var brokersReturn: Duration { heartbeat * 7 / 6 }
-    /// The same for brokers with the longest period that RocketMQ allows, which is half the timeout (65 s).
-    var slowestBrokersReturn: Duration { max(brokersReturn, min(heartbeat * 13 / 6, expiry * 13 / 24)) }
+    /// The waits that decide when the node is ready.
+    package var servingTimeouts: ServingTimeouts {
+        ServingTimeouts(heartbeat: heartbeat, expiry: expiry, period: period)
+    }
     /// By when a broker has come that needed two attempts, as 4.9 does after it lost its connection (70 s).
-    var brokersReturnLate: Duration { Self.longestWarmUp(heartbeat: heartbeat) }
-    /// The time after which a node ends its warm-up whatever it lacks, which is `brokersReturnLate`.
-    package static func longestWarmUp(heartbeat: Duration) -> Duration { heartbeat * 7 / 3 }
+    var brokersReturnLate: Duration { heartbeat * 7 / 3 }
     /// How long a difference must last, beside two exchanges, before it is told (5 s): below that it may be a registration on its
     /// way to both nodes, or sent once more.
     var persistence: Duration { heartbeat / 6 }

@@ -1,8 +1,9 @@
 // swift-format-ignore-file: AllPublicDeclarationsHaveDocumentation
-// Public names of release 0.1.0. The message of each declaration is its documentation.
+// Public names of earlier releases. The message of each declaration is its documentation.
 
 import Basics
 import FailureDetector
+import Serving
 
 // MARK: Deprecated
 
@@ -66,6 +67,45 @@ extension NameServer {
         get { detector.policy == .apache }
         @available(*, unavailable, message: "pass FailureDetector(policy: .apache) to init")
         set { fatalError() }
+    }
+}
+
+/// What a library user has set through the deprecated members below. A node never sets it.
+struct ManualReadiness {
+    var isGated = false, hasHeardOfAll = false, isFilling = false, awaitsBrokers = false
+
+    func state(startedAt: Instant) -> ServingState {
+        var (settings, peers) = (ServingSettings(), PeerProgress())
+        (settings.gate, settings.trustsGossip, peers.hasPeers) = (.whileNotReady, true, hasHeardOfAll)
+        let phase: ServingPhase = isFilling ? .copying : awaitsBrokers ? .awaiting : isGated ? .warming : .serving
+        return ServingState(phase, settings, peers: peers, now: startedAt)
+    }
+}
+
+extension NameServer {
+    @available(*, deprecated, message: "NameServerNode decides when a node is ready")
+    public mutating func setServing(isReady: Bool, gatesUnknownTopics: Bool, hasHeardOfAll: Bool = false) {
+        manualReadiness.isGated = !isReady && gatesUnknownTopics
+        if hasHeardOfAll { manualReadiness.hasHeardOfAll = true }
+        serving = manualReadiness.state(startedAt: startedAt)
+    }
+
+    @available(*, deprecated, message: "NameServerNode decides when a node is ready")
+    public var isFilling: Bool {
+        get { serving.phase == .copying }
+        set {
+            manualReadiness.isFilling = newValue
+            serving = manualReadiness.state(startedAt: startedAt)
+        }
+    }
+
+    @available(*, deprecated, message: "NameServerNode decides when a node is ready")
+    public var awaitsBrokers: Bool {
+        get { manualReadiness.awaitsBrokers || !serving.missingGroups.isEmpty && serving.isGated }
+        set {
+            manualReadiness.awaitsBrokers = newValue
+            serving = manualReadiness.state(startedAt: startedAt)
+        }
     }
 }
 

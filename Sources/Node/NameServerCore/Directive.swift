@@ -16,6 +16,8 @@ public enum Directive: Sendable {
     case learnedForgotten(BrokerID)
     /// A learned broker has sent a light heartbeat to this node, which extends its lease.
     case learnedHeartbeat(ReplicaIdentity)
+    /// The master of this group has unregistered at a starting node, which must not wait for it.
+    case masterUnregistered(String)
     /// Work for the connections to brokers' listen ports.
     case probePort(ProbeCommand)
     /// Send a probe over this registration connection, and report a response to `NameServer.probeAnswered`.

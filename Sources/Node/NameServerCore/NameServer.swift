@@ -10,6 +10,7 @@
 import Basics
 import FailureDetector
 import Remoting
+import Serving
 
 /// One node's tables and its answer to every request (protocol.md section 2, behaviour of 5.3.3).
 ///
@@ -38,7 +39,9 @@ public struct NameServer: ~Copyable {
     var registrations = RegistrationPipeline()
     var keyValues: KeyValueStore
     var responder: RouteResponder
-    var readiness = Readiness()
+    /// Decides whether the node is ready. The shell starts it and hands it the events; until then nothing is refused.
+    package var serving: ServingState
+    var manualReadiness = ManualReadiness()
 
     /// The address views; `change(views:)` sets them.
     public var views: [AddressView] { responder.views }
@@ -70,6 +73,7 @@ public struct NameServer: ~Copyable {
         self.name = name
         self.software = software
         self.startedAt = startedAt
+        serving = ServingState(.serving, now: startedAt)
         refusedKeys = properties.refusedKeys
         keyValues = KeyValueStore(kv)
         responder = RouteResponder(cacheBytes: limits.routeCacheBytes)
@@ -132,7 +136,8 @@ public struct NameServer: ~Copyable {
             try registrations.queryDataVersion(header, body, arrival, &registry, &output, &directives)
         case RequestCode.getBrokerMemberGroup: responder.answerMembers(header, arrival, registry, &output)
         case RequestCode.unregisterBroker:
-            try registrations.unregisterBroker(header, arrival, &registry, &output, &directives)
+            let broker = try registrations.unregisterBroker(header, arrival, &registry, &output, &directives)
+            if broker.id == 0, serving.isStarting { directives.append(.masterUnregistered(broker.name)) }
         case RequestCode.getBrokerClusterInfo: responder.answerClusters(arrival, registry, &output)
         case RequestCode.wipeWritePermOfBroker:
             changeWritePermission(header, grants: false, arrival, &output, &directives)
@@ -174,7 +179,12 @@ public struct NameServer: ~Copyable {
     private mutating func routeInfo(_ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter) {
         requestCounters.lookups += 1
         let name = header.field("topic")
-        if refusesLookup(of: name, now: arrival.now) { return refuseLookup(arrival, &output) }
+        if mayRefuseLookups {
+            let audience = Audience(view: arrival.caller.view, zone: header.wantedZone)
+            if refusesLookup(of: name ?? .init(start: nil, count: 0), for: audience, now: arrival.now) {
+                return refuseLookup(arrival, &output)
+            }
+        }
         guard let name, let topic = registry.routedTopic(named: name) else {
             return missingRoute(header, arrival, &output)
         }
@@ -194,8 +204,6 @@ public struct NameServer: ~Copyable {
     private mutating func missingRoute(
         _ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter
     ) {
-        // While the node warms up, a missing topic may belong to a broker that has not registered yet.
-        if refusesUnknownTopics, !planted(.gateStaysOpen) { return refuseLookup(arrival, &output) }
         requestCounters.lookupMisses += 1
         if let name = header.field("topic") { callers.missed(name, by: arrival.caller.slot, now: arrival.now) }
         let topic = header.string("topic") ?? "null"

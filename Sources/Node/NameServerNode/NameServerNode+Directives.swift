@@ -11,6 +11,7 @@ import FailureDetector
 import GossipCore
 import NameServerCore
 import Platform
+import Serving
 
 extension NameServerNode {
     /// Does what the cores asked for. Answers true when the answer just written must wait for the disk.
@@ -43,6 +44,7 @@ extension NameServerNode {
             probeTargets.learned(broker, advertised: address, witnessed: target)
         case .learnedForgotten(let broker): probeTargets.forget(broker)
         case .learnedHeartbeat(let broker): gossip?.heartbeatReceived(fromLearned: broker)
+        case .masterUnregistered(let name): serving.handle(.masterUnregistered(name))
         case .probePort(let command): prober.carryOut(command)
         case .probe(let id): connections[id]?.probe()
         case .consultPeers(let broker, let doubt): gossip?.consult(about: broker, doubt: doubt)
@@ -59,11 +61,10 @@ extension NameServerNode {
         case .learnedChanged(let replica, let hash): gossip?.core.pointee.learnedChanged(replica, registration: hash)
         case .event(let event):
             if event.kind == .propertiesChanged { settingsChanged() }
-            knownBrokers?.changed(event.broker?.name)
-            if knownBrokers?.areAllBack == true { gossip?.core.pointee.knownBrokersAreBack() }
             log.event(event, now: platform.now)
             history?.add(event)
             http?.happened(event)
+            serving.changed(event)
         }
         return false
     }

@@ -14,6 +14,7 @@ import NameServerCore
 import Platform
 import Remoting
 import RemotingTransport
+import Serving
 
 /// A NameServer node on a platform.
 public final class NameServerNode {
@@ -53,8 +54,7 @@ public final class NameServerNode {
     private(set) var keyValues: KeyValueKeeper?
     /// Nil when the node remembers nothing but its last events.
     private(set) var history: HistoryKeeper?
-    /// Nil when the node does not remember its brokers.
-    private(set) var knownBrokers: KnownBrokers?
+    private(set) lazy var serving = ServingShell(node: self)
     private(set) var http: HTTPShell?
     /// Connections of brokers, clients and tools so far.
     var connectionCounts = ConnectionCounts()
@@ -127,7 +127,6 @@ public final class NameServerNode {
         hot.pointee.core.commit = options.commit
         if let gossip = options.gossip { prepare(gossip, &files) }
         if let history = options.history { self.history = HistoryKeeper(node: self, history) }
-        if options.remembersBrokers, !path.isEmpty { knownBrokers = KnownBrokers(node: self, besides: path) }
         if let files { keyValues = KeyValueKeeper(node: self, files, stamps: gossip?.core.pointee.keyValueStamps) }
     }
 
@@ -136,7 +135,6 @@ public final class NameServerNode {
         guard settings.mode != .off else { return }
         hot.pointee.core.trackFirstHand(hash: settings.hash)
         gossip = GossipShell(node: self, platform: platform, options: options, log: log)
-        gossipStateChanged(to: .warming)
         hot.pointee.replicatesPermissions = settings.replicatesPermissions
         if settings.mode >= .protect, let gossip { files?.restoreStamps(to: gossip, on: platform, log) }
         gossip?.firstHand(.administered)
@@ -158,12 +156,12 @@ public final class NameServerNode {
         tls?.start()
         access.start()
         scheduleScan()
-        knownBrokers?.start()
         try gossip?.start()
         if let options = options.http { http = try HTTPShell(node: self, options: options) }
         if case .plaintext(beyondLoopback: true) = options.gossip?.security { log.gossipInsecure() }
         history?.start()
         log.started(at: address, http: httpAddress)
+        serving.start()
     }
 
     /// Stops accepting, answers what is in flight within `shutdownDeadline`, brings kvConfig.json up to date, and calls back.
@@ -180,6 +178,7 @@ public final class NameServerNode {
         let properties = hot.pointee.core.properties
         let wait = properties.enableShutdownGracefully ? Duration.seconds(properties.shutdownWaitTimeSeconds) : .zero
         log.stopping(wait: wait, deadline: options.shutdownDeadline)
+        serving.handle(.stop)
         advanceShutdown(to: .leaving, for: wait)
     }
 
@@ -227,7 +226,7 @@ public final class NameServerNode {
             imageTimer.stop()
             prober.stop()
             probeTargets.stop()
-            knownBrokers?.stop()
+            serving.stop()
             tls?.stop()
             access.stop()
             gossip?.stop()
@@ -311,23 +310,10 @@ public final class NameServerNode {
         imageTimer.schedule(after: hot.pointee.core.nextImageDeadline)
     }
 
-    func gossipStateChanged(to state: NodeState) {
-        guard let gossip = options.gossip else { return }
-        // Mode observe changes no answer.
-        let mayChangeAnswers = gossip.settings.mode >= .protect
-        // Without peers it is ready at once and knows nothing.
-        let hasPeers = !gossip.settings.peers.isEmpty || gossip.settings.acceptsUnlistedPeers
-        let hasHeardOfAll = state == .ready && mayChangeAnswers && hasPeers
-        hot.pointee.core.setServing(
-            isReady: state == .ready, gatesUnknownTopics: gossip.gatesUnknownTopics && mayChangeAnswers,
-            hasHeardOfAll: hasHeardOfAll)
-        if hasHeardOfAll { knownBrokers?.endWaiting() }
-    }
-
     /// Answers Hearsay's own requests, but for GET_NODE_STATUS, for which it prepares the core. Returns whether an answer was written.
     func answerStatus(_ output: inout ByteWriter) -> Bool {
         if hot.pointee.header.code == RequestCode.getNodeStatus {
-            hot.pointee.core.warnings = ReadinessReport(self).problems.map { .init(reason: $0.word, text: $0.text) }
+            hot.pointee.core.warnings = ReadinessReport(self).problems
         }
         if hot.pointee.header.code == RequestCode.getAllKVConfig {
             let mark = ResponseFrame.begin(

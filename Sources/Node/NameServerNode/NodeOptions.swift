@@ -4,6 +4,7 @@ import HTTPServer
 import NameServerCore
 import Platform
 import Remoting
+import RemotingTransport
 
 /// What one node is told at start.
 public struct NodeOptions: Sendable {
@@ -45,8 +46,14 @@ public struct NodeOptions: Sendable {
     public var history: HistoryOptions?
     /// Whether the node keeps the names of its brokers beside its key-values, and waits for them after a restart. Default false.
     public var remembersBrokers = false
-    /// Whether it refuses unknown topics while it waits for them. Default true.
+    /// Whether it refuses unknown topics while it lacks brokers that it knows of. Default true.
     public var gatesAfterRestart = true
+    /// The other NameServers, which the node asks for their brokers at its start and while it has none. Default none.
+    package var otherNodes: [(name: String, address: Address)] = []
+    /// Signs those requests; nil for no signature.
+    package var signer: RequestSigner?
+    /// All broker groups with a master, if the caller starts them itself. They replace the stored list. Default none.
+    package var allBrokerGroups: Set<String> = []
     /// How the node gossips; nil for mode off: no socket, no comparison.
     public var gossip: GossipOptions?
 

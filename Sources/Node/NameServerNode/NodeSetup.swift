@@ -22,6 +22,8 @@ package struct NodeSetup: Sendable {
     package var probes = ProbeConfiguration()
     /// Section `views`, with the ports of this node.
     package var views: [AddressView] = []
+    /// Section `nodes` without this node, with the addresses for brokers and clients.
+    package var otherNodes: [(name: String, address: Address)] = []
     /// Whether the node follows Apache's rule (`--stock-removal`). It then neither probes nor waits for brokers after a restart.
     package var removesAsStock = false
 
@@ -62,6 +64,7 @@ package struct NodeSetup: Sendable {
         options.removesAsStock = removesAsStock
         options.remembersBrokers = !removesAsStock
         options.gatesAfterRestart = gossip.gatesAfterRestart
+        options.otherNodes = removesAsStock ? [] : otherNodes
         options.views = views
         options.probes.isEnabled = probes.enabled
         options.probes.advertisedNetworks = probes.advertisedNetworks

@@ -34,6 +34,7 @@ extension NameServerNode {
         hot.pointee.core.change(new.limits)
         hot.pointee.core.change(new.properties)
         useIdleTimeout(new.stream.idleTimeout)
+        serving.listed.nodes = new.otherNodes
         if let gossip = new.gossip { self.gossip?.reconfigure(gossip) }
         if let http = new.http { self.http?.reconfigure(http) }
         for connection in connections.values { connection.policyChanged() }

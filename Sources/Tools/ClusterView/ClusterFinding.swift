@@ -12,6 +12,8 @@ public struct ClusterFinding: Hashable, Sendable, Encodable {
         case storage
         /// Brokers register with a node's peers, and none with the node.
         case noBrokers
+        /// A node waits for a broker or for `needWaitForService`, or is isolated.
+        case notReady
         /// A node has another list of nodes than the one that was asked.
         case oldNodeList
         /// Nobody can write to a broker group, though its topics are there for that.

@@ -64,6 +64,12 @@ struct ClusterJudgement {
                     advice:
                         "add \(reading.address) to namesrvAddr of every broker, or fix the network from the brokers to it"
                 )
+            case "notReady":
+                ClusterFinding(
+                    kind: .notReady, subject: reading.name, text: "\(reading.name) is not ready: \($0.text)",
+                    advice: reading.gossip?.state == "isolated"
+                        ? "check the network of \(reading.address.host), and keep clients away from it"
+                        : "the wait ends by itself; restart no other node until then")
             default: nil
             }
         }

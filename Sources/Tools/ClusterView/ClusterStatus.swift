@@ -21,7 +21,7 @@ public struct ClusterStatus: Sendable, Encodable {
         public var commit: String?
         /// `off`, `observe`, `protect` or `replicate`; nil when it has no gossip layer.
         public var mode: String?
-        /// `warming`, `ready`, …; nil without gossip.
+        /// `warming`, `ready`, `unready`, …; nil for a ready node without gossip.
         public var state: String?
         /// Since its start.
         public var uptimeMillis: Int64?
@@ -205,7 +205,7 @@ public struct ClusterStatus: Sendable, Encodable {
         node.software = reading.software
         node.commit = reading.status?.commit
         node.mode = reading.gossip?.mode
-        node.state = reading.gossip?.state
+        node.state = reading.state
         node.uptimeMillis = reading.status?.uptimeMillis
         node.brokers = reading.replicas.count
         node.topics = reading.topicCount

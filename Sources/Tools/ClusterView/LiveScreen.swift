@@ -93,7 +93,7 @@ public struct LiveScreen: Sendable {
     }
 
     private func state(of reading: NodeReading) -> String {
-        let state = reading.gossip?.state ?? "up"
+        let state = reading.state ?? "up"
         return palette.paint(state, ["up", "ready"].contains(state) ? .green : .yellow)
     }
 

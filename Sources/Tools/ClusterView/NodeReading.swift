@@ -131,6 +131,12 @@ public struct NodeReading: Sendable {
         let event = status.events.last { $0.broker == key.name && $0.id == key.id && kinds.contains($0.kind) }
         return event.map { ($0, max(0, status.wallMillis - $0.wallMillis)) }
     }
+
+    /// The gossip state, or `unready` if the node is not ready for a reason that this state does not show.
+    package var state: String? {
+        let isUnready = status?.warnings?.contains { $0.reason == "noBrokers" || $0.reason == "notReady" } == true
+        return isUnready && gossip?.state ?? "ready" == "ready" ? "unready" : gossip?.state
+    }
 }
 
 /// The software of a NameServer that only says its protocol version (protocol.md 1.7): `RocketMQ 5.3.3`.

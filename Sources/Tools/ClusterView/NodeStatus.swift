@@ -88,9 +88,9 @@ public struct NodeStatus: Codable, Hashable, Sendable {
         public var sinceMillis: Int64
     }
 
-    /// What needs somebody's hands though routes are as good as ever.
+    /// A problem of the node itself.
     public struct Warning: Codable, Hashable, Sendable {
-        /// For programs: `storage`, `shutOut`, `noBrokers`.
+        /// For programs: `storage`, `shutOut`, `noBrokers`, `notReady`.
         public var reason: String
         /// For people.
         public var text: String

@@ -69,7 +69,8 @@ extension ClusterFinding.Kind {
     /// The line for several findings of this kind; nil if each finding keeps its own line.
     func wording(count: Int) -> (headline: String, advice: String)? {
         switch self {
-        case .nodeDown, .nodeHung, .nodeMisfit, .storage, .noBrokers, .oldNodeList, .addressClash, .changedBrokerID,
+        case .nodeDown, .nodeHung, .nodeMisfit, .storage, .noBrokers, .notReady, .oldNodeList, .addressClash,
+            .changedBrokerID,
             .unmappedBroker:
             nil
         case .masterless:

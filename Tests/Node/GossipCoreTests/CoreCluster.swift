@@ -48,7 +48,7 @@ final class CoreCluster {
             // Clocks of different machines have nothing to do with each other.
             nodes.append(
                 CoreNode(settings, incarnation: UInt64(index + 1), offset: .seconds(index * 1_000), now: now))
-            if ready { nodes[index].core.state = .ready }
+            if ready { nodes[index].core.assume(.ready) }
         }
     }
 
@@ -134,7 +134,7 @@ final class CoreCluster {
             node.loseStamps?(&node.stamps)
         }
         node.core = Gossip(node.settings, incarnation: incarnation, seed: incarnation, now: clock(node))
-        if ready { node.core.state = .ready }
+        if ready { node.core.assume(.ready) }
         node.tables.rows = [:]
         node.tables.learned = [:]
         node.tables.wiped = [:]

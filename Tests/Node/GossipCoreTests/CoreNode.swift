@@ -1,4 +1,5 @@
 import Basics
+import Serving
 
 @testable import GossipCore
 
@@ -40,5 +41,13 @@ final class CoreNode {
         self.settings = settings
         self.offset = offset
         core = Gossip(settings, incarnation: incarnation, seed: incarnation, now: now + offset)
+    }
+}
+
+extension Gossip {
+    /// Skips the start, or begins it again.
+    mutating func assume(_ new: NodeState) {
+        state = new
+        standalone?.state = new == .ready ? ServingState(.serving, now: startedAt) : nil
     }
 }

@@ -134,13 +134,13 @@ struct GossipProtectTests {
     @Test("a node that is warming up is nobody's witness")
     func warming() {
         let cluster = CoreCluster(["a", "b"], mode: .protect)
-        cluster["b"].core.state = .warming
+        cluster["b"].core.assume(.warming)
         cluster.dropped = ["a \(GossipMessage.Kind.handover.rawValue)"]
         for node in cluster.nodes { cluster.register(1, at: node) }
         cluster.register(2, at: cluster["a"])
         for _ in 0..<40 {
             cluster.run(.seconds(1))
-            cluster["b"].core.state = .warming
+            cluster["b"].core.assume(.warming)
             cluster.register(1, at: cluster["b"])
         }
         #expect(cluster["a"].held[token] == nil)

@@ -93,7 +93,7 @@ struct GossipReplicateTests {
     @Test("a restarted node is filled by a snapshot and ready at once; the rest is dropped when nobody vouches for it")
     func warmUp() {
         let cluster = CoreCluster(["a", "b", "c"], mode: .protect)
-        for node in cluster.nodes { node.core.state = node.name == "a" ? .warming : .ready }
+        for node in cluster.nodes { node.core.assume(node.name == "a" ? .warming : .ready) }
         for name in ["b", "c"] { for broker in 1...300 { cluster.register(broker, at: cluster[name]) } }
         let a = cluster["a"]
         #expect(cluster.run(until: { a.core.state == .ready }, limit: .seconds(3)))
@@ -106,6 +106,7 @@ struct GossipReplicateTests {
         #expect(a.core.learned.isEmpty)
     }
 
+    @available(*, deprecated)
     @Test("a restarted node gives no routes until its peers have handed over theirs, or none can")
     func refusesWhileFilling() {
         let cluster = CoreCluster(["a", "b", "c"], mode: .protect)
@@ -131,7 +132,7 @@ struct GossipReplicateTests {
     @Test("in mode replicate what peers go on hearing outlives the warm-up")
     func confirmed() {
         let cluster = CoreCluster(["a", "b"], mode: .replicate)
-        cluster["a"].core.state = .warming
+        cluster["a"].core.assume(.warming)
         for broker in 1...100 { cluster.register(broker, at: cluster["b"]) }
         for _ in 0..<6 {
             cluster.run(.seconds(30))
@@ -149,6 +150,18 @@ struct GossipReplicateTests {
         #expect(cluster.nodes.allSatisfy { $0.core.state == .warming && $0.learned.isEmpty })
         cluster.run(.seconds(46))
         #expect(cluster.nodes.allSatisfy { $0.core.state == .ready })
+    }
+
+    @Test("a node without peers is not isolated while one of its brokers sends heartbeats")
+    func oneBrokerIsLeft() {
+        let cluster = CoreCluster(["a", "b"], mode: .protect)
+        for broker in 1...10 { cluster.register(broker, at: cluster["a"]) }
+        cluster.cut = ["a>b", "b>a"]
+        for _ in 0..<4 {
+            cluster.run(.seconds(25))
+            cluster.register(1, at: cluster["a"])
+        }
+        #expect(cluster["a"].states.isEmpty)
     }
 
     @Test("cut off from all peers and brokers a node says so, and is ready again when it hears them")

@@ -60,7 +60,7 @@ struct GossipReviewTests {
     func warmingPeer() {
         let cluster = CoreCluster(["a", "b"], mode: .replicate)
         let (a, b) = (cluster["a"], cluster["b"])
-        b.core.state = .warming
+        b.core.assume(.warming)
         cluster.dropped = ["a \(GossipMessage.Kind.handover.rawValue)"]
         cluster.register(1, at: b)
         cluster.run(.seconds(5))
@@ -132,7 +132,7 @@ struct GossipReviewTests {
         for node in cluster.nodes { cluster.register(1, at: node) }
         cluster.run(.seconds(3))
         cluster.leave(1, at: a, .connectionClosed)
-        a.core.state = .warming
+        a.core.assume(.warming)
         a.core.warmUp = WarmUp()
         _ = b
         cluster.run(.seconds(3))
@@ -156,11 +156,11 @@ struct GossipReviewTests {
     @Test("a node with a long period can say that it is busy")
     func busy() {
         let cluster = CoreCluster(["a", "b"]) { $0.period = .seconds(60) }
-        cluster["b"].core.state = .warming
+        cluster["b"].core.assume(.warming)
         cluster.run(.seconds(125))
         let b = cluster["b"]
         let link = b.core.peers[0].link!
-        b.core.state = .warming
+        b.core.assume(.warming)
         let request = GossipMessage.snapshotRequest(.init(nonce: 1, clock: .zero))
         cluster.hand(request, to: b, on: link)
         #expect(cluster.framesByKind[GossipMessage.Kind.busy.rawValue] == 1)
@@ -218,7 +218,7 @@ struct GossipReviewTests {
             var settings = a.settings
             (settings.node, settings.peers) = ("pod-\(life)", ["a"])
             let pod = CoreNode(settings, incarnation: UInt64(1_000 + life), offset: .zero, now: cluster.now)
-            pod.core.state = .ready
+            pod.core.assume(.ready)
             cluster.nodes = [a, pod]
             #expect(cluster.run(until: { a.core.peers.contains { $0.link != nil } }, limit: .seconds(90)), "\(life)")
             cluster.input(pod) { $0.stop(now: cluster.clock(pod)) }

@@ -72,6 +72,7 @@ import Testing
         #expect(node.group() == [:] && node.eventKinds == [.learned, .learnedDropped])
     }
 
+    @available(*, deprecated)
     @Test("Readiness: only both together refuse unknown topics") func refusesUnknownTopics() {
         let node = CoreNode()
         var refuses = node.core.refusesUnknownTopics

@@ -303,6 +303,7 @@ import Testing
 
     // MARK: Readiness, status
 
+    @available(*, deprecated)
     @Test("A node that is not ready answers for what it knows and turns other topics away") func gates() {
         let node = CoreNode.tracking()
         node.core.setServing(isReady: false, gatesUnknownTopics: true)
@@ -318,6 +319,7 @@ import Testing
         #expect(node.route("X").code == 17)
     }
 
+    @available(*, deprecated)
     @Test("A node that is being filled gives no route, for it might lack brokers") func refusesWhileFilling() {
         let node = CoreNode.tracking()
         node.register()

@@ -17,6 +17,7 @@ import Testing
         #expect(names == ["older", "newer"])
     }
 
+    @available(*, deprecated)
     @Test func anOrderIsNotBrokenWhileBrokersReturnAfterARestart() {
         let node = CoreNode()
         _ = node.call(RequestCode.updateNameServerConfig, body: "orderMessageEnable=true")

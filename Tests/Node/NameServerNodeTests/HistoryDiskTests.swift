@@ -77,7 +77,7 @@ import Testing
         let node = try stage.start()
         stage.run(100)
         #expect(stage.file.isEmpty && node.history?.isDiskFailing == true)
-        #expect(ReadinessReport(node).isReady && ReadinessReport(node).warnings.map(\.word) == ["storage"])
+        #expect(ReadinessReport(node).isReady && ReadinessReport(node).warnings.map(\.reason) == ["storage"])
         stage.platform.failsFileWrites = false
         stage.run(60)
         #expect(kinds(stage.file) == ["started", "problemBegan", "problemEnded"] && stage.file.contains("\ttraffic\t"))

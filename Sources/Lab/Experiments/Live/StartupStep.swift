@@ -1,4 +1,4 @@
-import GossipCore
+import Serving
 
 /// A step that a cluster of real processes completes before time 0 of an arm.
 enum StartupStep {
@@ -26,7 +26,9 @@ enum StartupStep {
             let slowest = cluster.scenario.replicas.map { $0.heartbeat ?? timings.heartbeat }.max() ?? .zero
             let registration = Self.allowance + cluster.real(slowest)
             guard cluster.arm.gossips else { return registration }
-            let warmUp = GossipSettings.longestWarmUp(heartbeat: cluster.real(timings.heartbeat))
+            let warmUp = ServingTimeouts(
+                heartbeat: cluster.real(timings.heartbeat), expiry: cluster.real(timings.expiry)
+            ).firstStart
             return registration + warmUp + cluster.gossipPeriod * Self.meetingPeriods
         case .routes: return Self.allowance + Self.serviceWait(of: cluster.scenario) + cluster.real(timings.routePoll)
         }

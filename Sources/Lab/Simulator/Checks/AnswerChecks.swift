@@ -5,6 +5,7 @@ import NameServerCore
 import NameServerNode
 import Oracle
 import Remoting
+import Serving
 
 /// 32: every answer of a node is one that docs/protocol.md allows, by a model that was written from that page alone (`Oracle`).
 ///
@@ -224,14 +225,15 @@ final class AnswerChecks: Invariant {
         return life.oracle
     }
 
-    /// Whether the node reports that it waits for its brokers, and may still do so: only after a restart, and not beyond the warm-up.
+    /// Whether the node reports that it lacks brokers, and may do so: for a limited time after its start, or while it has none.
     private func awaitsBrokers(_ node: SimulatedNode) -> Bool {
-        guard !node.rememberedBrokers.isEmpty, node.node?.inspectTables({ $0.awaitsBrokers }) == true else {
-            return false
-        }
+        guard let (isGated, isEmpty) = node.node?.inspectTables({ ($0.serving.isGated, $0.content == .empty) }), isGated
+        else { return false }
         // A node that stops cancels its timers, and one that was paused reads its sockets first.
-        return node.host.now - node.startedByItsClock <= cluster.options.timeout * 13 / 24 || node.isStopping
-            || cluster.hasJustResumed(node.host)
+        if node.isStopping || cluster.hasJustResumed(node.host) { return true }
+        if node.phase == .empty { return isEmpty || node.node?.inspectTables { $0.hasStepsLeft } == true }
+        return (node.phase == .asking || node.phase == .awaiting)
+            && node.host.now - node.startedByItsClock <= cluster.options.timeout * 13 / 24
     }
 
     private func notePause(of node: SimulatedNode, _ life: Life) {

@@ -45,7 +45,7 @@ final class NodesMeet: Invariant {
     }
 }
 
-/// 11, of what must be done: a node is ready soon after a ready peer could have filled it, and after 70 s in any case; it is isolated when
+/// 11, of what must be done: a node is ready soon after a ready peer could have filled it, and after 65 s in any case; it is isolated when
 /// it hears nobody, and no longer than that.
 final class StatesInTime: Invariant {
     let number = 11
@@ -66,7 +66,9 @@ final class StatesInTime: Invariant {
         for node in cluster.nodes {
             let state = node.runs ? watch.looks[node.index]?.state : nil
             let isOverdue =
-                state == .warming && node.host.now - node.startedByItsClock > cluster.options.heartbeat * 7 / 3
+                state == .warming
+                && node.host.now - node.startedByItsClock
+                    > max(cluster.options.warmUp, cluster.options.timeout * 13 / 24)
             if overdue.note(node.index, isOverdue, at: watch.time) > Self.noticing
                 || fillable.note(node.index, state == .warming && canBeFilled(node), at: watch.time) > Self.filling
             {
@@ -97,7 +99,12 @@ final class StatesInTime: Invariant {
         node.node?.inspectTables { tables in
             let hearings = tables.firstHandTokens.compactMap { tables.hearing(of: $0) }
             // An answer to a probe counts as a heartbeat does.
-            return !hearings.isEmpty
+            let isLearnedAlive = tables.learned.map(\.summary).contains { summary in
+                tables.hearing(ofLearned: summary.identity).map {
+                    $0.lastSign + .milliseconds(summary.timeoutMillis / 4) > node.host.now
+                } == true
+            }
+            return !hearings.isEmpty && !isLearnedAlive
                 && hearings.allSatisfy { $0.isLate(at: node.host.now + min(.zero, $0.lastHeard - $0.lastSign)) }
         } == true
     }

@@ -146,7 +146,7 @@ final class WarmUpChecks: Invariant {
     private let watch: GossipWatch
     /// By node: whether any ready node has sent it the end of a snapshot in this life.
     private var filled: [(life: Int, isFilled: Bool)]
-    /// By node: the brokers from before its restart that have not had topics there in this life.
+    /// By node: the groups from before its restart that it must still wait for.
     private var missing: [(life: Int, names: [String])]
 
     init(_ watch: GossipWatch) {
@@ -189,14 +189,25 @@ final class WarmUpChecks: Invariant {
         return "\(node.host.name) is ready \(seconds(uptime)) after its start, filled by nobody"
     }
 
-    /// Whether the node remembers brokers from before its restart, and has had each of them since.
+    /// Whether the node remembers groups from before its restart, and need not wait for any of them.
     private func hasBrokersBack(_ node: SimulatedNode) -> Bool {
         !node.rememberedBrokers.isEmpty && missing[node.index] == (node.starts, [])
     }
 
     private func noteReturns(at node: SimulatedNode) {
         if missing[node.index].life != node.starts { missing[node.index] = (node.starts, node.rememberedBrokers) }
-        node.node?.inspectTables { tables in missing[node.index].names.removeAll { tables.hasTopics(ofBroker: $0) } }
+        guard !missing[node.index].names.isEmpty else { return }
+        let left = watch.cluster.options.timeout * 13 / 24 - (node.host.now - node.startedByItsClock)
+        let unregistered = watch.cluster.truth.unregisteredMasters[node.index] ?? []
+        node.node?.inspectTables { tables in
+            let isOutdated = tables.brokersWithTopics.contains {
+                !node.rememberedBrokers.contains($0) && tables.isRegistered($0, id: 0)
+            }
+            missing[node.index].names.removeAll {
+                isOutdated || tables.hasMaster($0) || unregistered.contains($0)
+                    || .milliseconds(node.earlierWaits[$0] ?? 0) >= left
+            }
+        }
     }
 
     /// A broker that all peers have served since before the node's start, and have heard of late, was handed over.

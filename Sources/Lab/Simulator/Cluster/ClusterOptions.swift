@@ -88,6 +88,8 @@ public struct ClusterOptions: Sendable {
         let names = setup.gossip.discovery == nil ? peers.map { SimulatedNode.name($0) } : []
         var options = node.options(setup, properties: drawnProperties, peers: names.map { ($0, $0) })
         applyTraits(to: &options)
+        // A shadow dials nobody, so the node would know more than it.
+        if hasShadows, hasExactShadows { options.otherNodes = [] }
         adjustNode?(&options, isShadow)
         return options
     }

@@ -7,6 +7,7 @@ import NameServerCore
 import NameServerNode
 import Platform
 import Remoting
+import Serving
 
 /// One NameServer host: the production node on it, and its stock shadow.
 public final class SimulatedNode: SimulatedMachine {
@@ -35,8 +36,10 @@ public final class SimulatedNode: SimulatedMachine {
     var mistake: Mistake?
     /// The options of the running process, from its start or its last reload.
     private(set) var startedWith: NodeOptions?
-    /// The broker names in its list of brokers when the running process started.
+    /// The groups with a master in its files of brokers when the running process started.
     private(set) var rememberedBrokers: [String] = []
+    /// The milliseconds that earlier processes had waited for each of them.
+    private(set) var earlierWaits: [String: Int64] = [:]
     /// How often its configuration was edited and reloaded, over all its lives.
     private(set) var reloads = 0
     /// Whether it does anything.
@@ -59,7 +62,7 @@ public final class SimulatedNode: SimulatedMachine {
     public override func launch(on platform: SimulatedPlatform, seed: UInt64) {
         starts += 1
         (startedAt, startedByItsClock) = (host.world.time, host.now)
-        rememberedBrokers = readBrokerList()
+        readBrokerFiles()
         platform.owner = owner
         platform.failsFileWrites = isDiskFull
         host.world.touch(owner)
@@ -75,10 +78,19 @@ public final class SimulatedNode: SimulatedMachine {
         platform.shadow?.keepsConnections = shadowFollowsApache && startedWith?.removesAsStock == false
     }
 
-    private func readBrokerList() -> [String] {
+    /// The phase of the running process.
+    var phase: ServingPhase? { node?.inspectTables { $0.serving.phase } }
+
+    private func readBrokerFiles() {
         struct List: Decodable { var brokers: [String] }
         let list = host.files["kvConfig.json.brokers"]?.withUnsafeBytes { try? JSONReader.decode(List.self, from: $0) }
-        return list?.brokers ?? []
+        struct Waits: Decodable {
+            var withoutMaster: [String]
+            var waitedMillis: [String: Int64]
+        }
+        let waits = host.files["kvConfig.json.waits"]?.withUnsafeBytes { try? JSONReader.decode(Waits.self, from: $0) }
+        earlierWaits = waits?.waitedMillis ?? [:]
+        rememberedBrokers = (list?.brokers ?? []).filter { waits?.withoutMaster.contains($0) != true }
     }
 
     /// For those who look after each event; -1 when nobody does.
@@ -165,6 +177,8 @@ extension SimulatedNode {
     package func options(
         _ setup: NodeSetup, properties: PropertiesText, peers: [(name: String, host: String)]
     ) -> NodeOptions {
+        var setup = setup
+        setup.otherNodes = peers.map { ($0.name, Address(host: $0.host, port: address.port)) }
         var options = setup.options(listen: address, kvConfigPath: "kvConfig.json", properties: properties)
         options.access.rules = .open
         if setup.gossip.mode != .off { options.gossip = gossip(setup, with: peers) }

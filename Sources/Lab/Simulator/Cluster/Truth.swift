@@ -69,6 +69,9 @@ public final class Truth {
     /// True time when a host last began to stand still, by host.
     private(set) var pausedAt: [Int64]
 
+    /// By node: the groups whose master has unregistered during its last start.
+    private(set) var unregisteredMasters: [Int: Set<String>] = [:]
+
     private unowned let cluster: Cluster
     private let world: World
     private var starts: [Int]
@@ -94,7 +97,7 @@ public final class Truth {
         resumedAt = Array(repeating: 0, count: cluster.hosts.count)
         pauses = frozen
         pausedAt = resumedAt
-        world.onRequests = { [weak self] in self?.noteLightHeartbeats(in: $0, on: $1) }
+        world.onRequests = { [weak self] in self?.noteRequests(in: $0, on: $1) }
     }
 
     /// Notes what the last event changed. After every event.
@@ -133,7 +136,7 @@ public final class Truth {
     }
 
     private func forget(_ node: Int) {
-        leases[node] = nil
+        (leases[node], unregisteredMasters[node]) = (nil, nil)
         for broker in views[node].indices {
             if views[node][broker].isServed { note(node, broker, false) }
             let old = views[node][broker]
@@ -209,18 +212,24 @@ public final class Truth {
         lastHeard[broker] = max(lastHeard[broker] ?? sent, sent)
     }
 
-    /// Finds the requests 322 and 904 for learned brokers among those that a node has just processed.
-    private func noteLightHeartbeats(in bytes: UnsafeRawBufferPointer, on stream: SimulatedStream) {
+    /// Finds the requests 322 and 904 for learned brokers, and 104 at a young node, among those that a node has just processed.
+    private func noteRequests(in bytes: UnsafeRawBufferPointer, on stream: SimulatedStream) {
         guard stream.platform.owner >= 0, !stream.platform.isShadow else { return }
         let node = cluster.nodes[stream.platform.owner]
         guard stream.listener?.address.port == node.address.port, let server = node.node,
             server.inspectTables({ $0.learnedCount > 0 })
+                || node.host.now - node.startedByItsClock < cluster.options.warmUp
         else { return }
         var rest = bytes
         while case .frame(let frame)? = try? Frame.first(in: rest) {
             rest = UnsafeRawBufferPointer(rebasing: rest[frame.length...])
-            guard (try? header.decode(frame)) != nil,
-                header.code == RequestCode.brokerHeartbeat || header.code == RequestCode.queryDataVersion,
+            guard (try? header.decode(frame)) != nil else { continue }
+            if header.code == RequestCode.unregisterBroker, header.integer("brokerId") == 0,
+                let name = header.string("brokerName")
+            {
+                unregisteredMasters[node.index, default: []].insert(name)
+            }
+            guard header.code == RequestCode.brokerHeartbeat || header.code == RequestCode.queryDataVersion,
                 let clusterName = header.string("clusterName"), let name = header.string("brokerName"),
                 let address = header.string("brokerAddr")
             else { continue }

@@ -5,6 +5,7 @@ import GossipCore
 import NameServerCore
 import NameServerNode
 import Remoting
+import Serving
 
 /// Why a client is worse off than under Apache's rule.
 struct Cause {
@@ -84,12 +85,15 @@ struct Diagnosis {
 
     /// Nil if the node refuses only because it lacks the topic. Then the question is why it does.
     private func causeOfRefusal(_ topic: String) -> Cause? {
-        let (isFilling, awaitsBrokers) = server.inspectTables { ($0.isFilling, $0.awaitsBrokers) }
-        if isFilling { return Cause(row: .handover, since: withPauses(node.startedAt)) }
-        guard topic == TopicTable.defaultTopic else { return nil }
-        if awaitsBrokers, !node.rememberedBrokers.isEmpty {
-            return Cause(row: .awaitedBrokers, since: withPauses(node.startedAt))
+        if node.phase == .copying { return Cause(row: .handover, since: withPauses(node.startedAt)) }
+        let waits = Cause(row: .awaitedBrokers, since: withPauses(node.startedAt))
+        guard topic == TopicTable.defaultTopic else {
+            // `AnswerChecks` verifies that the refused route has no writable queue.
+            return node.phase != .serving
+                && server.inspectTables({ $0.hasRoute(topic) && !$0.serving.missingGroups.isEmpty }) ? waits : nil
         }
+        if node.phase == .asking || node.phase == .awaiting { return waits }
+        if node.phase == .empty { return nil }
         let gates = node.startedWith?.gossip?.gatesUnknownTopics == true
         return gates && server.inspectGossip({ $0.state }) != .ready
             ? Cause(row: .gateUnknownTopics, since: now) : Cause()

@@ -3,6 +3,7 @@ import GossipCore
 import NameServerCore
 import NameServerNode
 import Remoting
+import Serving
 
 /// What a client does with a queue.
 enum QueueUse: String, CaseIterable {
@@ -50,8 +51,11 @@ final class RouteComparison {
         var current = [UInt64(node.reloads), own.server.inspectGossip { $0.state == .ready } == true ? 1 : 0]
         for server in [own.server, apache.server] {
             current += server.inspectTables { tables in
-                let gates = [tables.isFilling, tables.awaitsBrokers, tables.waitForService(now: node.host.now) != nil]
-                return [tables.revision] + gates.map { $0 ? 1 : 0 }
+                let serving = tables.serving
+                let gates = [
+                    serving.phase == .copying, serving.isGated, tables.waitForService(now: node.host.now) != nil,
+                ]
+                return [tables.revision, UInt64(serving.missingGroups.count)] + gates.map { $0 ? 1 : 0 }
             }
         }
         guard current != inputs else { return found }

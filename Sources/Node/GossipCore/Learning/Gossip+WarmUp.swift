@@ -1,8 +1,8 @@
-import Basics
+// The handover at a node's start: it copies what up to two ready peers serve. Until `ServingState` ends the start, the node gives
+// no evidence and hands nothing over, so that empty nodes cannot fill each other.
 
-// From start to ready. A node that has just started knows less than its peers; until it has taken over what they serve it is
-// nobody's witness and nobody's source (a node filling from another empty node is how whole clusters were lost elsewhere), and
-// it may refuse to say that a topic does not exist.
+import Basics
+import Serving
 
 /// How far the warm-up is.
 struct WarmUp {
@@ -10,8 +10,6 @@ struct WarmUp {
     var completed = 0
     /// Replicas that a source named and could not hand over: of protocol version 1, with a long image.
     var lacking: Set<UInt64> = []
-    /// Whether every broker that the node had before its restart is back.
-    var hasKnownBrokers = false
     /// When entries that no proof has reached end.
     var provisionalEnd = Instant.distantFuture
 }
@@ -32,7 +30,7 @@ extension Gossip {
     static let snapshotImageRoom = 44 << 10
 
     /// Whether this node serves by hearsay while it warms up.
-    private var warmsBySnapshot: Bool { settings.mode >= .protect }
+    var warmsBySnapshot: Bool { settings.mode >= .protect }
 
     mutating func advanceWarmUp(now: Instant) {
         guard state == .warming else { return }
@@ -41,27 +39,21 @@ extension Gossip {
                 planted(.provisionalForEver) ? .distantFuture : startedAt + settings.brokersReturnLate
             pullSnapshots(now: now)
         }
-        if isWarm(now: now) { become(.ready, "warm-up is complete") }
+        decideOwnState(now: now)
     }
 
-    /// Every broker that this node had before its restart is back, so it need not wait for the slowest possible one.
-    public mutating func knownBrokersAreBack() { warmUp.hasKnownBrokers = true }
-
-    private func isWarm(now: Instant) -> Bool {
-        let uptime = now - startedAt
-        if planted(.readyAtOnce) { return true }
-        if contacts.allSatisfy(\.isUnused), !settings.acceptsUnlistedPeers { return true }
-        let isPulling = peers.contains { $0.session.snapshot != nil }
-        // Once the slowest broker has come by itself, nothing is gained by waiting. But while a peer has more, or hands it over,
-        // every broker gets its second chance.
-        let isLacking = isPulling || !isWhole || peers.indices.contains { hasMore($0, now: now) }
-        if uptime >= (isLacking ? settings.brokersReturnLate : settings.slowestBrokersReturn) { return true }
-        if warmUp.hasKnownBrokers, !isLacking, !isFilling(now: now) { return true }
-        let isEqual = peers.indices.contains {
-            isMeasure($0, now: now) && peers[$0].session.digest?.root == own.sketch.root
+    /// How far the handover is.
+    func handover(now: Instant) -> PeerProgress.Handover {
+        guard state == .warming, warmsBySnapshot else { return .unavailable }
+        if hasPeersBrokers(now: now) { return .complete }
+        let sources = peers.filter {
+            $0.session.snapshot != nil || $0.isWitness && !$0.session.hasHandedOver && warmUp.completed == 0
         }
-        if isEqual, !warmsBySnapshot || planted(.emptyIsComplete) { return true }
-        return warmUp.completed > 0 && !isPulling && isWhole && !isMeeting(now: now)
+        return sources.isEmpty && !isMeeting(now: now) ? .unavailable : .running(sources: sources.map(\.name))
+    }
+
+    private func hasPeersBrokers(now: Instant) -> Bool {
+        warmUp.completed > 0 && peers.allSatisfy { $0.session.snapshot == nil } && isWhole && !isMeeting(now: now)
     }
 
     /// Whether a peer is about to be met, who may serve what the others lack.
@@ -74,39 +66,17 @@ extension Gossip {
             }
     }
 
-    /// Whether what this node serves is about to be completed by its peers: for a moment after the start, until they are met, and
-    /// while they hand over; never for longer than half a heartbeat.
-    public func isFilling(now: Instant) -> Bool {
-        guard state == .warming, warmsBySnapshot, now - startedAt < settings.heartbeat / 2 else { return false }
-        return isMeeting(now: now)
-            || peers.contains {
-                $0.session.snapshot != nil || ($0.isWitness && !$0.session.hasHandedOver && warmUp.completed == 0)
-            }
-    }
-
     private func isServed(_ replica: UInt64) -> Bool { own.replica(hash: replica) != nil || learned[replica] != nil }
 
     /// Whether what a source could not hand over is served all the same.
     private var isWhole: Bool { warmUp.lacking.allSatisfy { isServed($0) } }
 
-    /// Whether a peer that heard for itself has a replica that this node lacks.
-    private func hasMore(_ peer: Int, now: Instant) -> Bool {
-        isMeasure(peer, now: now) && peers[peer].session.remote.values.contains { !isServed($0.replica) }
-    }
-
     /// Whether a ready peer has heard for itself what there is to hear. One that was filled by others has not, until every broker
     /// had a second chance to come to it; in mode observe nobody is filled.
-    private func isMeasure(_ peer: Int, now: Instant) -> Bool {
+    func isMeasure(_ peer: Int, now: Instant) -> Bool {
         guard peers[peer].isWitness else { return false }
         return peers[peer].session.digest?.mode == .observe || now - peers[peer].startedAt >= settings.brokersReturnLate
             || planted(.emptyIsComplete)
-    }
-
-    mutating func become(_ new: NodeState, _ why: String) {
-        guard state != new else { return }
-        state = new
-        outbox.append(.state(new))
-        log(.state, new == .isolated ? .warning : .info, "this node is \(new.name): \(why)")
     }
 
     /// Whose brokers are being taken over, and how many there are so far; nil when nobody's are.

@@ -38,12 +38,4 @@ extension Gossip {
 
     /// The number of the peer with this name, unless it was taken off the list.
     func member(named name: String) -> Int? { peerIndex(named: name).flatMap { isMember(peers[$0]) ? $0 : nil } }
-
-    /// Peers that have brokers, if no broker has registered with this node although all have had time to. Otherwise empty.
-    public func peersWithAllBrokers(at now: Instant) -> [String] {
-        guard own.count == 0, now - startedAt >= settings.slowestBrokersReturn else { return [] }
-        return peers.indices.filter { peer in
-            divergences.keys(peer: peer, of: [.missingHere]).contains { divergences.isReported($0) == true }
-        }.map { peers[$0].name }
-    }
 }

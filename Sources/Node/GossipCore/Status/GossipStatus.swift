@@ -1,4 +1,5 @@
 import Basics
+import Serving
 
 /// A node's account of its gossip at one moment: what `hearsay status`, `diff` and `explain` show.
 public struct GossipStatus: Hashable, Sendable {
@@ -99,7 +100,7 @@ extension Gossip {
     public func status(tables: borrowing some FirstHandTables & ~Copyable, now: Instant) -> GossipStatus {
         GossipStatus(
             state: state, localHealth: localHealth.score, uptime: now - startedAt,
-            warmUpLeft: state == .warming ? max(.zero, settings.brokersReturnLate - (now - startedAt)) : nil,
+            warmUpLeft: state == .warming ? max(.zero, settings.servingTimeouts.firstStart - (now - startedAt)) : nil,
             peers: peers.filter { isMember($0) }.map { status(of: $0, now: now) }, divergences: divergences.sorted,
             replicas: replicaStatus(tables, now: now), tombstones: departures.tombstones.count,
             floors: departures.floors.count, stalled: stalls.total)

@@ -3,6 +3,7 @@
 import Basics
 import FailureDetector
 import Remoting
+import Serving
 
 extension NameServer {
     /// The broker groups that have no master, sorted.
@@ -27,7 +28,8 @@ extension NameServer {
     /// the whole topic then, and other producers fail for the queues of those groups.
     public var brokenOrders: [(topic: String, missing: [String])] {
         // After a restart the brokers register one by one.
-        guard properties.orderMessageEnable, !awaitsBrokers, let orders = keyValues[KeyValueStore.orderTopicNamespace]
+        guard properties.orderMessageEnable, serving.phase != .awaiting,
+            let orders = keyValues[KeyValueStore.orderTopicNamespace]
         else {
             return []
         }

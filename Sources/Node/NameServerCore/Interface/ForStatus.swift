@@ -51,10 +51,8 @@ extension NameServer {
 
     /// Appends the topic's route as a client gets it in the standard dialect, if there is one.
     public func encodeRoute(of topic: String, now: Instant, into output: inout ByteWriter) -> RouteView {
-        if topic.withBytes({ refusesLookup(of: $0, now: now) }) { return .notReady }
-        guard let shown = topic.withBytes({ registry.routedTopic(named: $0) }) else {
-            return refusesUnknownTopics ? .notReady : .missing
-        }
+        if topic.withBytes({ refusesLookup(of: $0, for: Audience(), now: now) }) { return .notReady }
+        guard let shown = topic.withBytes({ registry.routedTopic(named: $0) }) else { return .missing }
         responder.route(of: shown, for: Audience(), registry, keyValues).encode(.standard, registry, keyValues, &output)
         return .route
     }

@@ -225,11 +225,11 @@ struct RegistrationPipeline: ~Copyable {
         registry.restore(broker, number: lastTicket, topicsToCome: topicsToCome, arrival, &directives)
     }
 
+    /// 104: returns the broker that the request names.
     mutating func unregisterBroker(
         _ header: borrowing CommandHeader, _ arrival: Arrival, _ registry: inout BrokerRegistry,
-        _ output: inout ByteWriter,
-        _ directives: inout [Directive]
-    ) throws(RequestError) {
+        _ output: inout ByteWriter, _ directives: inout [Directive]
+    ) throws(RequestError) -> ReplicaIdentity {
         let broker: ReplicaIdentity
         do throws(MissingField) {
             broker = ReplicaIdentity(
@@ -241,6 +241,7 @@ struct RegistrationPipeline: ~Copyable {
         supersede(broker, &registry)
         registry.unregister(broker, arrival, &directives)
         output.answer(arrival)
+        return broker
     }
 
     // MARK: Decoding on a worker

@@ -96,7 +96,20 @@ extension BrokerRegistry {
     /// Whether all replicas of the group are excluded.
     func isExcluded(_ group: ShownGroup) -> Bool { !excludesNobody && served(group).included.isEmpty }
 
+    /// Whether the group has a master, even an excluded one.
+    func hasMaster(_ group: ShownGroup) -> Bool {
+        if let id = group.firstHand, tables.groups[id.index].slot(0) != nil { return true }
+        return group.learned.map { learnedTable.groups[$0.index].slot(0) != nil } ?? false
+    }
+
     // MARK: Queues
+
+    /// Whether one of the topic's groups has only slaves.
+    func hasGroupWithoutMaster(_ topic: ShownTopic) -> Bool {
+        var isFound = false
+        forEachQueue(of: topic) { isFound = isFound || !hasMaster($0.group) }
+        return isFound
+    }
 
     /// The learned replica that supplies the group's topics, if there is one.
     func contributor(to group: ShownGroup) -> LearnedID? {

@@ -43,6 +43,12 @@ struct RouteEntry {
         hasMaster && permission & PermissionBits.write != 0 && queues.writeQueues > 0 && omission == nil
     }
 
+    /// Whether the group would take sends if its master registered. A slave that may act as master hides the write bit.
+    var lacksOnlyMaster: Bool {
+        !group.hasMaster && !isInOtherZone && mark?.isForced != true && queues.writeQueues > 0
+            && (queues.permission & PermissionBits.write != 0 || group.served.actsAsMaster)
+    }
+
     /// The entry with its master, and without a drain.
     var restored: RouteEntry {
         var entry = self

@@ -19,14 +19,12 @@ enum TopicExplanation {
         output.appendObject { json in
             json.member("uptimeMillis", arrival.now.milliseconds(since: node.startedAt))
             audience.encode(node.responder, to: &json)
+            if node.refusesLookup(of: name, for: audience, now: arrival.now) { return json.member("state", "notReady") }
             if let topic = node.registry.routedTopic(named: name) {
                 return encodeObstacles(of: topic, for: audience, node, to: &json)
             }
             guard let removal = node.registry.removals[String(decoding: name, as: UTF8.self)] else {
-                let isNotReady = node.readiness.isFilling || node.refusesUnknownTopics
-                return json.member(
-                    "state",
-                    isNotReady ? "notReady" : node.registry.removals.isIncomplete ? "unknown" : "neverRegistered")
+                return json.member("state", node.registry.removals.isIncomplete ? "unknown" : "neverRegistered")
             }
             json.member("state", removal.cause.rawValue)
             json.member("broker", removal.broker)

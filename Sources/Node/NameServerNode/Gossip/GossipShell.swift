@@ -12,6 +12,7 @@ import GossipCore
 import NameServerCore
 import Platform
 import SecureTransport
+import Serving
 
 /// A node's part in the gossip between nodes.
 final class GossipShell {
@@ -66,6 +67,7 @@ final class GossipShell {
         core = .allocate(capacity: 1)
         core.initialize(
             to: Gossip(options.settings, incarnation: random.next(), seed: random.next(), now: platform.now))
+        core.pointee.followNode()
     }
 
     deinit {
@@ -136,13 +138,19 @@ final class GossipShell {
         if node.noticeStandstill() { return timer.start(at: now) }
         wakesAt = .distantFuture
         input { $0.advance(tables: $1, now: $2, wallTime: self.platform.wallTime) }
+        reportProgress()
     }
+
+    private func reportProgress() { node.serving.handle(.gossip(core.pointee.progress(now: now))) }
+
+    /// Sets the state that the peers see.
+    func announce(_ state: NodeState) { core.pointee.announce(state) }
 
     /// The end of a turn: sets the timer for what was handed in.
     func schedule() {
         guard isScheduleDue, !isStopped else { return }
         isScheduleDue = false
-        node.hot.pointee.core.isFilling = core.pointee.isFilling(now: now)
+        if core.pointee.state == .warming { reportProgress() }
         // Never within the same turn: sockets come first.
         let next = max(core.pointee.nextWake, now + .milliseconds(1))
         guard next < wakesAt || wakesAt < now else { return }
@@ -265,7 +273,7 @@ final class GossipShell {
         case .dial(let contact): dial(contact)
         case .send(let link, let frames): if connections[link]?.send(frames) != true { droppedSends += 1 }
         case .close(let link): connections[link]?.close()
-        case .state(let state): node.gossipStateChanged(to: state)
+        case .state: break
         case .event(let event): node.report(event)
         case .forgotDeletions(let stamp): node.keyValues?.keep(forgotten: stamp)
         case .evidence(let replica, let evidence): node.detect(.broker(.firstHand(replica), .peer(evidence)))

@@ -3,6 +3,7 @@ import FailureDetector
 import GossipCore
 import NameServerCore
 import Remoting
+import Serving
 
 // The answer to GET_GOSSIP_STATUS (29002): one node's account of its peers and of how their tables differ, as JSON.
 
@@ -18,7 +19,7 @@ extension GossipShell {
         json.member("incarnation", hexadecimal(core.pointee.incarnation))
         json.member("protocol", GossipFrame.version)
         json.member("uptimeMillis", status.uptime.wholeMilliseconds)
-        json.member("warmUpLeftMillis", status.warmUpLeft?.wholeMilliseconds)
+        json.member("warmUpLeftMillis", node.hot.pointee.core.serving.startTimeLeft(now: now)?.wholeMilliseconds)
         json.member("localHealth", status.localHealth)
         json.member("stallMillis", status.stalled.wholeMilliseconds)
         json.member("peers", status.peers) { encode($1, &$0) }

@@ -7,7 +7,7 @@ import Platform
 ///
 /// Other findings are covered by other events: a node that is down by `stopped`, `crashed` and `started`, and nodes that do not
 /// match by `diverged`, `healed`, `peerDown`, `peerUp` and `configured`. An automatic drain has `autoDrained` and
-/// `autoUndrained`.
+/// `autoUndrained`, and a node that is not ready has `state`.
 enum NodeProblem: String {
     case nodeHung, nodeMisfit, storage, noBrokers
     case masterless, silentBroker, lostBroker, addressClash, changedBrokerID, unmappedBroker, orderedTopic
@@ -30,7 +30,7 @@ enum NodeProblem: String {
     /// The current problems of the node itself.
     static func ofNode(_ node: NameServerNode) -> [HistoryEntry] {
         let kinds: [String: NodeProblem] = ["storage": .storage, "noBrokers": .noBrokers, "shutOut": .nodeMisfit]
-        return ReadinessReport(node).problems.compactMap { kinds[$0.word]?.entry($0.text) }
+        return ReadinessReport(node).problems.compactMap { kinds[$0.reason]?.entry($0.text) }
     }
 
     /// The peers that this node has never exchanged with, for no known reason. `peerDown` covers only those that were connected.

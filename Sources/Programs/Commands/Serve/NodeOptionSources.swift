@@ -15,6 +15,7 @@ extension NodeSetup {
         (timings, limits, gossip, probes) = (cluster.timings, cluster.limits, cluster.gossip, cluster.probes)
         gossip.mode = node.gossipMode
         views = cluster.views.map { $0.view(at: node) }
+        otherNodes = cluster.nodes.filter { $0.name != node.name }.map { ($0.name, $0.listen) }
     }
 }
 

@@ -22,7 +22,7 @@ struct ServeCommand: ParsableCommand {
             override variables, and variables override files; hearsay check prints the result.
 
             If lookups need an account (access.lookup.accounts), give --access-key and --secret-key-file so that the \
-            web page (--http) can query the other nodes.
+            node and its web page (--http) can query the other nodes.
 
             SIGHUP reloads the configuration and logs the settings that need a restart; if the configuration is \
             invalid, nothing changes. On SIGTERM or SIGINT the node answers the requests in flight and exits with 0. \
@@ -84,7 +84,7 @@ struct ServeCommand: ParsableCommand {
                 + "For comparisons; cannot be used in the gossip modes protect and replicate."))
     var stockRemoval = false
     @Flag(help: "Never connect to brokers to probe them; same as probes.enabled: false.") var noProbes = false
-    // For the page alone, which asks the other nodes.
+    // For the requests to the other nodes.
     @OptionGroup var signing: SigningOptions
     @Option(help: "The minimum log level.") var logLevel: LogLevel?
     @Option(help: "The log format.") var logFormat: LogFormat?
@@ -93,6 +93,10 @@ struct ServeCommand: ParsableCommand {
         help: ArgumentHelp(
             "ADDRESS=OTHER: connect to OTHER instead of ADDRESS.", visibility: .hidden))
     var detours: [String] = []
+    @Option(
+        name: .customLong("broker-group"),
+        help: ArgumentHelp("One of all the broker groups that hearsay run starts.", visibility: .hidden))
+    var brokerGroups: [String] = []
     @Flag(help: ArgumentHelp("Exit when the parent process exits.", visibility: .hidden))
     var exitWithParent = false
     @Flag(help: ArgumentHelp("Ignore unknown arguments, as RocketMQ's mqnamesrv does.", visibility: .hidden))
@@ -132,7 +136,10 @@ struct ServeCommand: ParsableCommand {
     private func serve(_ configuration: ServeConfiguration) throws {
         var options = configuration.options
         options.http?.page = { ClusterPage(of: $0) }
-        options.http?.pageSigner = try signing.signer()
+        let signer = try signing.signer()
+        options.http?.pageSigner = signer
+        options.signer = signer
+        options.allBrokerGroups = Set(brokerGroups)
         let routes = try routes()
         let shortage = options.keepWithin(openFiles: allowOpenFiles(options.openFiles))
         do {

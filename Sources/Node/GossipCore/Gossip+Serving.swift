@@ -1,0 +1,78 @@
+// Gossip reports facts to `ServingState`, and announces its decision to the peers as a `NodeState`.
+
+import Basics
+import Serving
+
+extension NodeState {
+    /// A node without brokers is still ready for its peers, because its probes and its digest are valid.
+    package init(_ serving: ServingState) {
+        self = serving.isStarting ? .warming : serving.isIsolated ? .isolated : .ready
+    }
+}
+
+/// The readiness of a `Gossip` that a library user runs without `NameServerNode`.
+struct StandaloneReadiness {
+    var state: ServingState?
+    /// Set by `Gossip.knownBrokersAreBack`.
+    var hasAllBrokers = false
+}
+
+extension Gossip {
+    /// What `ServingState` needs to know about the peers.
+    package func progress(now: Instant) -> PeerProgress {
+        var progress = PeerProgress()
+        progress.hasPeers = settings.acceptsUnlistedPeers || !contacts.allSatisfy(\.isUnused)
+        (progress.handover, progress.contact) = (handover(now: now), contact)
+        if state == .warming, !warmsBySnapshot || planted(.emptyIsComplete) {
+            progress.matchesReadyPeer = peers.indices.contains {
+                isMeasure($0, now: now) && peers[$0].session.digest?.root == own.sketch.root
+            }
+            if planted(.emptyIsComplete), progress.matchesReadyPeer { progress.handover = .complete }
+        }
+        for peer in peers where own.count == 0 {
+            guard let digest = peer.session.digest else { continue }
+            progress.connected.append(peer.name)
+            if digest.replicas > 0 { progress.withBrokers.append(peer.name) }
+        }
+        return progress
+    }
+
+    /// Leaves the state to the node, which calls `announce`.
+    package mutating func followNode() { standalone = nil }
+
+    /// Sets the state that the peers see.
+    package mutating func announce(_ new: NodeState) {
+        guard state != new, state != .draining else { return }
+        state = new
+        outbox.append(.state(new))
+    }
+
+    func findContact(_ tables: borrowing some FirstHandTables & ~Copyable, now: Instant) -> PeerProgress.Contact {
+        guard peers.allSatisfy({ $0.link == nil }), !contacts.allSatisfy(\.isUnused), late.count >= own.count else {
+            return .present
+        }
+        let firstHand = late.compactMap { tables.hearing(of: ReplicaToken(number: $0)) }.map {
+            $0.lastSign + Self.lateAfter($0)
+        }
+        let others = learned.all.compactMap { _, entry in
+            tables.hearing(ofLearned: entry.identity).map { $0.lastSign + entry.timeout / 4 }
+        }
+        if (firstHand + others).contains(where: { $0 > now }) { return .present }
+        // A learned broker that is silent here may simply not have registered yet.
+        return firstHand.isEmpty ? .unknown : .lost
+    }
+
+    /// Does the node's part for a standalone `Gossip`.
+    mutating func decideOwnState(now: Instant) {
+        guard let readiness = standalone else { return }
+        var (facts, rules) = (progress(now: now), ServingSettings())
+        facts.withBrokers = []
+        if readiness.hasAllBrokers { facts.matchesReadyPeer = true }
+        rules.timeouts = settings.servingTimeouts
+        var serving = readiness.state ?? ServingState(rules, known: KnownGroups(), peers: facts, now: startedAt)
+        let effects = serving.handle(.gossip(facts), now: now)
+        standalone?.state = serving
+        announce(NodeState(serving))
+        for case .changed(let text, let isWarning) in effects { log(.state, isWarning ? .warning : .info, text) }
+    }
+}

@@ -1,0 +1,54 @@
+// Between the tables and `ServingState`: the facts that it decides on, and its decision about a lookup.
+
+import Basics
+import Remoting
+import Serving
+
+extension NameServer {
+    /// Whether a lookup may be refused. It is false nearly always, and then `refusesLookup` need not be called.
+    var mayRefuseLookups: Bool { !serving.refusesNothing || registry.properties.needWaitForService }
+
+    /// Whether a lookup of the topic gets "name server not ready".
+    func refusesLookup(of name: UnsafeRawBufferPointer, for audience: Audience, now: Instant) -> Bool {
+        if waitForService(now: now) != nil { return true }
+        guard let topic = registry.routedTopic(named: name) else { return serving.refuses(name, .none) }
+        return serving.refuses(name, lacksExpectedMaster(topic, audience) ? .lacksMaster : .found)
+    }
+
+    private func lacksExpectedMaster(_ topic: ShownTopic, _ audience: Audience) -> Bool {
+        guard !serving.missingGroups.isEmpty, registry.hasGroupWithoutMaster(topic) else { return false }
+        let entries = responder.route(of: topic, for: audience, registry, keyValues).entries
+        return !entries.contains(where: \.takesSends)
+            && entries.contains { $0.lacksOnlyMaster && serving.missingGroups.contains($0.group.served.name) }
+    }
+
+    private var serviceWait: Duration {
+        registry.properties.needWaitForService ? .seconds(Int64(registry.properties.waitSecondsForService)) : .zero
+    }
+
+    /// How much longer `needWaitForService` refuses all lookups; nil if it does not.
+    public func waitForService(now: Instant) -> Duration? { serving.serviceDelay(of: serviceWait, now: now) }
+
+    /// Why the node is not ready; empty if it is.
+    package func obstacles(now: Instant) -> [ServingState.Obstacle] {
+        serving.obstacles(serviceWait: serviceWait, now: now)
+    }
+
+    /// Which brokers the tables have.
+    package var content: TableContent {
+        registry.tables.liveCount > 0 ? .firstHand : registry.learnedCount > 0 ? .onlyLearned : .empty
+    }
+
+    /// Whether the group has a master, even an excluded one.
+    package func hasMaster(_ group: String) -> Bool {
+        group.withBytes { registry.knownGroup(named: $0) }.map { registry.hasMaster($0) } ?? false
+    }
+
+    /// Whether a broker of this name has topics here, and none of them are still entering the tables.
+    public func hasTopics(ofBroker name: String) -> Bool {
+        registry.hasTopics(ofBroker: name, entering: registrations.entering)
+    }
+
+    /// The names of all brokers that have topics here, first-hand or learned, in no particular order.
+    public var brokersWithTopics: [String] { registry.brokersWithTopics }
+}

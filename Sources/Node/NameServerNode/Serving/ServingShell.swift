@@ -1,0 +1,105 @@
+import Basics
+import GossipCore
+import NameServerCore
+import Platform
+import Serving
+
+/// Hands events to the node's `ServingState`, and carries out what it decides.
+final class ServingShell {
+    let listed: ListedNodes
+
+    private unowned let node: NameServerNode
+    /// Nil if the node does not remember its brokers.
+    private var files: BrokerFiles?
+    private var isRunning = false
+    private var timerAt: Instant?
+    private lazy var timer = node.platform.makeTimer { [unowned self] in
+        timerAt = nil
+        handle(.timer)
+    }
+
+    init(node: NameServerNode) { (self.node, listed) = (node, ListedNodes(node: node)) }
+
+    func start() {
+        let (options, now) = (node.options, node.platform.now)
+        if options.remembersBrokers, !options.properties.kvConfigPath.isEmpty {
+            files = BrokerFiles(besides: options.properties.kvConfigPath, on: node.platform, node.log) {
+                [unowned self] in groups
+            }
+        }
+        let known = options.allBrokerGroups.isEmpty ? files?.stored : KnownGroups(names: options.allBrokerGroups)
+        let peers = node.inspectGossip { $0.progress(now: now) }
+        node.hot.pointee.core.serving = ServingState(
+            ServingSettings(options), known: known ?? KnownGroups(), peers: peers ?? PeerProgress(), now: now)
+        isRunning = true
+        handle(.timer)
+    }
+
+    func stop() {
+        isRunning = false
+        timer.cancel()
+        files?.stop()
+        listed.stop()
+    }
+
+    /// The tables have changed.
+    func changed(_ event: TableEvent) {
+        files?.update()
+        let content = node.hot.pointee.core.content
+        if content != node.hot.pointee.core.serving.content { handle(.tables(content)) }
+        let isArrival = event.kind == .registered || event.kind == .learned
+        // A slave that is elected registers again. Only a starting node needs that frequent kind of event.
+        guard isArrival || event.kind == .reregistered && node.hot.pointee.core.serving.isStarting,
+            let broker = event.broker, broker.id == 0
+        else { return }
+        handle(.master(broker.name, isFirstHand: event.kind != .learned))
+    }
+
+    func handle(_ event: ServingEvent) {
+        guard isRunning else { return }
+        for effect in node.hot.pointee.core.serving.handle(event, now: node.platform.now) { carryOut(effect) }
+        node.gossip?.announce(NodeState(node.hot.pointee.core.serving))
+        let next = node.hot.pointee.core.serving.nextTimer
+        guard next != timerAt else { return }
+        timerAt = next
+        if let next { timer.start(at: next) } else { timer.cancel() }
+    }
+
+    private func carryOut(_ effect: ServingEffect) {
+        switch effect {
+        case .ask(let skipped): listed.ask(except: skipped) { [unowned self] in handle($0) }
+        case .store: files?.update()
+        case .changed(let text, let isWarning):
+            node.report(GossipEvent(kind: .state, level: isWarning ? .warning : .info, text: text))
+        case .gaveUp(let text): node.log.logger.warning(text, metadata: ["event": "brokersOverdue"])
+        }
+    }
+
+    /// What the next start should know.
+    private var groups: KnownGroups {
+        node.inspectTables { tables in
+            let missing = tables.serving.missingGroups
+            var groups = KnownGroups(names: missing.union(tables.brokersWithTopics))
+            groups.withoutMaster = groups.names.filter { !tables.hasMaster($0) && !missing.contains($0) }
+            groups.waited = tables.serving.waited(now: node.platform.now).filter { !tables.hasMaster($0.key) }
+            return groups
+        }
+    }
+}
+
+extension ServingSettings {
+    fileprivate init(_ options: NodeOptions) {
+        self.init()
+        let gossip = options.gossip?.settings
+        timeouts = ServingTimeouts(
+            heartbeat: gossip?.heartbeat ?? options.limits.brokerTimeout / 4, expiry: options.limits.brokerTimeout,
+            period: gossip?.period ?? .seconds(1))
+        hasListedNodes = !options.otherNodes.isEmpty
+        trustsGossip = gossip?.mode ?? .off >= .protect
+        if trustsGossip, options.gossip?.gatesUnknownTopics == true {
+            gate = .whileNotReady
+        } else if !options.gatesAfterRestart {
+            gate = .never
+        }
+    }
+}

@@ -1,0 +1,86 @@
+// The inputs and outputs of `ServingState`.
+
+/// Something that can change whether the node is ready.
+package enum ServingEvent: Sendable {
+    /// The node has started, or `ServingState.nextTimer` has come.
+    case timer
+    /// What gossip knows now. It comes at least once per gossip period.
+    case gossip(PeerProgress)
+    /// The result of `ServingEffect.ask`: the nodes that have answered with at least one broker, and their groups with a master.
+    case answers(nodes: [String], masters: Set<String>)
+    /// The group's master is in the tables, with its topics.
+    case master(String, isFirstHand: Bool)
+    /// The group's master has unregistered, whether it was in the tables or not.
+    case masterUnregistered(String)
+    /// The tables have other kinds of brokers than before.
+    case tables(TableContent)
+    /// The node begins to shut down.
+    case stop
+}
+
+/// What the shell must do after an event.
+package enum ServingEffect: Hashable, Sendable {
+    /// Send request 106 to the listed nodes except these, and report `ServingEvent.answers`.
+    case ask(except: [String])
+    /// Store the expected groups and the waited times.
+    case store
+    /// Log a change of phase.
+    case changed(String, isWarning: Bool)
+    /// Log that the node no longer expects some groups, which have not registered.
+    case gaveUp(String)
+}
+
+/// Which brokers the tables have.
+package enum TableContent: Sendable {
+    case empty, onlyLearned, firstHand
+}
+
+/// What gossip knows about the peers. The default describes a node without gossip.
+package struct PeerProgress: Sendable {
+    /// The copy of the peers' brokers and key-values at the start.
+    package enum Handover: Hashable, Sendable {
+        /// No connected peer can hand over all that it serves.
+        case unavailable
+        /// These peers hand over. Without any, the node is still connecting to its peers.
+        case running(sources: [String])
+        case complete
+    }
+
+    /// Whom this node can reach.
+    package enum Contact: Sendable {
+        /// A peer is connected, or a broker sends heartbeats or answers probes.
+        case present
+        /// No peer is connected, and all brokers are silent.
+        case lost
+        /// No peer is connected, and there is no broker to judge by.
+        case unknown
+    }
+
+    /// Whether a peer is listed or can be discovered.
+    package var hasPeers = false
+    package var handover = Handover.unavailable
+    /// Whether the node has the same brokers as a ready peer, in a mode without handovers.
+    package var matchesReadyPeer = false
+    package var contact = Contact.present
+    /// The connected peers, and those of them that have brokers. Both are needed only while this node has no first-hand broker.
+    package var connected: [String] = [], withBrokers: [String] = []
+
+    package init() {}
+}
+
+/// What is fixed for one run of the node.
+package struct ServingSettings: Sendable {
+    /// When an answer that would mislead is refused (`gossip.gateUnknownTopics`).
+    package enum Gate: Sendable {
+        case never, whileBrokersAreMissing, whileNotReady
+    }
+
+    package var timeouts = ServingTimeouts()
+    package var gate = Gate.whileBrokersAreMissing
+    /// Whether there are other nodes to ask by request 106.
+    package var hasListedNodes = false
+    /// Whether gossip may change answers, as in the modes protect and replicate.
+    package var trustsGossip = false
+
+    package init() {}
+}

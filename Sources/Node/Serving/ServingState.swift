@@ -1,0 +1,343 @@
+// A node keeps its routes only in memory, so after a start it knows less than the cluster does. "No such topic" is then a wrong
+// answer, and RocketMQ's proxy believes it for up to a minute. After "name server not ready", clients keep the routes that they
+// have. But a refusal also stops the creation of topics, so the node refuses as little and as briefly as its evidence allows.
+//
+//     copying ──▶ asking ──▶ awaiting ──▶ warming ──▶ serving ◀──▶ empty, isolated          any ──▶ stopping
+//
+// A phase with nothing to wait for is skipped. docs/readiness.md has the transition table, which the tests play.
+
+import Basics
+
+/// Why a node is not ready, or `serving` if it is.
+package enum ServingPhase: String, CaseIterable, Sendable {
+    /// Peers hand over their brokers and key-values.
+    case copying
+    /// The node asks the listed nodes which broker groups they have.
+    case asking
+    /// The master of an expected group has not registered yet.
+    case awaiting
+    /// No group is missing, but a gossiping node cannot know yet whether it has all brokers.
+    case warming
+    case serving
+    /// The node has no broker, and another node has some.
+    case empty
+    /// The node reaches no peer and no broker.
+    case isolated
+    case stopping
+}
+
+/// Decides whether a node is ready, and which lookups it refuses. It has no IO and reads no clock.
+package struct ServingState {
+    package var phase: ServingPhase { isStopping ? .stopping : stage }
+    /// Whether no lookup is refused, apart from `serviceDelay`.
+    package var refusesNothing: Bool { stage == .serving }
+    /// Whether the node is isolated, also while it shuts down.
+    package var isIsolated: Bool { stage == .isolated }
+    /// Whether the node may still lack brokers because it has just started. It never becomes true again.
+    package private(set) var isStarting = true
+    /// As last reported by `ServingEvent.tables`.
+    package private(set) var content = TableContent.empty
+    /// The expected groups that have no master yet.
+    package var missingGroups: Set<String> { expected.missing }
+
+    /// The progress of request 106 to the listed nodes.
+    private enum Inquiry: Equatable {
+        case notSent, first, repeated
+        case answered(at: Instant)
+    }
+
+    private let settings: ServingSettings
+    private let startedAt: Instant
+    /// The phase without the shutdown, which changes no answer.
+    private var stage = ServingPhase.warming
+    private var isStopping = false
+    /// Whether the log has to report when the node is ready.
+    private var owesReadyLine: Bool
+    private var expected: ExpectedGroups
+    private var peers: PeerProgress
+    private var inquiry: Inquiry
+    /// The nodes that have brokers while none registers here, by their answers to request 106 and by gossip.
+    private var asked = NodesWithBrokers(), gossiped = NodesWithBrokers()
+    private var storesAt: Instant
+    private var updatedAt: Instant
+    private let inPlace = InPlace()
+
+    /// A node at its start. `ServingEvent.timer` must follow.
+    package init(_ settings: ServingSettings, known: KnownGroups, peers: PeerProgress, now: Instant) {
+        (self.settings, self.peers, owesReadyLine) = (settings, peers, peers.hasPeers)
+        (startedAt, storesAt, updatedAt) = (now, now, now)
+        expected = ExpectedGroups(known, limit: settings.timeouts.group)
+        inquiry = settings.hasListedNodes ? .notSent : .answered(at: now)
+    }
+
+    /// A node that has ended its start and is in this phase, for a core that runs without `NameServerNode`.
+    package init(
+        _ phase: ServingPhase, _ settings: ServingSettings = .init(), peers: PeerProgress = .init(), now: Instant
+    ) {
+        self.init(settings, known: KnownGroups(), peers: peers, now: now)
+        (stage, isStarting, owesReadyLine) = (phase, false, false)
+    }
+
+    // MARK: Transitions
+
+    /// Applies an event, and returns what the shell must do.
+    package mutating func handle(_ event: ServingEvent, now: Instant) -> [ServingEffect] {
+        var effects: [ServingEffect] = []
+        switch event {
+        case .timer: expire(now, &effects)
+        case .gossip(let progress): take(progress, now)
+        case .answers(let nodes, let masters): takeAnswers(of: nodes, masters, now)
+        case .master(let name, let isFirstHand):
+            expected.settle(name)
+            if isFirstHand, !expected.missing.isEmpty, expected.isUnexpected(name) {
+                giveUp(expected.removeUnlisted(), "the new group \(name) shows that its list is outdated", &effects)
+            }
+        case .masterUnregistered(let name):
+            if expected.missing.contains(name) { effects.append(.store) }
+            expected.settle(name)
+        case .tables(let new): content = new
+        case .stop: isStopping = true
+        }
+        updatedAt = now
+        if content == .firstHand { (asked, gossiped) = (NodesWithBrokers(), NodesWithBrokers()) }
+        let start = isStarting ? advanceStart(now, &effects) : nil
+        enter(start ?? laterPhase, now, &effects)
+        if let due = nextInquiry, due <= now { ask(.repeated, &effects) }
+        return effects
+    }
+
+    /// When `ServingEvent.timer` is due; nil for never.
+    package var nextTimer: Instant? {
+        guard isStarting else { return nextInquiry }
+        var times = [settings.timeouts.handover, settings.timeouts.firstStart].map { startedAt + $0 }.filter {
+            $0 > updatedAt
+        }
+        if !expected.missing.isEmpty { times += [startedAt + expected.nextDue, storesAt] }
+        if let nextInquiry { times.append(nextInquiry) }
+        return times.min()
+    }
+
+    private mutating func expire(_ now: Instant, _ effects: inout [ServingEffect]) {
+        guard !expected.missing.isEmpty else { return }
+        let overdue = expected.removeOverdue(uptime: now - startedAt)
+        giveUp(overdue, "it has waited for \(seconds(settings.timeouts.group))", &effects)
+        guard storesAt <= now else { return }
+        storesAt = now + settings.timeouts.store
+        effects.append(.store)
+    }
+
+    private mutating func take(_ progress: PeerProgress, _ now: Instant) {
+        peers = progress
+        gossiped.update(progress.withBrokers, confirmingAfter: settings.timeouts.recheck, now)
+    }
+
+    private mutating func takeAnswers(of nodes: [String], _ masters: Set<String>, _ now: Instant) {
+        let isFirst = inquiry == .first
+        if isFirst, isStarting { expected.add(listed: masters, uptime: now - startedAt) }
+        asked.update(nodes, confirmingAfter: isFirst ? .zero : settings.timeouts.recheck, now)
+        inquiry = .answered(at: now)
+    }
+
+    /// The phase of a starting node; nil if the start ends now.
+    private mutating func advanceStart(_ now: Instant, _ effects: inout [ServingEffect]) -> ServingPhase? {
+        let isHandedOver = peers.handover == .complete
+        // Peers without any broker may be as new as this node, so the other listed nodes still count.
+        if isHandedOver, content == .empty { giveUp(expected.removeUnlisted(), Self.handedOver, &effects) }
+        if !isHandedOver || content == .empty, !planted(.readyAtOnce), let wait = startWait(now, &effects) {
+            return wait
+        }
+        giveUp(expected.removeAll(), Self.handedOver, &effects)
+        if inquiry == .notSent { inquiry = .answered(at: now) }
+        isStarting = false
+        return nil
+    }
+
+    /// What a node that no peer has filled still waits for; nil for nothing.
+    private mutating func startWait(_ now: Instant, _ effects: inout [ServingEffect]) -> ServingPhase? {
+        let uptime = now - startedAt
+        if isCopying, uptime < settings.timeouts.handover { return .copying }
+        if inquiry == .notSent { ask(.first, &effects) }
+        if inquiry == .first { return .asking }
+        if !expected.missing.isEmpty { return .awaiting }
+        let hasAll = !peers.hasPeers || expected.hasList || peers.matchesReadyPeer || peers.handover == .complete
+        guard isCopying || !hasAll, uptime < settings.timeouts.firstStart else { return nil }
+        return content == .empty && asked.isConfirmed ? .empty : .warming
+    }
+
+    private var laterPhase: ServingPhase {
+        if content == .empty, asked.isConfirmed || gossiped.isConfirmed { return .empty }
+        return peers.contact == .lost || peers.contact == .unknown && stage == .isolated ? .isolated : .serving
+    }
+
+    private var isCopying: Bool { if case .running = peers.handover { true } else { false } }
+
+    /// A node without brokers asks again and again, because it cannot know otherwise whether the cluster has none.
+    private var nextInquiry: Instant? {
+        guard settings.hasListedNodes, content == .empty, !isStarting || stage == .empty, !isStopping,
+            case .answered(let at) = inquiry
+        else { return nil }
+        return at + settings.timeouts.recheck
+    }
+
+    private mutating func ask(_ kind: Inquiry, _ effects: inout [ServingEffect]) {
+        inquiry = kind
+        // A digest shows whether a peer has brokers, but only a handover shows their names.
+        let isKnown = settings.trustsGossip && (!isStarting || peers.handover == .complete)
+        effects.append(.ask(except: isKnown ? peers.connected : []))
+    }
+
+    private mutating func enter(_ new: ServingPhase, _ now: Instant, _ effects: inout [ServingEffect]) {
+        guard new != stage else { return }
+        stage = new
+        guard !isStopping else { return }
+        if isLasting, let obstacle = obstacle(in: new, now) {
+            effects.append(.changed(obstacle.text, isWarning: new != .awaiting))
+            owesReadyLine = true
+        } else if new == .serving, owesReadyLine {
+            effects.append(.changed("this node is ready", isWarning: false))
+        }
+    }
+
+    private static let handedOver = "its peers have handed over all that they serve"
+
+    private func giveUp(_ names: Set<String>, _ cause: @autoclosure () -> String, _ effects: inout [ServingEffect]) {
+        guard !names.isEmpty else { return }
+        let text = "the master of \(list(names)) did not register; this node no longer waits, because \(cause())"
+        effects += [.gaveUp(text), .store]
+    }
+
+    // MARK: Lookups
+
+    /// What the tables have for a topic.
+    package enum Route: Sendable, CaseIterable {
+        case none
+        /// It has no writable queue, and would have one with the master of a missing group.
+        case lacksMaster
+        case found
+    }
+
+    /// Whether a lookup gets "name server not ready" instead of the answer of the tables.
+    package func refuses(_ topic: UnsafeRawBufferPointer, _ route: Route) -> Bool {
+        // A proxy creates this topic at code 17, and exits at any other error.
+        if topic.elementsEqual("DefaultHeartBeatSyncerTopic".utf8) { return false }
+        // A broker takes a refusal of this topic for an empty group.
+        if route != .none, topic.starts(with: "rmq_sys_SYNC_BROKER_MEMBER_".utf8) { return false }
+        if stage == .copying { return true }
+        guard isGated, route != .none || !planted(.gateStaysOpen) else { return false }
+        // A producer that gets no route asks for TBW102, and creates its topic on the brokers of that route.
+        return route != .found || topic.elementsEqual("TBW102".utf8)
+    }
+
+    /// Whether unknown topics are refused.
+    package var isGated: Bool {
+        switch stage {
+        case .copying: true
+        case .asking, .awaiting: settings.gate != .never
+        case .empty: settings.gate != .never && (asked.isConfirmed || settings.trustsGossip)
+        case .warming, .isolated: settings.gate == .whileNotReady
+        case .serving, .stopping: false
+        }
+    }
+
+    /// How much longer `needWaitForService` refuses all lookups; nil if it does not. Where peers can fill the node, that wait
+    /// ends with the start.
+    package func serviceDelay(of configured: Duration, now: Instant) -> Duration? {
+        let rest = configured - (now - startedAt)
+        return rest <= .zero || !isStarting && settings.trustsGossip && peers.hasPeers ? nil : rest
+    }
+
+    // MARK: Reports
+
+    /// One reason why the node is not ready.
+    package struct Obstacle: Hashable, Sendable {
+        /// The identifier in `/readyz`.
+        package enum Reason: String, Sendable {
+            case warming, isolated, draining, waitForService, noBrokers
+        }
+
+        package let reason: Reason
+        package let text: String
+        /// Whether `hearsay status` lists it as a problem.
+        package let isProblem: Bool
+    }
+
+    /// Why the node is not ready; empty if it is.
+    ///
+    /// - Parameter serviceWait: `waitSecondsForService`, or zero without `needWaitForService`.
+    package func obstacles(serviceWait: Duration, now: Instant) -> [Obstacle] {
+        let delay = serviceDelay(of: serviceWait, now: now).map {
+            Obstacle(
+                reason: .waitForService, text: "needWaitForService delays route lookups for another \(seconds($0))",
+                isProblem: true)
+        }
+        return [isStopping ? obstacle(in: .stopping, now) : nil, delay, obstacle(in: stage, now)].compactMap { $0 }
+    }
+
+    /// The longest time that the start can still take, by what is known now; nil after it.
+    package func startTimeLeft(now: Instant) -> Duration? {
+        guard isStarting else { return nil }
+        let warming = expected.hasList && !isCopying ? .zero : settings.timeouts.firstStart
+        return max(.zero, max(warming, expected.lastDue) - (now - startedAt))
+    }
+
+    /// The times to store. They include half of the time until the next store, which is what a kill loses on average.
+    package func waited(now: Instant) -> [String: Duration] {
+        expected.waited(uptime: now - startedAt + settings.timeouts.store / 2)
+    }
+
+    /// Whether the phase is one that an operator should know about. The others are brief, or refuse nothing by default.
+    private var isLasting: Bool { stage == .awaiting || stage == .empty || stage == .isolated }
+
+    private func obstacle(in phase: ServingPhase, _ now: Instant) -> Obstacle? {
+        func because(_ reason: Obstacle.Reason, _ text: String) -> Obstacle {
+            let refuses = phase == stage && phase != .copying && isGated
+            return Obstacle(
+                reason: reason, text: text + (refuses ? ". Lookups of unknown topics and of TBW102 are refused" : ""),
+                isProblem: phase == stage && (isLasting || phase == .warming && isGated))
+        }
+        switch phase {
+        case .serving: return nil
+        case .copying:
+            guard case .running(let sources) = peers.handover, !sources.isEmpty else {
+                return because(.warming, "this node has just started, and connects to its peers")
+            }
+            return because(.warming, "this node has just started, and copies the routes of \(list(sources))")
+        case .asking: return because(.warming, "this node has just started, and asks the other nodes for their brokers")
+        case .awaiting:
+            let rest = seconds(expected.lastDue - (now - startedAt))
+            return because(
+                .warming, "this node waits up to \(rest) for the master of \(list(expected.missing)) to register")
+        case .warming: return because(.warming, "this node has just started, and brokers may still be registering")
+        case .empty:
+            return because(
+                .noBrokers,
+                "brokers register with \(list(Set(asked.names + gossiped.names))) but none with this node: it is "
+                    + "missing from their namesrvAddr, or they cannot reach it")
+        case .isolated:
+            return because(.isolated, "this node is isolated: no peer answers, and no broker sends heartbeats")
+        case .stopping: return because(.draining, "this node is shutting down")
+        }
+    }
+}
+
+/// The other nodes that have brokers, by one kind of report.
+private struct NodesWithBrokers {
+    private(set) var names: [String] = []
+    /// Whether some have been reported for long enough.
+    private(set) var isConfirmed = false
+    private var confirmsAt = Instant.zero
+
+    mutating func update(_ new: [String], confirmingAfter delay: Duration, _ now: Instant) {
+        if names.isEmpty { confirmsAt = now + delay }
+        (names, isConfirmed) = (new, !new.isEmpty && confirmsAt <= now)
+    }
+}
+
+/// `broker-a, broker-b and 3 more`.
+private func list(_ names: some Collection<String>) -> String {
+    let shown = names.sorted().prefix(8)
+    return shown.joined(separator: ", ") + (names.count > shown.count ? " and \(names.count - shown.count) more" : "")
+}
+
+/// `12 s`, rounded up.
+private func seconds(_ time: Duration) -> String { "\(max(0, time.wholeMilliseconds + 999) / 1_000) s" }

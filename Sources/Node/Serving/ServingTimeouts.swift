@@ -1,0 +1,25 @@
+/// Every wait of `ServingState`. The times in brackets are those of the default settings.
+package struct ServingTimeouts: Hashable, Sendable {
+    /// How long a listed node has to accept a connection and answer request 106. It allows for one lost SYN.
+    package static let answer = Duration.seconds(2)
+
+    /// How long after the start a handover may hold back all routes (15 s): half of the clients' usual poll period.
+    package let handover: Duration
+    /// How long a group is expected, summed over restarts (65 s). RocketMQ's longest registration period is half the expiry.
+    package let group: Duration
+    /// How long a gossiping node is not ready if nothing shows which brokers exist (65 s). It follows a shorter heartbeat too.
+    package let firstStart: Duration
+    /// How long other nodes must have brokers before this node reports that it has none, and how often it asks them (5 s).
+    /// A shorter difference may be a registration in transit, or an old digest.
+    package let recheck: Duration
+    /// How often the waited time is stored (1 s), so that a node that is killed does not lose it.
+    package var store: Duration { group / 65 }
+
+    /// The waits for `timings.heartbeat`, `timings.expiry` and `gossip.period`.
+    package init(heartbeat: Duration = .seconds(30), expiry: Duration = .seconds(120), period: Duration = .seconds(1)) {
+        handover = heartbeat / 2
+        group = expiry * 13 / 24
+        firstStart = max(heartbeat * 7 / 6, min(heartbeat * 13 / 6, group))
+        recheck = max(heartbeat / 6, period * 3)
+    }
+}
