@@ -18,10 +18,12 @@ struct StandaloneReadiness {
 }
 
 extension Gossip {
+    var hasPeers: Bool { settings.acceptsUnlistedPeers || !contacts.allSatisfy(\.isUnused) }
+
     /// What `ServingState` needs to know about the peers.
     package func progress(now: Instant) -> PeerProgress {
         var progress = PeerProgress()
-        progress.hasPeers = settings.acceptsUnlistedPeers || !contacts.allSatisfy(\.isUnused)
+        progress.hasPeers = hasPeers
         (progress.handover, progress.contact) = (handover(now: now), contact)
         if state == .warming, !warmsBySnapshot || planted(.emptyIsComplete) {
             progress.matchesReadyPeer = peers.indices.contains {
@@ -45,6 +47,7 @@ extension Gossip {
         guard state != new, state != .draining else { return }
         state = new
         outbox.append(.state(new))
+        abandonKeyValueCopy()
     }
 
     func findContact(_ tables: borrowing some FirstHandTables & ~Copyable, now: Instant) -> PeerProgress.Contact {

@@ -137,6 +137,7 @@ public final class NameServerNode {
         gossip = GossipShell(node: self, platform: platform, options: options, log: log)
         hot.pointee.replicatesPermissions = settings.replicatesPermissions
         if settings.mode >= .protect, let gossip { files?.restoreStamps(to: gossip, on: platform, log) }
+        if files?.isAbsent ?? true { gossip?.core.pointee.copyKeyValuesAtStart() }
         gossip?.firstHand(.administered)
         carryOut()
     }

@@ -65,6 +65,10 @@ struct HandTables: RehashableTables {
     func permissionBasis(ofGroup name: String) -> UInt64? {
         rows.values.first { $0.summary.identity.name == name }?.summary.registrationHash
     }
+    var keyValueTable: [String: [String: String]] {
+        ["n": Dictionary(uniqueKeysWithValues: keyValues.map { (String($0.key.dropFirst(2)), $0.value) })]
+    }
+
     func keyValueDigest(hash: KeyedHash) -> UInt64 {
         keyValues.reduce(0) { $0 ^ hash.hash(Array("\($1.key)=\($1.value)".utf8)) }
     }

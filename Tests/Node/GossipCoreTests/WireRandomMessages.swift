@@ -41,6 +41,8 @@ struct RandomMessages {
         case .handover: .handover(handover())
         case .signsRequest: .signsRequest(.init(nonce: word(), replicas: words(8)))
         case .signs: .signs(.init(echo: word(), clock: clock(), reports: (0..<number(5)).map { _ in signs() }))
+        case .keyValuesRequest: .keyValuesRequest(.init(nonce: word(), offset: number(WireLimits.imageBytes)))
+        case .keyValues: .keyValues(.init(echo: word(), part: imageChunk()))
         case .doubts:
             .doubts(
                 .init(

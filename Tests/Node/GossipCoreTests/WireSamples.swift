@@ -150,6 +150,10 @@ enum WireSamples {
             GossipMessage.Doubts(reports: [
                 DoubtReport(replica: 0x77, doubt: .closed), DoubtReport(replica: 1, doubt: .refused),
             ])),
+        .keyValuesRequest(GossipMessage.KeyValuesRequest(nonce: 0xF4, offset: 300)),
+        .keyValues(
+            GossipMessage.KeyValues(
+                echo: 0xF4, part: ImageChunk(offset: 0, total: 6, bytes: KeyValueCopy.image(of: ["n": ["k": "v"]])))),
     ]
 
     /// In the order of `WireVectors.frames`.

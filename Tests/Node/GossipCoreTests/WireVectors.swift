@@ -235,6 +235,8 @@ enum WireVectors {
             02000000000000007701000000000000000102
             """
         ),
+        ("keyValuesRequest", "0000001205190000 00000000000000f4ac02"),
+        ("keyValues", "00000019051a0000 00000000000000f4000606016e016b0176"),
     ]
 
     /// The bytes of a frame, whatever white space stands between the digits.

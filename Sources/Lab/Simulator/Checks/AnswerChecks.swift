@@ -42,6 +42,8 @@ final class AnswerChecks: Invariant {
         var learnedAt = Int64.min / 2
         /// True time of the end of the last pause that the model knows.
         var resumedAt: Int64 = 0
+        /// Whether the model has the key-values that the node copied at its start.
+        var knowsCopy = false
 
         init(number: Int, oracle: NodeOracle, questioner: Questioner) {
             (self.number, self.oracle, self.questioner) = (number, oracle, questioner)
@@ -198,6 +200,10 @@ final class AnswerChecks: Invariant {
         guard let life = lives[node] else { preconditionFailure("node \(node) has not begun") }
         hearsay.time = Instant(nanoseconds: cluster.world.time)
         notePause(of: cluster.nodes[node], life)
+        if !life.knowsCopy, cluster.nodes[node].copiedIn == life.number {
+            life.knowsCopy = true
+            life.oracle.model.keyValues.copied(cluster.nodes[node].copiedKeyValues)
+        }
         life.oracle.model.awaitsBrokers = awaitsBrokers(cluster.nodes[node])
         guard var rules = life.oracle.model.rules else { return life.oracle }
         let uptime = cluster.nodes[node].host.now - cluster.nodes[node].startedByItsClock

@@ -120,7 +120,7 @@ final class LateEntriesAreReplaced: Invariant {
     }
 }
 
-/// 24: gossip writes no key-value and no permission, unless `replicate:` says so; then the latest write wins everywhere.
+/// 24: gossip writes no key-value and no permission, unless the node starts without any or `replicate:` says so; then the latest write wins everywhere.
 final class WritesUntouched: Invariant {
     let number = 24
     let name = "writes untouched"
@@ -143,6 +143,10 @@ final class WritesUntouched: Invariant {
             if digests[0] == digests[1] { continue }
             var (own, stock) = (node.keyValues, shadow.inspectTables { $0.keyValueTable.filter { !$0.value.isEmpty } })
             if copiesMarks { (own[DrainMark.namespace], stock[DrainMark.namespace]) = (nil, nil) }
+            for (name, copied) in node.copiedKeyValues {
+                let rest = own[name]?.filter { stock[name]?[$0.key] != nil || copied[$0.key] != $0.value }
+                own[name] = rest?.isEmpty == true ? nil : rest
+            }
             if own != stock { return "\(node.host.name)'s key-values are not those that were written" }
         }
         return nil

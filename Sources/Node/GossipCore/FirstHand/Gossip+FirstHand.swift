@@ -16,7 +16,9 @@ extension Gossip {
         case .administered:
             keyValueDigest = tables.keyValueDigest(hash: settings.hash)
             administrationDigest = tables.administrationDigest(hash: settings.hash)
-        case .wrote(let write): writes.wrote(write, wallTime: wallTime, peers: peers, &outbox)
+        case .wrote(let write):
+            warmUp.keyValues?.wrote(write)
+            writes.wrote(write, wallTime: wallTime, peers: peers, &outbox)
         }
     }
 

@@ -10,6 +10,8 @@ struct WarmUp {
     var completed = 0
     /// Replicas that a source named and could not hand over: of protocol version 1, with a long image.
     var lacking: Set<UInt64> = []
+    /// Nil if the node has a store, and when the copy has ended.
+    var keyValues: KeyValueCopy?
     /// When entries that no proof has reached end.
     var provisionalEnd = Instant.distantFuture
 }
@@ -38,6 +40,7 @@ extension Gossip {
             warmUp.provisionalEnd =
                 planted(.provisionalForEver) ? .distantFuture : startedAt + settings.brokersReturnLate
             pullSnapshots(now: now)
+            if hasPeersBrokers(now: now) { advanceKeyValueCopy(now: now) }
         }
         decideOwnState(now: now)
     }
@@ -45,7 +48,9 @@ extension Gossip {
     /// How far the handover is.
     func handover(now: Instant) -> PeerProgress.Handover {
         guard state == .warming, warmsBySnapshot else { return .unavailable }
-        if hasPeersBrokers(now: now) { return .complete }
+        if hasPeersBrokers(now: now) {
+            return warmUp.keyValues == nil ? .complete : .running(sources: peers.filter(\.isWitness).map(\.name))
+        }
         let sources = peers.filter {
             $0.session.snapshot != nil || $0.isWitness && !$0.session.hasHandedOver && warmUp.completed == 0
         }

@@ -6,4 +6,11 @@ public protocol HandoverTables: ~Copyable {
     func served(from number: UInt64) -> ServedRegistration?
     /// Appends the images of those with these numbers, in this order, as `FirstHandTables.encodeImages` does.
     func encodeServedImages(of numbers: [UInt64], into output: inout ByteWriter)
+    /// All key-values: namespace, key, value.
+    var keyValueTable: [String: [String: String]] { get }
+}
+
+extension HandoverTables where Self: ~Copyable {
+    /// None, for tables that do not hand their key-values over.
+    public var keyValueTable: [String: [String: String]] { [:] }
 }

@@ -73,7 +73,7 @@ extension Gossip {
         // Stop at the end of the log, or if the cursor does not advance.
         guard !answer.keyValues.isEmpty || !answer.permissions.isEmpty,
             answer.nextCursor > peers[peer].session.operationsCursor
-        else { return }
+        else { return advanceWarmUp(now: now) }
         peers[peer].session.operationsCursor = answer.nextCursor
         let wall = wallTime(at: now)
         observe(answer, from: peer, wall, now: now)
@@ -86,7 +86,7 @@ extension Gossip {
     // MARK: Clocks
 
     /// The wall clock now, as last read and moved on by our own clock; the epoch before it was ever read.
-    private func wallTime(at now: Instant) -> WallTime {
+    func wallTime(at now: Instant) -> WallTime {
         guard let lastClocks else { return WallTime(milliseconds: 0) }
         return WallTime(milliseconds: lastClocks.wall.milliseconds + (now - lastClocks.own).wholeMilliseconds)
     }

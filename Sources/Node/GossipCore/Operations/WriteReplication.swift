@@ -145,6 +145,15 @@ struct WriteReplication {
         return changed.sorted().compactMap { winner(of: $0) }
     }
 
+    /// Returns the copied key-values that the tables must apply. A replicated key that is already known keeps its write.
+    mutating func adopt(copied: [KVOperation], at wall: WallTime) -> [KVOperation] {
+        copied.filter {
+            !replicates($0.namespace)
+                || operations[.init(namespace: $0.namespace, key: $0.key)] == nil
+                    && operations.join($0, at: wall) == .adopted
+        }
+    }
+
     /// Forgets expired deletions, and returns the newest stamp among them.
     mutating func forgetOldDeletions(at wall: WallTime) -> UInt64? { operations.forgetOldDeletions(at: wall) }
 

@@ -58,6 +58,8 @@ extension Gossip {
         case .signsRequest(let request): answer(request, from: peer, tables, now)
         case .signs(let answer): received(answer, from: peer, now)
         case .doubts(let doubts): received(doubts, from: peer)
+        case .keyValuesRequest(let request): answer(request, from: peer, tables, now)
+        case .keyValues(let answer): received(answer, from: peer, now)
         case .hint:
             // A hint is worth an exchange, but not one after the other.
             if peers[peer].lastExchange.map({ now - $0 > settings.period / 2 }) ?? true { peers[peer].isUrgent = true }

@@ -58,7 +58,7 @@ final class Peer {
     var tellsSigns = false
     /// It understands and sends `Doubts`.
     var reportsDoubts = false
-    /// It understands records with a probe target.
+    /// It understands records with a probe target, and `KeyValuesRequest`.
     var readsTargets = false
     /// When its present life began, by its own word.
     var startedAt = Instant.zero

@@ -59,6 +59,10 @@ struct Session {
     var hasHandedOver = false
     /// What it takes over in parts.
     var servedImage: ServedImage?
+    /// The request for its key-values that is under way, and the parts so far.
+    var keyValuePull: (round: Round, image: [UInt8])?
+    /// The image of this node's key-values while it copies them.
+    var servedKeyValues: [UInt8] = []
 }
 
 /// An item that the peer has and this node lacks, with what the peer said of it.

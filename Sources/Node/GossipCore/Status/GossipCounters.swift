@@ -36,6 +36,8 @@ public struct GossipCounters: Hashable, Sendable {
     public var busyAnswers = 0
     /// Warnings that the tables of this node and of a peer differ.
     public var alarms = 0
+    /// The key-values that the node has copied at its start.
+    package var copiedKeyValues = 0
 
     /// Each counter with its name, in the order of a node's status.
     public var named: [(name: String, value: Int)] {

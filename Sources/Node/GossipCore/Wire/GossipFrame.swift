@@ -5,7 +5,7 @@ import Basics
 /// | bytes | meaning |
 /// |---|---|
 /// | 4 | bytes of the whole frame, these included, big-endian: 8 to 65,536 |
-/// | 1 | protocol version that brought the kind: 1, 2 for a handover, 3 for answers to probes, 4 for doubts; 5 if a record has a probe target |
+/// | 1 | protocol version that brought the kind: 1, 2 for a handover, 3 for answers to probes, 4 for doubts; 5 for key-values, and if a record has a probe target |
 /// | 1 | kind (`GossipMessage.Kind`) |
 /// | 1 | flags, 0 |
 /// | 1 | reserved, 0 |
@@ -22,7 +22,7 @@ public enum GossipFrame {
     static let signsVersion: UInt8 = 3
     /// The version that brought doubts.
     static let doubtsVersion: UInt8 = 4
-    /// The version that brought probe targets in item answers and handovers.
+    /// The version that brought probe targets in item answers and handovers, and the copy of key-values.
     static let targetsVersion: UInt8 = 5
     /// The newest one that this code speaks.
     public static let newestVersion: UInt8 = targetsVersion

@@ -50,6 +50,10 @@ public enum GossipMessage: Hashable, Sendable {
     case signs(Signs)
     /// Connections to replicas have closed, or their ports refuse; comes unasked.
     case doubts(Doubts)
+    /// Asks for a part of all key-values, for a node that has none.
+    case keyValuesRequest(KeyValuesRequest)
+    /// A part of all key-values.
+    case keyValues(KeyValues)
 
     /// The byte that names a message in its header; none is ever used again for another.
     public enum Kind: UInt8, Hashable, Sendable, CaseIterable {
@@ -101,6 +105,10 @@ public enum GossipMessage: Hashable, Sendable {
         case signs = 23
         /// `GossipMessage.doubts`.
         case doubts = 24
+        /// `GossipMessage.keyValuesRequest`.
+        case keyValuesRequest = 25
+        /// `GossipMessage.keyValues`.
+        case keyValues = 26
 
         /// The version of the protocol that brought it, and that its frames name.
         var version: UInt8 {
@@ -108,6 +116,7 @@ public enum GossipMessage: Hashable, Sendable {
             case .handoverRequest, .handover: GossipFrame.handoverVersion
             case .signsRequest, .signs: GossipFrame.signsVersion
             case .doubts: GossipFrame.doubtsVersion
+            case .keyValuesRequest, .keyValues: GossipFrame.targetsVersion
             default: GossipFrame.version
             }
         }
@@ -140,6 +149,8 @@ public enum GossipMessage: Hashable, Sendable {
         case .signsRequest: .signsRequest
         case .signs: .signs
         case .doubts: .doubts
+        case .keyValuesRequest: .keyValuesRequest
+        case .keyValues: .keyValues
         }
     }
 
@@ -230,6 +241,8 @@ extension GossipMessage {
         case .signsRequest(let payload): payload.encode(into: &output)
         case .signs(let payload): payload.encode(into: &output)
         case .doubts(let payload): payload.encode(into: &output)
+        case .keyValuesRequest(let payload): payload.encode(into: &output)
+        case .keyValues(let payload): payload.encode(into: &output)
         }
     }
 
@@ -259,6 +272,8 @@ extension GossipMessage {
         case .signsRequest: self = .signsRequest(try SignsRequest(decoding: &reader))
         case .signs: self = .signs(try Signs(decoding: &reader))
         case .doubts: self = .doubts(try Doubts(decoding: &reader))
+        case .keyValuesRequest: self = .keyValuesRequest(try KeyValuesRequest(decoding: &reader))
+        case .keyValues: self = .keyValues(try KeyValues(decoding: &reader))
         }
     }
 }

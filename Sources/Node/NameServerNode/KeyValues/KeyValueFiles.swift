@@ -26,6 +26,9 @@ struct KeyValueFiles {
     private(set) var isDamaged = false
     private let limit: Int
 
+    /// Whether there is neither a kvConfig.json nor a change in its journal.
+    var isAbsent: Bool { found.hash == 0 && found.changes.isEmpty }
+
     static func journal(of path: String) -> String { path + ".journal" }
     static func stamps(of path: String) -> String { path + ".stamps" }
 

@@ -1,0 +1,74 @@
+import Basics
+import Testing
+
+@testable import GossipCore
+
+/// Node a starts without a store, beside b and c.
+@Suite struct KeyValueCopyTests {
+    private func cluster(b: [String: String], c: [String: String], old: Set<String> = [], replicates: Bool = false)
+        -> CoreCluster
+    {
+        let cluster = CoreCluster(["a", "b", "c"], mode: replicates ? .replicate : .protect) {
+            $0.replicatesKeyValues = replicates
+        }
+        cluster.withoutSigns = old
+        for (name, values) in [("b", b), ("c", c)] {
+            for (key, value) in values.sorted(by: <) { cluster.put(value, at: key, cluster[name]) }
+        }
+        cluster.restart(cluster["a"], incarnation: 9)
+        cluster["a"].core.copyKeyValuesAtStart()
+        return cluster
+    }
+
+    private func keyValuesWhenReady(_ cluster: CoreCluster) -> [String: String]? {
+        #expect(cluster.run(until: { cluster["a"].core.state == .ready }, limit: .seconds(14)))
+        return cluster["a"].tables.keyValueTable["n"]
+    }
+
+    @Test func copiesOnlyWhatThePeersAgreeOn() {
+        let cluster = cluster(b: ["same": "1", "other": "1", "one": "1"], c: ["same": "1", "other": "2"])
+        #expect(keyValuesWhenReady(cluster) == ["same": "1"])
+    }
+
+    @Test(arguments: [false, true]) func copiesValuesLongerThanAFrameFromOnePeer(replicates: Bool) {
+        let values = ["long": String(repeating: "队列", count: 25_000), "empty": ""]
+        let cluster = cluster(b: values, c: values, replicates: replicates)
+        #expect(keyValuesWhenReady(cluster) == values)
+        #expect(cluster.framesByKind[GossipMessage.Kind.keyValues.rawValue] == 3)
+        #expect(cluster["a"].applied.contains { $0.hlc > 0 } == replicates)
+    }
+
+    @Test func keepsWhatWasWrittenMeanwhile() {
+        let values = ["set": "old", "deleted": "old", "kept": "old"]
+        let cluster = cluster(b: values, c: values)
+        cluster.put("new", at: "set", cluster["a"])
+        cluster.put(nil, at: "deleted", cluster["a"])
+        #expect(keyValuesWhenReady(cluster) == ["set": "new", "kept": "old"])
+    }
+
+    @Test func isNotReadyUntilALostAnswerIsRepeated() {
+        let cluster = cluster(b: ["k": "v"], c: ["k": "v"])
+        cluster.dropped = ["b 26", "c 26"]
+        cluster.run(.seconds(4))
+        #expect(cluster["a"].core.state == .warming)
+        cluster.dropped = []
+        #expect(keyValuesWhenReady(cluster) == ["k": "v"])
+    }
+
+    @Test(arguments: [["b"], ["b", "c"]]) func reportsIfAllPeersAreOfAnEarlierRelease(old: [String]) {
+        let cluster = cluster(b: ["k": "v"], c: ["k": "v"], old: Set(old))
+        #expect(keyValuesWhenReady(cluster) == (old.count == 2 ? [:] : ["k": "v"]))
+        #expect(
+            cluster["a"].events.contains { $0.level == .warning && $0.text.contains("kv import") } == (old.count == 2))
+    }
+
+    @Test func aDamagedImageIsAnError() {
+        let (image, peer) = (KeyValueCopy.image(of: ["n": ["k": "value"]]), Peer(name: "b", isListed: true, now: .zero))
+        for length in 1..<image.count {
+            var copy = KeyValueCopy()
+            #expect(throws: GossipFormatError.self) {
+                try image[..<length].withUnsafeBytes { try copy.add($0, of: peer) }
+            }
+        }
+    }
+}
