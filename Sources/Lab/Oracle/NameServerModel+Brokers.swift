@@ -31,6 +31,7 @@ extension NameServerModel {
         }
         registration.trueTime = rules?.hearsay.time ?? .zero
         registration.revivalWindow = revivalWindow.flatMap { registration.timeout < $0 ? $0 : nil }
+        registration.mayBeOvertaken = revivalWindow != nil
         note(registration)
         let said = answer.map { answer in
             RegistrationAnswer(

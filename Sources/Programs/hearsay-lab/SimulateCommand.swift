@@ -13,8 +13,7 @@ struct SimulateCommand: ParsableCommand {
         discussion: """
             Runs are deterministic: the same seed gives the same run on any machine. Faults are injected for --duration. Then \
             all faults end, and the cluster must recover. Exits with 0 if every invariant held, with 1 if one was violated, and \
-            with 2 for wrong usage. A failed run prints the command that reproduces it. Known failures of the comparison with \
-            Apache's rule are listed, and count as violations only with --strict.
+            with 2 for wrong usage. A failed run prints the command that reproduces it.
 
               hearsay simulate --seed 7 --trace
               hearsay simulate --seeds 1000 --nodes 5 --duration 10m
@@ -47,7 +46,7 @@ struct SimulateCommand: ParsableCommand {
     @Option(parsing: .list, help: "Inject only these faults of the schedule: their numbers, separated by commas.")
     var only: String?
 
-    @Flag(help: "Treat a known failure as a violation.") var strict = false
+    @Flag(help: "No effect: every unintended difference from Apache's rule is a violation.") var strict = false
     @Flag(help: "Print every delivered message.") var trace = false
     @Flag(help: "After a failure, do not search for a smaller failing schedule.") var noShrinking = false
     @Flag(help: "Print JSON, one object per seed.") var json = false
@@ -97,13 +96,12 @@ struct SimulateCommand: ParsableCommand {
             (cluster.degree, cluster.nameServersPerBroker, cluster.hasShadows) = (degree, min(nodes, 5), false)
         }
         let (duration, numbers, isDrawn) = (duration.duration, try faultNumbers(), brokers == nil && degree == nil)
-        return { [cluster, strict] seed in
+        return { [cluster] seed in
             var cluster = cluster
             cluster.seed = seed
             if isDrawn { cluster.drawWorld() }
             var options = SimulationOptions(cluster: cluster)
             (options.duration, options.only) = (duration, numbers)
-            if strict { options.fatalFailures = Set(KnownFailure.allCases) }
             return options
         }
     }
@@ -149,7 +147,6 @@ struct SimulateCommand: ParsableCommand {
         let start = clock.now
         var shown = start
         var failed: [UInt64] = []
-        var known: [KnownFailure: [UInt64]] = [:]
         var (events, simulated) = (0, Int64(0))
         let (options, watchdog) = (try simulations(), Watchdog())
         let odds =
@@ -169,7 +166,6 @@ struct SimulateCommand: ParsableCommand {
             let seed = seedOf(number)
             events += result.events
             simulated += result.time
-            for failure in result.knownFailures.keys { known[failure, default: []].append(seed) }
             if json { printJSON(Summary(seed: seed, result, reproduction(seed, result))) }
             if let violation = result.violation {
                 failed.append(seed)
@@ -184,11 +180,6 @@ struct SimulateCommand: ParsableCommand {
             }
         }
         if !json {
-            for failure in KnownFailure.allCases {
-                guard let seeds = known[failure] else { continue }
-                printLine(
-                    "known failure \(failure.rawValue): \(seeds.count) of \(runs) seeds, first in seed \(seeds[0])")
-            }
             let hours = oneDecimal(Double(simulated) / 3.6e12)
             printLine(
                 "\(odd ? "\(runs) odd of " : "")\(count) seeds from \(first), \(failed.count) failed; \(hours) simulated hours, \(events) events in "
@@ -210,12 +201,7 @@ struct SimulateCommand: ParsableCommand {
                 ? "intended differences from Apache's rule: \(differences.isEmpty ? "none" : differences)"
                 : "not compared with Apache's rule, because the run has \(cluster.hasShadows ? "no probes" : "--degree")"
         )
-        for failure in KnownFailure.allCases {
-            if let first = result.knownFailures[failure] { printLine("known failure \(failure.rawValue): \(first)") }
-        }
-        guard let violation = result.violation else {
-            return printLine(result.knownFailures.isEmpty ? "all checks held" : "all other checks held")
-        }
+        guard let violation = result.violation else { return printLine("all checks held") }
         if !trace { for line in result.lines { printLine("  \(line)") } }
         printLine("FAILED: \(violation)")
         printLine(reproduction(cluster.seed, result))
@@ -247,7 +233,8 @@ struct SimulateCommand: ParsableCommand {
         var ok: Bool
         var violation: String?
         var invariant: Int?
-        var knownFailures: [String]
+        /// Always empty; kept for programs that read it.
+        var knownFailures: [String] = []
         var differences: [String]
         var reproduction: String
         var faults: [String]
@@ -263,7 +250,6 @@ struct SimulateCommand: ParsableCommand {
             ok = result.violation == nil
             violation = result.violation?.description
             invariant = result.violation?.number
-            knownFailures = result.knownFailures.keys.map(\.rawValue).sorted()
             differences = result.differences.map(\.rawValue).sorted()
             self.reproduction = reproduction
             faults = result.schedule.map(\.description)

@@ -30,27 +30,17 @@ struct ApacheComparisonTests {
             (32, .protect),
             // A broker pauses just beyond its short timeout.
             (652, .off),
+            // An old registration arrives after a later one.
+            (3231, .observe),
         ] as [(UInt64, GossipMode)])
     func holds(seed: UInt64, mode: GossipMode) {
         #expect(Simulation(options(mode, seed: seed)).run().violation == nil)
     }
 
-    private static let seeds: [KnownFailure: UInt64] = [
-        .delayedRegistrationWins: 3231, .slaveReturnsWithoutQueues: 3209,
-    ]
-
-    /// When this fails because the node was fixed, delete the case of `KnownFailure`.
-    @Test(arguments: KnownFailure.allCases)
-    func aSeedFinds(failure: KnownFailure) throws {
-        var options = options(.observe, seed: try #require(Self.seeds[failure]))
-        options.fatalFailures = [failure]
-        let violation = try #require(Simulation(options).run().violation)
-        #expect(violation.number == 39 && violation.text.hasSuffix("(known failure \(failure.rawValue))"))
-    }
-
     /// A row that no run needs would only hide faults.
     @Test func everyIntendedDifferenceOccurs() {
-        let results = [17, 99, 173, 831].map { Simulation(options(.protect, seed: $0)).run() }
+        let runs = [17, 99, 173, 831].map { options(.protect, seed: $0) } + [options(.observe, seed: 3209)]
+        let results = runs.map { Simulation($0).run() }
         #expect(results.compactMap(\.violation) == [])
         #expect(Set(IntendedDifference.allCases).subtracting(results.flatMap(\.differences)) == [])
     }
@@ -70,8 +60,6 @@ struct ApacheComparisonTests {
             let beginning = bound == 0 ? " when " : bound == 999 ? " T after " : " \(bound) s after "
             #expect(row[2].hasPrefix(beginning), "\(difference)")
         }
-        #expect(
-            try table(below: "### Known failures").map { $0[0] } == KnownFailure.allCases.map { " `\($0.rawValue)` " })
     }
 
     /// A setting that makes the nodes, but not their shadows, worse in a way that the list of brokers does not show.

@@ -49,12 +49,12 @@ import Testing
         #expect(sweep.lines.last?.hasPrefix("5 seeds from 1, 0 failed") == true, "\(sweep.lines)")
     }
 
-    @Test(arguments: [false, true])
-    func aKnownFailureIsNamedAndFailsOnlyWithStrict(isStrict: Bool) throws {
-        let run = try simulate(
-            "--seed", "3209", "--mode", "observe", "--json", isStrict ? "--strict" : "--no-shrinking")
-        #expect(run.ending == .exit(isStrict ? 1 : 0))
-        #expect(run.lines.first?.contains(#""knownFailures":["slave-returns-without-queues"]"#) == true)
+    @Test func anIntendedDifferenceIsNamed() throws {
+        let run = try simulate("--seed", "3209", "--mode", "observe", "--json", "--strict")
+        #expect(run.ending == .exit(0))
+        #expect(
+            run.lines.first?.contains("slaveAfterTimeout") == true
+                && run.lines.first?.contains(#""knownFailures":[]"#) == true)
     }
 
     @Test(arguments: [

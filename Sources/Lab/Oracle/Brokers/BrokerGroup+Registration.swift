@@ -15,6 +15,7 @@ extension BrokerGroup {
     mutating func register(_ new: Registration, at now: Instant, _ settings: AnswerSettings, isRevival: Bool = false)
         -> RegistrationAnswer
     {
+        if isOvertaken(new) { return RegistrationAnswer() }
         let before = self
         clusters.insert(new.place.cluster)  // 1
         var isFirst = data == nil  // 2: an existing group keeps its cluster, whatever this one says
@@ -50,6 +51,13 @@ extension BrokerGroup {
         _ = register(new, at: now, settings, isRevival: true)
         if contributesTopics(new) { repeatedMappings.merge(broker.repeatedMappings) { $1 } }
         return notice(of: new, smallestBefore: smallest)
+    }
+
+    /// 2.24: it comes over an older connection than the last registration, with an older DataVersion or a former id.
+    private func isOvertaken(_ new: Registration) -> Bool {
+        guard new.mayBeOvertaken, let known = live[new.place], new.connection < known.connection else { return false }
+        return new.table.version == known.version
+            ? new.id != known.id : new.table.version.counter ?? .max < known.version.counter ?? .min
     }
 
     /// Step 6: another address has the place, and registered under a later term of its controller.
@@ -118,6 +126,7 @@ extension BrokerGroup {
             let former = known.formerConnections + (known.connection == new.connection ? [] : [known.connection])
             entry.formerConnections = Array(former.filter { $0 != new.connection && $0 != 0 }.suffix(8))
         }
+        entry.id = new.id
         live[new.place] = entry
     }
 

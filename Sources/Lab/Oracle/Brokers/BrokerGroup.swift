@@ -26,6 +26,8 @@ struct LiveBroker: Hashable {
     var named: Set<String>?
     /// The connection of the last registration.
     var connection: UInt64
+    /// The broker id of the last registration.
+    var id: Int64 = 0
     /// Those that it has taken the place of and that are still open.
     var formerConnections: [UInt64] = []
     var haServer: String?

@@ -58,6 +58,8 @@ struct Registration {
     var timeout: Duration
     /// nil marks a broker of 4.x, which differs from false.
     var actingMaster: Bool?
+    /// False under Apache's rule, which applies every registration.
+    var mayBeOvertaken = false
     var connection: UInt64
     var table: RegisteredTable
     /// When it arrived, by `Hearsay.time`.

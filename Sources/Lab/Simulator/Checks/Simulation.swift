@@ -23,9 +23,6 @@ public struct SimulationOptions {
     public var onLine: ((String) -> Void)?
     /// Adds invariants of the caller's own, for tests.
     public var extraInvariants: ((Cluster) -> [any Invariant])?
-    /// The known failures that count as violations. Default none: the result only reports them.
-    package var fatalFailures: Set<KnownFailure> = []
-
     /// The defaults around a cluster.
     public init(cluster: ClusterOptions) {
         self.cluster = cluster
@@ -53,8 +50,6 @@ public struct SimulationResult: Sendable {
     public var tally: SimulatedClient.Tally
     /// The intended differences from Apache's rule that the run has shown.
     package var differences: Set<IntendedDifference>
-    /// The known failures that it has shown, each with its first occurrence.
-    package var knownFailures: [KnownFailure: Violation]
 }
 
 /// One run: a cluster, a drawn schedule of faults, the checks.
@@ -106,7 +101,7 @@ public final class Simulation {
             } ?? []
         let ofTables: [any Invariant] =
             watch.map { [OneAddress($0), DepartureChecks($0), NoFalseEviction($0), NotExcludedEarly($0)] } ?? []
-        comparison = NoWorseThanApache(cluster, fatal: options.fatalFailures)
+        comparison = NoWorseThanApache(cluster)
         let shadows: any Invariant = options.cluster.hasExactShadows ? SameAsStock(cluster) : comparison
         afterChange = [NoZombies(), shadows] + ofTables
         var slow = Self.slowInvariants(cluster, watch)
@@ -162,7 +157,7 @@ public final class Simulation {
             violation: violation, schedule: schedule, traceHash: world.trace.hash, events: world.events,
             time: world.time, lines: world.trace.lines, additions: cluster.truth.changes.count { $0.isServed },
             removals: cluster.truth.changes.count { !$0.isServed }, tally: tally(),
-            differences: comparison.differences, knownFailures: comparison.failures)
+            differences: comparison.differences)
         world.tearDown()
         return result
     }

@@ -72,6 +72,11 @@ public final class Truth {
     /// By node: the groups whose master has unregistered during its last start.
     private(set) var unregisteredMasters: [Int: Set<String>] = [:]
 
+    /// By node: the groups without a master in which a slave registered within a scan of `timeouts`.
+    private(set) var slavesAfterTimeout: [Int: Set<String>] = [:]
+    /// By node and group: true time when the node last removed a broker at its timeout, while the shadow still had it.
+    private var timeouts: [Int: [String: Int64]] = [:]
+
     private unowned let cluster: Cluster
     private let world: World
     private var starts: [Int]
@@ -137,7 +142,7 @@ public final class Truth {
     }
 
     private func forget(_ node: Int) {
-        (leases[node], unregisteredMasters[node]) = (nil, nil)
+        (leases[node], unregisteredMasters[node], slavesAfterTimeout[node], timeouts[node]) = (nil, nil, nil, nil)
         for broker in views[node].indices {
             if views[node][broker].isServed { note(node, broker, false) }
             let old = views[node][broker]
@@ -164,6 +169,12 @@ public final class Truth {
             for role in broker.roles where server.inspectTables({ $0.learned(role) }) != nil {
                 leases[node.index, default: [:]][role] = heard...heard + broker.timeout.wholeNanoseconds
             }
+        }
+        if view.token != nil, token == nil, view.isServedByShadow, let heard = view.heardAt,
+            time - heard + pausedTime(of: node.host, since: heard - broker.timeout.wholeNanoseconds) >= broker.timeout
+                .wholeNanoseconds / 1_000 * 999
+        {
+            timeouts[node.index, default: [:]][broker.replica.name] = time
         }
         view.token = token
         if isServed {
@@ -203,6 +214,16 @@ public final class Truth {
             else { continue }
             views[index][broker].lastHeard = heard
             views[index][broker].heardAt = time
+            let name = cluster.allBrokers[broker].replica.name
+            if let timeout = timeouts[index]?[name] {
+                if tables.hasMaster(name) {
+                    slavesAfterTimeout[index]?.remove(name)
+                } else if time - timeout <= cluster.options.scan.wholeNanoseconds
+                    + pausedTime(of: node.host, since: timeout)
+                {
+                    slavesAfterTimeout[index, default: []].insert(name)
+                }
+            }
             noteHeartbeat(of: broker, at: node)
         }
     }

@@ -13,8 +13,6 @@ struct Cause {
     var row: IntendedDifference?
     /// True time at which the row's bound began. It is the present while the row's condition holds.
     var since: Int64 = 0
-    /// What it is when no row allows it any longer; nil for a violation.
-    var failure: KnownFailure?
 }
 
 /// Finds the cause of what one node offers of one broker.
@@ -43,31 +41,15 @@ struct Diagnosis {
         }
         let master = Diagnosis(
             cluster: cluster, history: history, node: node, server: server, broker: history.master(of: broker))
-        var cause = absence ?? master.causeOfOtherQueues(difference)
-        if master.hasDelayedRegistration(of: difference.topic) { cause.failure = .delayedRegistrationWins }
-        if difference.own == 0, isSlaveWithout(difference.topic) { cause.failure = .slaveReturnsWithoutQueues }
-        return cause
-    }
-
-    /// Whether a registration from before the topic's last change arrived after it, and the broker is not late since.
-    private func hasDelayedRegistration(of topic: String) -> Bool {
-        guard let token = view.token, let hearing = server.inspectTables({ $0.hearing(of: token) }),
-            let summary = server.inspectTables({ $0.summary(of: token) })
-        else { return false }
-        let age = node.host.now - hearing.registeredAt
-        return (summary.version.counter != broker.topics.dataVersion.counter || summary.identity.id != 0)
-            && now - age.wholeNanoseconds > history.changedAt(topic, at: broker)
-            && age < cluster.options.heartbeat * 5 / 4 + .seconds(10)
-    }
-
-    /// Whether the node has only slaves of the group, and this one does not register the topic. A 4.x slave registers none.
-    private func isSlaveWithout(_ topic: String) -> Bool {
-        server.inspectTables { tables in
-            guard let summary = view.token.flatMap({ tables.summary(of: $0) }) else { return false }
-            let hasMaster =
-                tables.isRegistered(summary.identity.name, id: 0) || tables.serves(summary.identity.name, id: 0)
-            return !hasMaster && (summary.actingMaster == nil || broker.topics[topic] == nil)
+        if absence == nil, difference.use == .read, difference.own < difference.apache, isSlaveAfterTimeout {
+            return Cause(row: .slaveAfterTimeout, since: now)
         }
+        return absence ?? master.causeOfOtherQueues(difference)
+    }
+
+    /// Whether a slave registered between the timeout of a broker of its group and Apache's scan, and no master has since.
+    private var isSlaveAfterTimeout: Bool {
+        cluster.truth.slavesAfterTimeout[node.index]?.contains(broker.replica.name) == true
     }
 
     /// Since when the node has run and has been able to reach the broker's host; nil while it cannot.

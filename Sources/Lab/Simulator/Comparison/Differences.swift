@@ -5,7 +5,8 @@ package enum IntendedDifference: String, CaseIterable, Sendable {
     // The route offers a queue that does not work.
     case closeGrace, keptBrokerFails, missedChange, droppedTopic
     // The route lacks a queue that works.
-    case unreachable, exactTimeout, restartedBroker, drain, automaticDrain, handover, awaitedBrokers, gateUnknownTopics
+    case unreachable, exactTimeout, slaveAfterTimeout, restartedBroker, drain, automaticDrain, handover, awaitedBrokers,
+        gateUnknownTopics
     // Either.
     case operatorCommand
 
@@ -21,20 +22,10 @@ package enum IntendedDifference: String, CaseIterable, Sendable {
         case .restartedBroker: options.timeout
         case .handover: options.heartbeat / 2
         case .awaitedBrokers: options.timeout * 13 / 24
-        case .droppedTopic, .drain, .gateUnknownTopics: .zero
+        case .droppedTopic, .slaveAfterTimeout, .drain, .gateUnknownTopics: .zero
         }
     }
 
     /// By then a probe has been answered after a fault: one on the old connection, one on a new one, and a lost SYN.
     static let recovery = Duration.seconds(5)
-}
-
-/// A way in which the node is worse than Apache's rule and should not be. A run reports it and goes on.
-///
-/// Delete a case together with its fault: a test fails when the seed that shows it no longer does.
-package enum KnownFailure: String, CaseIterable, Sendable {
-    /// A registration that waited in a connection which the broker has given up replaces a later one.
-    case delayedRegistrationWins = "delayed-registration-wins"
-    /// A broker leaves at its exact timeout, and before Apache's scan a slave registers without some of the group's queues.
-    case slaveReturnsWithoutQueues = "slave-returns-without-queues"
 }

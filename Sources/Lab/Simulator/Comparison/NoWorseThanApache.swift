@@ -11,21 +11,15 @@ final class NoWorseThanApache: Invariant {
     let name = "no worse than Apache's rule"
     /// The intended differences that the run has shown.
     private(set) var differences: Set<IntendedDifference> = []
-    /// The first occurrence of each known failure.
-    private(set) var failures: [KnownFailure: Violation] = [:]
 
     private unowned let cluster: Cluster
     private let history: BrokerHistory
-    private let fatal: Set<KnownFailure>
     /// By node.
     private var comparisons: [(life: Int, routes: RouteComparison)?]
     private var seenChanges = 0
 
-    /// Prepares the comparison.
-    ///
-    /// - Parameter fatal: the known failures that end the run, as any violation does.
-    init(_ cluster: Cluster, fatal: Set<KnownFailure>) {
-        (self.cluster, self.fatal) = (cluster, fatal)
+    init(_ cluster: Cluster) {
+        self.cluster = cluster
         history = BrokerHistory(cluster)
         comparisons = cluster.nodes.map { _ in nil }
     }
@@ -86,7 +80,7 @@ final class NoWorseThanApache: Invariant {
         node.node.map { Diagnosis(cluster: cluster, history: history, node: node, server: $0, broker: broker) }
     }
 
-    /// The violation, if the cause is neither within a bound nor a known failure.
+    /// The violation, if the cause is not within a bound.
     private func judge(_ cause: Cause, _ broker: SimulatedBroker, _ situation: @autoclosure () -> String) -> String? {
         var reason = "no intended difference applies"
         if let row = cause.row {
@@ -99,10 +93,6 @@ final class NoWorseThanApache: Invariant {
             }
             reason = "\(row) allows this for \(seconds(bound)), and it has lasted \(seconds(age))"
         }
-        guard let failure = cause.failure else { return "\(situation()); \(reason)" }
-        guard failures[failure] == nil else { return nil }
-        let text = "\(situation()); \(reason)"
-        failures[failure] = Violation(number: number, name: name, time: cluster.world.time, text: text)
-        return fatal.contains(failure) ? "\(text) (known failure \(failure.rawValue))" : nil
+        return "\(situation()); \(reason)"
     }
 }

@@ -13,6 +13,7 @@
 //     apply the difference, that of a large one in steps          (ApplyRegistration.swift, TopicSteps.swift)
 
 import Basics
+import FailureDetector
 import Remoting
 
 /// Takes the requests of brokers, and keeps the registrations that have not fully entered the registry yet.
@@ -147,6 +148,10 @@ struct RegistrationPipeline: ~Copyable {
         let registration = IncomingRegistration(
             request: request, names: names, fingerprint: fingerprint, arrival: arrival)
         let standing = registration.standing(in: registry.tables)
+        if registration.isOvertaken(body, standing, registry.tables), registry.detector.policy != .apache {
+            registry.tables.release(names)
+            return .done(nil)
+        }
         let outcome: RegistrationOutcome
         switch registration.judge(body, standing, registry.tables, registry.limits, topicsToCome: topicsToCome) {
         case .refused(let remark):

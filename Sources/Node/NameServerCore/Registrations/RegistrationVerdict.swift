@@ -33,6 +33,18 @@ struct IncomingRegistration {
             mayContribute: request.brokerID == 0 || request.actingMaster != nil)
     }
 
+    /// Whether the broker has sent a later registration over a newer connection that is still open. After a partition, TCP
+    /// delivers what waited in the connection that the broker has given up. A DLedger election changes only the id.
+    func isOvertaken(_ body: RegistrationBody, _ standing: RegistrationStanding, _ tables: borrowing RouteTables)
+        -> Bool
+    {
+        guard let live = standing.live, arrival.connection != 0, arrival.connection < tables.live[live.index].connection
+        else { return false }
+        let (old, known) = (body.dataVersion, tables.live[live.index].dataVersion)
+        return old == known
+            ? request.brokerID != tables.live[live.index].brokerID : old.counter ?? .max < known.counter ?? .min
+    }
+
     func judge(
         _ body: RegistrationBody, _ standing: RegistrationStanding, _ tables: borrowing RouteTables,
         _ limits: NameServerLimits, topicsToCome: Int
