@@ -59,6 +59,7 @@ import class Foundation.ProcessInfo
             ("containerPort: 9876", "containerPort: 9875", "port namesrv"),
             ("\"hearsay-1.hearsay:9876\"", "\"hearsay-1:9876\"", "is not reached at"),
             ("mode: protect", "mode: protekt", "protekt"),
+            ("hearsay:9877", "hearsay-client:9877", "refuse a new pod"),
             ("- --bind", "- --bing", "no option --bing"),
             ("mountPath: /etc/hearsay-keys", "mountPath: /keys", "no Secret"),
             ("publishNotReadyAddresses: true", "publishNotReadyAddresses: false", "no broker reaches it"),

@@ -26,6 +26,16 @@ import Testing
         return children
     }
 
+    /// A first start would otherwise take over ten minutes with these timings.
+    @Test func nodesAreReadyOnceTheirBrokersHaveRegistered() throws {
+        var plan = GossipCluster.Plan(modes: ["protect", "protect"])
+        plan.rhythm = Rhythm(heartbeat: 300_000, scan: 1_000, expiry: 1_200_000)
+        let cluster = try GossipCluster(plan)
+        let run = try NodeProcess(hearsay, arguments: ["run", "--config", cluster.file, "--no-page"])
+        for node in cluster.nodes { #expect(poll(within: .seconds(60)) { (try? node.gossip().state) == "ready" }) }
+        #expect(try run.terminate() == .exit(0))
+    }
+
     @Test func plainLinesShowEverythingAndCtrlCStopsEverything() throws {
         let cluster = try ClusterUnderTest()
         let run = try run(cluster)

@@ -184,6 +184,9 @@ def node_faults(cluster, stateful, container, services):
             yield "node %s does not answer HTTP at the port http" % one["name"]
         if "gossip" in one or ports["gossip"] != ports["namesrv"] + 1:
             yield "node %s does not gossip at the port gossip" % one["name"]
+    discovery = cluster.get("gossip", {}).get("discovery", "").replace(f".{NAMESPACE}.svc:", ":")
+    if discovery != f"{spec['serviceName']}:{ports['gossip']}":
+        yield "gossip.discovery is not the headless Service, so running nodes refuse a new pod"
     if argument(container, "--bind") != "0.0.0.0":
         yield "a pod listens at a name that may not lead to it yet"
     seconds = cluster.get("nameserver", {}).get("shutdownWaitTimeSeconds", 0)

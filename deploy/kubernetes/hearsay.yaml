@@ -25,6 +25,8 @@ data:
     gossip:
       # A replaced node gets its tables from its peers within seconds.
       mode: protect
+      # The headless Service. Running nodes accept a new pod before their own list has it.
+      discovery: "hearsay:9877"
       preSharedKeys: [/etc/hearsay-keys/cluster.hex]
     http:
       # Host names, besides those of the pods, that the HTTP port accepts.

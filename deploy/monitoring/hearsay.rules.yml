@@ -206,7 +206,7 @@ groups:
         annotations:
           summary: "NameServer {{ $labels.instance }} is isolated"
           description: >-
-            The node reaches no peer and receives no heartbeats from most brokers, so its routes are out of date. Check its
+            The node reaches no peer and receives no heartbeats from any broker, so its routes are out of date. Check its
             network, and keep clients away from it.
       - alert: HearsayDuplicateNode
         expr: max by (job, kind, peer) (hearsay_divergences{kind="duplicateID"}) > 0

@@ -13,7 +13,7 @@ public struct NameServerModel {
     /// What changes its answers; UPDATE_NAMESRV_CONFIG changes it.
     public internal(set) var settings: AnswerSettings
     /// Its key-values.
-    public internal(set) var keyValues: KeyValueModel
+    public package(set) var keyValues: KeyValueModel
     /// How long after its timeout a silent broker may still be there.
     public var patience: (SilentBroker) -> Duration = { _ in NameServerModel.expirySlack }
     /// The node's pauses by its own clock, each until it has read what waited in its sockets.

@@ -75,12 +75,16 @@ import Testing
     @available(*, deprecated)
     @Test("Readiness: only both together refuse unknown topics") func refusesUnknownTopics() {
         let node = CoreNode()
-        var refuses = node.core.refusesUnknownTopics
+        var refuses = node.refusesUnknownTopics
         #expect(!refuses)
         for (isReady, gates) in [(true, true), (true, false), (false, true), (false, false)] {
             node.core.setServing(isReady: isReady, gatesUnknownTopics: gates)
-            refuses = node.core.refusesUnknownTopics
+            refuses = node.refusesUnknownTopics
             #expect(refuses == (!isReady && gates))
         }
     }
+}
+
+extension CoreNode {
+    fileprivate var refusesUnknownTopics: Bool { route("unknown").code == 1 }
 }

@@ -153,7 +153,7 @@ struct SettingReference {
             """),
         "gossip.gateUnknownTopics": .init(
             """
-            Whether unknown topics get an error that makes clients keep their routes. Not set: only after a restart. \
+            Whether unknown topics get an error that makes clients keep their routes. Not set: while the node lacks brokers that it knows of. \
             `true`: in `protect` and `replicate` also at the first start and while isolated. `false`: never
             """, default: "not set"),
         "probes.enabled": .init("Whether nodes connect to brokers to probe them", flag: "--no-probes"),

@@ -1,6 +1,8 @@
 {{- $name := .Release.Name }}
 {{- $labels := printf "{app.kubernetes.io/name: %s}" $name }}
-{{- $configuration := tpl (toYaml .Values.configuration) . }}
+{{- /* Running nodes must accept a new pod. This default is not in values.yaml, which --reuse-values would skip. */}}
+{{- $discovery := dict "gossip" (dict "discovery" (printf "%s.%s.svc:9877" $name .Release.Namespace)) }}
+{{- $configuration := tpl (toYaml (merge (deepCopy .Values.configuration) $discovery)) . }}
 {{- $viewPorts := dict }}
 {{- range .Values.configuration.views }}
 {{- $_ := set $viewPorts .name (.port | default (add 9876 (.portOffset | default 0)) | int) }}
