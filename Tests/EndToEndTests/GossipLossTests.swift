@@ -89,8 +89,8 @@ import Testing
         try node.kill()
         try node.start()
         if mode == "observe" {
-            // Stock: the topic does not exist until a broker registers.
-            try cluster.wait("the topic is unknown") { watch.answers.last == .unknownTopic }
+            // Nobody hands over, so the node refuses the topic until a broker registers.
+            try cluster.wait("the topic is refused") { if case .refused = watch.answers.last { true } else { false } }
         } else {
             try cluster.wait("the node is ready") { try node.gossip().state == "ready" }
             // 2 s are promised; the rest is for a machine that does much else. By itself it would be ready after 6 s.
@@ -102,11 +102,10 @@ import Testing
         for link in links { link.heal() }
         try cluster.settle()
         try cluster.wait("the route is whole") { watch.answers.last == .brokers(["broker-a", "broker-b"]) }
-        if mode == "observe" { return }
         let wrong = watch.answers.filter { answer in
             switch answer {
             case .unknownTopic: true
-            case .brokers(let names): names.count < 2
+            case .brokers(let names): names.count < 2 && mode != "observe"
             case .refused(let text): !text.contains("name server not ready")
             case .unreachable: false
             }

@@ -8,6 +8,7 @@ import Testing
 private final class PeerCluster {
     let directory = TemporaryDirectory()
     let nodes: [ClusterMember]
+    var expiry = "120s"
     private let ports: [(listen: PortReservation, gossip: PortReservation, http: PortReservation)]
     private var broker: (port: PortReservation, process: NodeProcess)?
 
@@ -37,6 +38,7 @@ private final class PeerCluster {
                 hearsay.gossip.keyFile=\(directory.file("gossip.key"))
                 hearsay.gossip.period=100ms
                 hearsay.timings.heartbeat=1s
+                hearsay.timings.expiry=\(expiry)
                 hearsay.nodes.http=\(ports[index].http.address)
                 """
             try directory.write(text, to: "\(index).properties")
@@ -144,6 +146,8 @@ private final class PeerCluster {
 
     @Test func aNodeThatTheBrokersDoNotKnowIsNotReady() throws {
         let cluster = try PeerCluster()
+        // The node is ready for as long as it serves the broker that its peers have handed over.
+        cluster.expiry = "20s"
         try cluster.start([0, 1], brokerKnows: [0, 1])
         try cluster.configure([0, 1, 2], peers: [0, 1, 2])
         for index in [0, 1] { try cluster.nodes[index].reload() }

@@ -26,10 +26,8 @@ extension Gossip {
         progress.hasPeers = hasPeers
         (progress.handover, progress.contact) = (handover(now: now), contact)
         if state == .warming, !warmsBySnapshot || planted(.emptyIsComplete) {
-            progress.matchesReadyPeer = peers.indices.contains {
-                isMeasure($0, now: now) && peers[$0].session.digest?.root == own.sketch.root
-            }
-            if planted(.emptyIsComplete), progress.matchesReadyPeer { progress.handover = .complete }
+            progress.comparison = compareWithReadyPeers(now: now)
+            if planted(.emptyIsComplete), progress.comparison == .same { progress.handover = .complete }
         }
         for peer in peers where own.count == 0 {
             guard let digest = peer.session.digest else { continue }
@@ -70,7 +68,7 @@ extension Gossip {
         guard let readiness = standalone else { return }
         var (facts, rules) = (progress(now: now), ServingSettings())
         facts.withBrokers = []
-        if readiness.hasAllBrokers { facts.matchesReadyPeer = true }
+        if readiness.hasAllBrokers, facts.comparison == .unknown { facts.comparison = .same }
         rules.timeouts = settings.servingTimeouts
         var serving = readiness.state ?? ServingState(rules, known: KnownGroups(), peers: facts, now: startedAt)
         let effects = serving.handle(.gossip(facts), now: now)

@@ -46,6 +46,11 @@ package struct PeerProgress: Sendable {
         case complete
     }
 
+    /// How the node's brokers compare with those of a ready peer, in a mode without handovers.
+    package enum Comparison: Sendable {
+        case unknown, same, peerHasMore
+    }
+
     /// Whom this node can reach.
     package enum Contact: Sendable {
         /// A peer is connected, or a broker sends heartbeats or answers probes.
@@ -59,8 +64,7 @@ package struct PeerProgress: Sendable {
     /// Whether a peer is listed or can be discovered.
     package var hasPeers = false
     package var handover = Handover.unavailable
-    /// Whether the node has the same brokers as a ready peer, in a mode without handovers.
-    package var matchesReadyPeer = false
+    package var comparison = Comparison.unknown
     package var contact = Contact.present
     /// The connected peers, and those of them that have brokers. Both are needed only while this node has no first-hand broker.
     package var connected: [String] = [], withBrokers: [String] = []

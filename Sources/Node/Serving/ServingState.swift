@@ -159,14 +159,19 @@ package struct ServingState {
         if inquiry == .notSent { ask(.first, &effects) }
         if inquiry == .first { return .asking }
         if !expected.missing.isEmpty { return .awaiting }
-        let hasAll = !peers.hasPeers || expected.hasList || peers.matchesReadyPeer || peers.handover == .complete
-        guard isCopying || !hasAll, uptime < settings.timeouts.firstStart else { return nil }
+        guard mayLackBrokers, uptime < settings.timeouts.firstStart else { return nil }
         return content == .empty && asked.isConfirmed ? .empty : .warming
     }
 
     private var laterPhase: ServingPhase {
         if content == .empty, asked.isConfirmed || gossiped.isConfirmed { return .empty }
         return peers.contact == .lost || peers.contact == .unknown && stage == .isolated ? .isolated : .serving
+    }
+
+    /// Whether a starting node must allow for brokers beyond the masters that it expects.
+    private var mayLackBrokers: Bool {
+        guard peers.hasPeers, peers.handover != .complete else { return false }
+        return isCopying || peers.comparison == .peerHasMore || peers.comparison == .unknown && !expected.hasList
     }
 
     private var isCopying: Bool { if case .running = peers.handover { true } else { false } }
@@ -276,7 +281,7 @@ package struct ServingState {
     /// The longest time that the start can still take, by what is known now; nil after it.
     package func startTimeLeft(now: Instant) -> Duration? {
         guard isStarting else { return nil }
-        let warming = expected.hasList && !isCopying ? .zero : settings.timeouts.firstStart
+        let warming = mayLackBrokers ? settings.timeouts.firstStart : .zero
         return max(.zero, max(warming, expected.lastDue) - (now - startedAt))
     }
 

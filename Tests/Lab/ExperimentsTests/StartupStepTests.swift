@@ -16,8 +16,8 @@ import Testing
     /// The sums are the allowance, one heartbeat, the longest warm-up and ten gossip periods.
     @Test(
         arguments: [
-            (.protect, 1, 30, 170), (.observe, 1, 30, 170), (.replicate, 1, 30, 170), (.protect, 10, 30, 71),
-            (.protect, 1, 600, 2_070), (.off, 1, 30, 90), (.stock, 10, 30, 63),
+            (.protect, 1, 30, 165), (.observe, 1, 30, 165), (.replicate, 1, 30, 165), (.protect, 10, 30, 70.5),
+            (.protect, 1, 600, 1_370), (.off, 1, 30, 90), (.stock, 10, 30, 63),
         ] as [(Arm, Int, Int, Double)])
     func agreementOutlastsTheWarmUp(arm: Arm, timeScale: Int, heartbeat: Int, expected: Double) {
         let timeout = seconds(.agreement, arm) {
@@ -29,7 +29,7 @@ import Testing
 
     @Test func agreementWaitsForTheSlowestBrokerAndForSlowGossip() {
         #expect(seconds(.agreement, .off) { $0.replicas[2].heartbeat = .seconds(100) } == 160)
-        #expect(seconds(.agreement, .protect) { $0.timings.gossipPeriod = .seconds(60) } == 760)
+        #expect(seconds(.agreement, .protect) { $0.timings.gossipPeriod = .seconds(60) } == 755)
     }
 
     /// The sums are the allowance, the wait for service, which `timeScale` does not shorten, and one route poll.

@@ -57,6 +57,8 @@ struct MutantTests {
             case .observeHolds: cluster.traits = [.noProbes]
             // The shadow would show it first (39).
             case .forgetFloor, .learnedForEver: (cluster.brokersListen, cluster.hasShadows) = (false, false)
+            // Request 106 would show the node what it lacks.
+            case .emptyIsComplete: cluster.adjustNode = { options, _ in options.otherNodes = [] }
             // A node that remembers its brokers would be ready because they are back.
             case .handoverNeverEnds: cluster.adjustNode = { options, _ in options.remembersBrokers = false }
             case .zoneUntold: cluster.traits = [.zones]

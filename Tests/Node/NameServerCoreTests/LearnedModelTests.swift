@@ -126,8 +126,9 @@ private struct LearnedRun {
         }
         let connection = UInt64(1 + any(6))
         let answers = both { $0.register(registration, from: connection) }
+        let isOvertaken = model.isOvertaken(registration, from: connection)
         let expected = model.register(registration, from: connection, now: node.now)
-        if answers[0].code == 0, model.live[registration.key] != nil {
+        if answers[0].code == 0, !isOvertaken, model.live[registration.key] != nil {
             hearsay.giveWay(to: registration, beside: model)
         }
         if answers[0] != answers[1] || answers[0].code != expected.code {

@@ -1,3 +1,6 @@
+import Basics
+import FailureDetector
+import NameServerCore
 import Remoting
 import Testing
 
@@ -15,5 +18,18 @@ import Testing
         let other = Registration().with { ($0.version.counter, $0.id, $0.topics[0].perm) = (counter, id, 4) }
         #expect(node.register(other, from: connection).code == 0)
         #expect((node.route("A").text != before) == isApplied)
+    }
+
+    /// The learned entry has the counter 1.
+    @Test(arguments: [(2, 0, false), (2, 1, true), (3, 0, true)] as [(UInt64, Int64, Bool)])
+    func anOlderOneDoesNotReplaceTheLearnedEntry(connection: UInt64, counter: Int64, isApplied: Bool) {
+        let node = CoreNode(tracking: Hearsay.key, detector: FailureDetector(policy: .protect))
+        let old = Registration().with { ($0.version.counter, $0.version.timestamp) = (0, 1) }
+        node.register(old, from: 2)
+        var later = Hearsay(topics: [Hearsay.topic("A", perm: 4)]).registration(at: node.now)
+        later.replica.replaces = [later.summary.identity]
+        #expect(node.learn(later) == .learned)
+        #expect(node.register(old.with { $0.version.counter = counter }, from: connection).code == 0)
+        #expect(node.routeData("A")?.queueDatas.first?.perm == (isApplied ? 6 : 4))
     }
 }

@@ -67,19 +67,20 @@ struct ReferenceModel {
 
     // MARK: 2.5
 
+    /// 2.24: whether a later registration has overtaken it.
+    func isOvertaken(_ request: Registration, from connection: UInt64) -> Bool {
+        guard let known = live[request.key], connection < known.connection else { return false }
+        return request.version == known.version
+            ? request.id != known.request.id : request.version.counter! < known.version.counter!
+    }
+
     mutating func register(_ request: Registration, from connection: UInt64, now: Instant, isLapsed: Bool = false)
         -> Answer
     {
         let (cluster, name, address) = (request.cluster!, request.name!, request.address!)
         let id = Int64(request.id!)!
         let key = LiveKey(cluster: cluster, name: name, address: address)
-        // 2.24: a later registration has overtaken it.
-        if let known = live[key], connection < known.connection,
-            request.version == known.version
-                ? request.id != known.request.id : request.version.counter! < known.version.counter!
-        {
-            return Answer()
-        }
+        if isOvertaken(request, from: connection) { return Answer() }
         // 7, first here: a refused registration changes nothing (2.24).
         let remaining = (groups[name]?.slots ?? [:]).filter { $0.value.address != address || $0.key == id }
         if remaining[id] == nil, request.topics.count == 1, !isLapsed { return Answer(code: 1) }

@@ -59,7 +59,8 @@ final class Bench {
         case ("stop", _): send(.stop)
         case ("handover", _): peers.handover = .complete
         case ("no ready peer", _): peers.handover = .unavailable
-        case ("same brokers as a ready peer", _): peers.matchesReadyPeer = true
+        case ("same brokers as a ready peer", _): peers.comparison = .same
+        case ("a ready peer has more", _): peers.comparison = .peerHasMore
         case ("peer has brokers", _): (peers.connected, peers.withBrokers) = (["ns-2"], ["ns-2"])
         case ("cut off", _): peers.contact = .lost
         case ("one heartbeat", _): peers.contact = .present

@@ -76,9 +76,16 @@ extension Gossip {
     /// Whether what a source could not hand over is served all the same.
     private var isWhole: Bool { warmUp.lacking.allSatisfy { isServed($0) } }
 
+    func compareWithReadyPeers(now: Instant) -> PeerProgress.Comparison {
+        let ready = peers.indices.filter { isMeasure($0, now: now) }
+        if ready.contains(where: { peers[$0].session.digest?.root == own.sketch.root }) { return .same }
+        let hasMore = ready.contains { peers[$0].session.remote.values.contains { !isServed($0.replica) } }
+        return hasMore ? .peerHasMore : .unknown
+    }
+
     /// Whether a ready peer has heard for itself what there is to hear. One that was filled by others has not, until every broker
     /// had a second chance to come to it; in mode observe nobody is filled.
-    func isMeasure(_ peer: Int, now: Instant) -> Bool {
+    private func isMeasure(_ peer: Int, now: Instant) -> Bool {
         guard peers[peer].isWitness else { return false }
         return peers[peer].session.digest?.mode == .observe || now - peers[peer].startedAt >= settings.brokersReturnLate
             || planted(.emptyIsComplete)

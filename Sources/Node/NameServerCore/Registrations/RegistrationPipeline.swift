@@ -148,7 +148,10 @@ struct RegistrationPipeline: ~Copyable {
         let registration = IncomingRegistration(
             request: request, names: names, fingerprint: fingerprint, arrival: arrival)
         let standing = registration.standing(in: registry.tables)
-        if registration.isOvertaken(body, standing, registry.tables), registry.detector.policy != .apache {
+        if registry.detector.policy != .apache,
+            registration.isOvertaken(body, standing, registry.tables)
+                || registration.isOvertaken(body, by: registry.learnedTable)
+        {
             registry.tables.release(names)
             return .done(nil)
         }
