@@ -8,7 +8,8 @@ import Testing
 private final class PeerCluster {
     let directory = TemporaryDirectory()
     let nodes: [ClusterMember]
-    var expiry = "120s"
+    /// Further lines for the nodes' files.
+    var settings = ""
     private let ports: [(listen: PortReservation, gossip: PortReservation, http: PortReservation)]
     private var broker: (port: PortReservation, process: NodeProcess)?
 
@@ -38,7 +39,7 @@ private final class PeerCluster {
                 hearsay.gossip.keyFile=\(directory.file("gossip.key"))
                 hearsay.gossip.period=100ms
                 hearsay.timings.heartbeat=1s
-                hearsay.timings.expiry=\(expiry)
+                \(settings)
                 hearsay.nodes.http=\(ports[index].http.address)
                 """
             try directory.write(text, to: "\(index).properties")
@@ -146,8 +147,8 @@ private final class PeerCluster {
 
     @Test func aNodeThatTheBrokersDoNotKnowIsNotReady() throws {
         let cluster = try PeerCluster()
-        // The node is ready for as long as it serves the broker that its peers have handed over.
-        cluster.expiry = "20s"
+        // In mode protect it would serve the broker that its peers hand over, and be ready.
+        cluster.settings = "hearsay.gossip.mode=observe\nhearsay.timings.expiry=12s"
         try cluster.start([0, 1], brokerKnows: [0, 1])
         try cluster.configure([0, 1, 2], peers: [0, 1, 2])
         for index in [0, 1] { try cluster.nodes[index].reload() }

@@ -94,7 +94,7 @@ struct MutantTests {
         Catch(.noDriftWidening, 1, .protect, 6, 300, 141),
         Catch(.newestChargedToo, 2, .protect, 29, 300, 163),
         Catch(.relayHearsay, 7, .protect, 45, 300, 141),
-        Catch(.adoptUnasked, 13, .protect, 90, 300, 273),
+        Catch(.adoptUnasked, 13, .protect, 90, 300, 280),
         Catch(.adoptTwice, 12, .protect, written: WrittenRuns.twoLives, seed: 2, stopAt: 94),
         Catch(.adoptBeforeContact, 13, .protect, 5, 300, 286),
         Catch(.ignorePeerStalls, 15, .protect, written: WrittenRuns.peerStandsStill, stopAt: 260),
@@ -136,7 +136,7 @@ struct MutantTests {
         // Learning
         Catch(.learnedInDigest, 7, .protect, 5, 300, 287),
         Catch(.learnedAnswersQuery, 25, .protect, 5, 300, 287),
-        Catch(.learnedBesideFirstHand, 20, .protect, 38, 300, 69),
+        Catch(.learnedBesideFirstHand, 20, .protect, 61, 300, 69),
         Catch(.learnedForEver, 3, .replicate, written: WrittenRuns.learnedBrokerDies, stopAt: 230),
         Catch(.slavesUnlearned, 34, .replicate, written: WrittenRuns.nodeHearsNobody, stopAt: 365),
         Catch(.learnedOnOneWord, 4, .replicate, written: WrittenRuns.witnessLosesBroker, stopAt: 245),

@@ -3,6 +3,7 @@ import BrokerAgent
 import NameServerCore
 import NameServerNode
 import Remoting
+import Serving
 
 /// 40: views and drain marks change routes as docs/routing.md says.
 ///
@@ -83,12 +84,27 @@ final class RoutingRules: Invariant {
         return nil
     }
 
+    /// A node refuses a route that lacks an expected master and has no writable queue. A view can omit the other writable brokers,
+    /// or the group of that master.
+    private func refusalMayDiffer(
+        _ answer: RemotingCommand, inside: RemotingCommand, inView groups: [BrokerData], _ node: SimulatedNode
+    ) -> Bool {
+        let missing = node.node?.inspectTables { $0.serving.missingGroups } ?? []
+        switch (answer.code, inside.code) {
+        case (ResponseCode.systemError, ResponseCode.success):
+            let names = Set(groups.map(\.brokerName))
+            return names.isDisjoint(with: inside.route.writableGroups) && !names.isDisjoint(with: missing)
+        case (ResponseCode.success, ResponseCode.systemError):
+            return !missing.isEmpty && answer.route.writableGroups.isEmpty
+        default: return false
+        }
+    }
+
     /// A view has the route of the main port with outer addresses. It omits brokers without one, and the slaves of such a master.
     private func view(
         _ answer: RemotingCommand, inside: RemotingCommand, _ excluded: [String: Set<String>], _ node: SimulatedNode,
         _ cluster: Cluster
     ) -> String? {
-        guard answer.code == inside.code else { return "code \(answer.code), at the main port \(inside.code)" }
         let (route, main) = (answer.route, inside.route)
         func outer(_ address: String) -> String? {
             let isMapped =
@@ -104,6 +120,10 @@ final class RoutingRules: Invariant {
             shown.brokerAddrs = group.brokerAddrs.compactMapValues(outer)
             let lacksMaster = group.brokerAddrs[0] != nil && shown.brokerAddrs[0] == nil
             return shown.brokerAddrs.isEmpty || lacksMaster ? nil : shown
+        }
+        guard answer.code == inside.code else {
+            let isRight = refusalMayDiffer(answer, inside: inside, inView: expected, node)
+            return isRight ? nil : "code \(answer.code), at the main port \(inside.code)"
         }
         // Each view restores excluded brokers for itself, which `exclusion` judges. The other replicas must be the same.
         var differing: Set<String> = []
