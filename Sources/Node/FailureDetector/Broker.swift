@@ -8,7 +8,7 @@ struct Broker {
     private(set) var state = BrokerState.alive
     /// Whether it could be probed and has been silent for `DetectorTimeouts.suspect`.
     private(set) var isSilent = false
-    /// The same for `DetectorTimeouts.drain`.
+    /// The same for `DetectorTimeouts.drain`, or its port has been lost for so long.
     private(set) var isDrainDue = false
     var excludedAt: Instant?
     var isDrained = false
@@ -79,6 +79,14 @@ struct Broker {
     }
     /// Whether its silence or a refusal at this node means anything.
     var isProbeable: Bool { port.isReliable(lastSign: ownSign) }
+
+    /// The last answer of its port at any node, if the port has stopped answering here while the broker gave other signs.
+    func portLostAt(_ timeouts: DetectorTimeouts) -> Instant? {
+        guard port.workedAt != .never, !port.isSparing,
+            port.answeredAt == .never || ownSign >= port.workedAt + timeouts.probeInterval * 2
+        else { return nil }
+        return max(port.workedAt, peerPortAnswer)
+    }
 
     // MARK: Heartbeats
 
@@ -297,7 +305,9 @@ struct Broker {
         let silentSince = step.policy.isWatching ? silentSince(step) : .distantFuture
         let reusedAt = reuse?.deadline ?? .distantFuture
         let suspectAt = min(reusedAt, silentSince + step.timeouts.suspect)
-        let drainAt = step.timeouts.drain.map { min(reusedAt, silentSince + $0) } ?? .distantFuture
+        // Producers cannot send to a port that does not answer, so a heartbeat does not end a drain.
+        let unusableSince = min(silentSince, portLostAt(step.timeouts) ?? .distantFuture)
+        let drainAt = step.timeouts.drain.map { min(reusedAt, unusableSince + $0) } ?? .distantFuture
         var unreachableAt = planted(.excludesEarly) ? suspectAt : min(reusedAt, silentSince + step.timeouts.unreachable)
         if planted(.excludesLate) { unreachableAt = unreachableAt + .seconds(3) }
         isSilent = now >= suspectAt && (mayJudge || isSilent)
@@ -343,7 +353,9 @@ struct Broker {
         let (now, timeouts) = (step.now, step.timeouts)
         // Without gossip a probe connection only stands in for a closed registration connection.
         let isWanted = step.policy.isWatching || !isConnected
-        let isProbed = isProbeable || isPortWitnessed
+        // A drain must end soon after the port is back, and must not begin while it answers a peer.
+        let lostAt = timeouts.drain == nil ? nil : portLostAt(timeouts)
+        let isProbed = isProbeable || isPortWitnessed || lostAt != nil
         let isRegular = isProbed && !port.isSparing
         if isWanted, isProbed {
             let from = isRegular ? .never : overdueAt
@@ -360,7 +372,7 @@ struct Broker {
         let interval = isInDoubt ? timeouts.doubtInterval : timeouts.probeInterval
         // A broker that only a peer can probe may become unreachable before its heartbeat is overdue here.
         let overdueHere = min(ownSign.advanced(byNanoseconds: overdueAfter), silentSince(step))
-        let from = isInDoubt ? .never : max(overdueHere, lastSign + timeouts.consultAfter)
+        let from = isInDoubt || lostAt != nil ? .never : max(overdueHere, lastSign + timeouts.consultAfter)
         if now >= max(from, consultedAt + interval) {
             consultedAt = now
             step.effects.append(.consultPeers(id, isInDoubt ? .unresolved : nil))

@@ -41,6 +41,8 @@ public struct BrokerReport: Hashable, Sendable {
     public var expiry: Instant
     /// Where it is probed; nil unless it has answered there.
     package var target: ProbeTarget?
+    /// The last answer of its port at any node, if only the port has stopped answering here.
+    package var portLostAt: Instant?
 }
 
 /// How many brokers are in each unusual condition.
@@ -85,7 +87,8 @@ extension FailureDetector {
             silence: broker.state != .unreachable ? nil : isHostUp ? .processHung : .machineSilent,
             excludedAt: broker.excludedAt, keptUntil: broker.peerHeartbeat > broker.heartbeat ? broker.expiry : nil,
             leasedSince: broker.leasedSince, expiry: broker.expiry,
-            target: broker.port.answeredAt != .never || broker.isPortWitnessed ? broker.port.target : nil)
+            target: broker.port.answeredAt != .never || broker.isPortWitnessed ? broker.port.target : nil,
+            portLostAt: broker.portLostAt(timeouts))
     }
 
     /// Counts all brokers.

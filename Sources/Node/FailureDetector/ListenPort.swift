@@ -7,6 +7,8 @@ import Basics
 struct ListenPort {
     /// When the last answered probe was sent; `.never` if the port has not answered.
     private(set) var answeredAt = Instant.never
+    /// The same, but it is kept when the port refuses while the broker lives.
+    private(set) var workedAt = Instant.never
     /// Whether probes make the broker write to its log, so that it is probed as rarely as possible.
     private(set) var isSparing = false
     /// When a connection last opened, which shows that the host is up.
@@ -102,7 +104,7 @@ struct ListenPort {
 
     private mutating func reset(_ step: inout Step) {
         closeAll(&step)
-        (answeredAt, probedAt, isSparing) = (.never, .never, false)
+        (answeredAt, workedAt, probedAt, isSparing) = (.never, .never, .never, false)
         retries = isUsable && step.policy.isWatching
     }
 
@@ -166,6 +168,7 @@ struct ListenPort {
         older?.hasAnswered = true
         close(newer.take(), &step)
         answeredAt = max(answeredAt, sentAt)
+        workedAt = answeredAt
         isSparing = isAccessDenied
         return sentAt
     }

@@ -2,7 +2,7 @@ import Basics
 import FailureDetector
 import Testing
 
-/// `DetectorTimeouts.drain`: a silent broker is drained until its next sign.
+/// `DetectorTimeouts.drain`: a silent broker is drained until its port answers.
 @Suite struct DrainTests {
     private func bench(_ policy: DetectorPolicy = .protect, after seconds: Int? = 8, otherHosts: UInt32 = 2) -> Bench {
         var timeouts = DetectorTimeouts()
@@ -25,14 +25,27 @@ import Testing
         #expect(drains == [.drain(Bench.id, isOver: false), .drain(Bench.id, isOver: true)])
     }
 
-    @Test func aHeartbeatOrAnAnswerAtAPeerEndsIt() {
-        for isHeartbeat in [true, false] {
-            let bench = bench()
-            bench.wait(.seconds(9))
-            #expect(bench.detector.drainedCount == 1)
-            if isHeartbeat { bench.heartbeat() } else { bench.send(.peer(.sign(bench.now, portAnswer: bench.now))) }
-            #expect(bench.detector.drainedCount == 0)
+    @Test(arguments: [false, true]) func onlyAnAnswerOfThePortEndsIt(atPeer: Bool) {
+        let bench = bench()
+        bench.wait(.seconds(9))
+        bench.wait(.seconds(60)) { bench.heartbeat() }
+        #expect(bench.detector.drainedCount == 1 && !bench.effects.contains(.drain(Bench.id, isOver: true)))
+        if atPeer { bench.send(.peer(.sign(bench.now, portAnswer: bench.now))) } else { bench.answer() }
+        bench.wait(.seconds(2)) { if !atPeer { bench.answer() } }
+        #expect(bench.detector.drainedCount == 0)
+    }
+
+    @Test(arguments: [false, true]) func aPortThatRefusesIsDrainedUnlessItAnswersAPeer(answersPeer: Bool) {
+        let bench = bench()
+        bench.end(.closed)
+        bench.end(.refused)
+        bench.send(.registrationAnswered)
+        bench.wait(.seconds(60)) {
+            bench.heartbeat()
+            if answersPeer { bench.send(.peer(.sign(bench.now, portAnswer: bench.now))) }
         }
+        #expect(bench.effects.contains(.drain(Bench.id, isOver: false)) != answersPeer)
+        #expect(bench.detector.isDrained(Bench.id) != answersPeer && bench.state == .alive)
     }
 
     @Test func aBrokerThatAnswersIsNeverDrained() {

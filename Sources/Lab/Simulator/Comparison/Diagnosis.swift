@@ -143,8 +143,8 @@ struct Diagnosis {
             return Cause(row: .drain, since: now)
         }
         guard let drainAfter = cluster.options.drainAfter, difference.isWritable, let id = detectorID,
-            let lastSign = server.inspectTables({ $0.detector.isDrained(id) ? $0.detector.report(id)?.lastSign : nil }),
-            node.host.now - lastSign >= drainAfter
+            let report = server.inspectTables({ $0.detector.isDrained(id) ? $0.detector.report(id) : nil }),
+            node.host.now - (report.portLostAt ?? report.lastSign) >= drainAfter
         else { return nil }
         return Cause(row: .automaticDrain, since: max(reachesSince ?? now, broker.startedAt))
     }
