@@ -150,10 +150,11 @@ extension BrokerRegistry {
                 && broker.image?.registrationHash == learnedHash
             return !isSame && (broker.request.brokerID == replica.id || broker.request.address == replica.address)
         }
-        guard let group = replica.name.withBytes({ knownGroup(named: $0) }),
-            served(group).replicas.contains(where: { $0.address == replica.address && $0.id != replica.id })
-        else { return }
-        groupsWithChangedIDs.insert(replica.name)
+        let members = replica.name.withBytes { knownGroup(named: $0) }.map { served($0).replicas } ?? []
+        events.lost.willJoin(replica, members)
+        if members.contains(where: { $0.address == replica.address && $0.id != replica.id }) {
+            groupsWithChangedIDs.insert(replica.name)
+        }
     }
 
     /// Applies the last registration of a lapsed broker again, unless a limit has been reached meanwhile.
