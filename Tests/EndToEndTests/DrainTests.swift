@@ -72,7 +72,9 @@ import Testing
         for client in clients { _ = try client.route("orders") }
         let drain = try NodeProcess(
             ProductsDirectory.executable("hearsay"),
-            arguments: ["drain", "broker-a", "--wait", "--config", cluster.file, "--timeout", "20s"])
+            arguments: [
+                "drain", "broker-a", "--wait", "--poll-period", "1ms", "--config", cluster.file, "--timeout", "20s",
+            ])
         for (index, client) in clients.enumerated() {
             try drain.line(within: .seconds(60)) { $0.hasPrefix("\(index) of 3 routes fetched") ? () : nil }
             #expect(drain.ending == nil)
@@ -88,9 +90,15 @@ import Testing
         let clients = try cluster.nodes.map { try $0.connect() }
         for topic in ["orders", "%RETRY%billing", "\u{1b}[2J"] { _ = try clients[0].route(topic, version: 515) }
         for _ in 0..<3 { _ = try clients[1].route("ordres", version: 515) }
-        // It asks for every topic, and is no client.
+        // These tools ask for topics, and are no clients.
         _ = try run(cluster, "diff")
-        let report = try JSONMeaning(try run(cluster, "clients", "--json").output)
+        _ = try run(cluster, "route", "forgotten")
+        _ = try Command(["shadow", "--reference", cluster.nodes[0].address, "--candidate", cluster.nodes[1].address])
+        let young = try run(cluster, "clients", "--poll-period", "1h")
+        #expect(
+            young.status == .exit(0) && young.errors.contains("ns-1 started") && !young.output.contains("forgotten"),
+            "\(young)")
+        let report = try JSONMeaning(try run(cluster, "clients", "--poll-period", "1ms", "--json").output)
         let client = try #require(report["clients"]?.elements.first { $0["release"]?.text == "5.5.1" })
         #expect(client["connections"]?.integer == 2 && client["groups"]?.elements.map(\.text) == ["billing"])
         #expect(client["topics"]?.elements.map { $0["name"]?.text } == ["\u{1b}[2J", "orders", "ordres"])

@@ -47,7 +47,7 @@ private final class Stage {
         let scopes = try JSONMeaning(dry.output)["effect"]?["lastWritableIn"]?.elements ?? []
         let zone = try #require(scopes.first { $0["zone"]?.text == "beijing" }, "\(dry)")
         #expect(zone["topics"]?.elements.map(\.text) == ["A"])
-        let drain = try stage.run("drain", "broker-a", "--wait")
+        let drain = try stage.run("drain", "broker-a", "--wait", "--poll-period", "1ms")
         for words in ["For clients in zone beijing,", "For clients of view outside,", "still send to broker-a"] {
             #expect(drain.output.contains(words), "\(drain)")
         }

@@ -16,6 +16,8 @@ public struct Limits: Hashable, Sendable {
     public var brokers = 10_000
     /// Bytes of encoded route answers kept for reuse. 0 (none) to 4 GiB, default 64 MiB.
     public var routeCacheBytes = 64 << 20
+    /// Pairs of connection and topic that are remembered for `hearsay clients` and `drain --wait`.
+    package var clientLookups = 262_144
 
     /// The defaults above.
     public init() {}

@@ -31,7 +31,7 @@ public struct NameServer: ~Copyable {
     let software: String
     /// The commit that the program was built from, for the status; nil if it is not known.
     public var commit: String?
-    let startedAt: Instant
+    package let startedAt: Instant
     /// The black list as it was at the start; 318 cannot change it.
     let refusedKeys: Set<String>
 
@@ -77,6 +77,7 @@ public struct NameServer: ~Copyable {
         refusedKeys = properties.refusedKeys
         keyValues = KeyValueStore(kv)
         responder = RouteResponder(cacheBytes: limits.routeCacheBytes)
+        callers.limits = .init(limits)
     }
 
     /// Serves one command and writes at most one answer frame to `output`.
@@ -157,7 +158,7 @@ public struct NameServer: ~Copyable {
         case RequestCode.getNameServerConfig: printProperties(arrival, &output)
         case RequestCode.getNodeStatus: StatusReport.answer(header, arrival, &self, &output)
         case RequestCode.getDrain: try DrainReport.answer(header, arrival, &self, &output)
-        case RequestCode.getCallers: CallerReport.answer(header, arrival, &self, &output)
+        case RequestCode.getCallers: try CallerReport.answer(header, arrival, &self, &output)
         case RequestCode.getRouteInView: try routeInView(header, arrival, &output)
         case RequestCode.explainTopic: try TopicExplanation.answer(header, arrival, self, &output)
         default:

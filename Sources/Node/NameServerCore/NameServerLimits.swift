@@ -20,6 +20,8 @@ public struct NameServerLimits: Hashable, Sendable {
     /// Bytes of encoded routes kept for lookups. Default 64 MiB; a route of three brokers takes about 600 bytes, so
     /// 100,000 topics. RocketMQ's own route cache had no bound, brought NameServers down and was removed.
     public var routeCacheBytes = 64 << 20
+    /// Pairs of connection and topic that are remembered for `hearsay clients` and `drain --wait`.
+    package var clientLookups = 262_144
     /// Registration bodies of at most this many bytes are decoded at once, larger ones on a worker thread; compressed
     /// ones count sixteen times. Where most of a table stands as it did, this much of it may be new. Default 256 KiB: below that
     /// decoding takes less than a millisecond.

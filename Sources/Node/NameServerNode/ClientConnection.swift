@@ -230,6 +230,10 @@ final class ClientConnection: StreamHandler {
     /// Counts this connection's lookups from now on, or tries again with the next one.
     @inline(never)
     private func becomeCaller(now: Instant) {
+        guard hot.pointee.header.field("hearsayInspects") == nil else {
+            awaitsFirstLookup = false
+            return
+        }
         caller.slot = hot.pointee.core.addCaller(
             at: proxied?.address ?? stream.remoteAddress, language: hot.pointee.header.language,
             version: hot.pointee.header.version, view: caller.view, now: now)

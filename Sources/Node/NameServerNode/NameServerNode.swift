@@ -331,11 +331,12 @@ public final class NameServerNode {
             ResponseFrame.end(&output, mark)
             return true
         }
-        guard hot.pointee.header.code == RequestCode.getGossipStatus, let gossip else { return false }
+        let introduces = hot.pointee.header.field("introduce") != nil
+        guard hot.pointee.header.code == RequestCode.getGossipStatus, introduces || gossip != nil else { return false }
         let header = hot.pointee.header.opaque
         let mark = ResponseFrame.begin(
             &output, code: ResponseCode.success, opaque: header, remark: nil, fields: .absent)
-        output.appendObject { gossip.encodeStatus(to: &$0) }
+        output.appendObject { if introduces { encodeIntroduction(to: &$0) } else { gossip?.encodeStatus(to: &$0) } }
         ResponseFrame.end(&output, mark)
         return true
     }

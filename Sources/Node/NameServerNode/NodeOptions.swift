@@ -50,6 +50,8 @@ public struct NodeOptions: Sendable {
     public var gatesAfterRestart = true
     /// The other NameServers, which the node asks for their brokers at its start and while it has none. Default none.
     package var otherNodes: [(name: String, address: Address)] = []
+    /// This node's own address in that list.
+    package var listedAddress: Address?
     /// Signs those requests; nil for no signature.
     package var signer: RequestSigner?
     /// All broker groups with a master, if the caller starts them itself. They replace the stored list. Default none.

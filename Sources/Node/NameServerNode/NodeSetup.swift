@@ -56,6 +56,7 @@ package struct NodeSetup: Sendable {
         options.frameLimit = limits.frameBytes
         options.limits.brokerTimeout = timings.expiry
         options.limits.topics = limits.topics
+        options.limits.clientLookups = limits.clientLookups
         options.limits.brokers = limits.brokers
         options.limits.routeCacheBytes = limits.routeCacheBytes
         options.stream.connectionLimit = limits.connections

@@ -180,7 +180,7 @@ public final class RouteClient {
     }
 
     /// Reads the answer of a route query.
-    static func route(
+    package static func route(
         in answer: RemotingCommand, from address: Address, topic: String
     ) -> Result<TopicRouteData, RouteClientError> {
         switch answer.code {

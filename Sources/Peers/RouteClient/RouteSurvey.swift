@@ -31,7 +31,7 @@ public struct RouteSurvey: Sendable {
         var connectionOptions = RemotingConnectionOptions()
         connectionOptions.connectTimeout = options.connectTimeout
         connectionOptions.sign = options.sign
-        var request = RemotingCommand(request: RequestCode.getRouteInfoByTopic, fields: ["topic": topic])
+        var request = RemotingCommand(inspectingRouteOf: topic)
         request.version = options.version
         for (index, address) in nameServers.enumerated() {
             let connection = RemotingConnection(platform: platform, address: address, options: connectionOptions)
@@ -46,7 +46,7 @@ public struct RouteSurvey: Sendable {
     }
 
     /// Compares the answers with that of most NameServers; of equally frequent ones, with the first.
-    init(_ nameServers: [Address], _ answers: [Result<TopicRouteData, RouteClientError>]) {
+    package init(_ nameServers: [Address], _ answers: [Result<TopicRouteData, RouteClientError>]) {
         let opinions = answers.map { Opinion($0) }
         let votes = opinions.map { opinion in opinion.map { mine in opinions.filter { $0 == mine }.count } ?? 0 }
         let most = votes.max() ?? 0

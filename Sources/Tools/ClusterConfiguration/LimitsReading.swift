@@ -2,7 +2,7 @@ import Basics
 
 extension Limits {
     enum Key: String, SectionKey {
-        case connections, idleConnection, frameBytes, unsentBytes, topics, brokers, routeCacheBytes
+        case connections, idleConnection, frameBytes, unsentBytes, topics, brokers, routeCacheBytes, clientLookups
         static let section = "limits"
     }
 
@@ -15,6 +15,7 @@ extension Limits {
         topics = reader.integer(.topics, in: 1...10_000_000, default: topics)
         brokers = reader.integer(.brokers, in: 1...1_000_000, default: brokers)
         routeCacheBytes = reader.byteSize(.routeCacheBytes, in: 0...4 << 30, default: routeCacheBytes)
+        clientLookups = reader.integer(.clientLookups, in: 64...16_000_000, default: clientLookups)
         if unsentBytes < frameBytes {
             let (unsent, frame) = (ByteSize.text(unsentBytes), ByteSize.text(frameBytes))
             reader.report(

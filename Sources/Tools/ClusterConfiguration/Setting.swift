@@ -69,6 +69,7 @@ package struct Setting: Sendable {
         Setting("limits.topics", .atOnce) { cluster, _ in "\(cluster.limits.topics)" },
         Setting("limits.brokers", .atOnce) { cluster, _ in "\(cluster.limits.brokers)" },
         Setting("limits.routeCacheBytes", .atOnce) { cluster, _ in ByteSize.text(cluster.limits.routeCacheBytes) },
+        Setting("limits.clientLookups", .atOnce) { cluster, _ in "\(cluster.limits.clientLookups)" },
     ]
 
     private static let gossipRows: [Setting] = [

@@ -9,6 +9,7 @@ public struct NodeCallers: Decodable, Sendable {
         var version: Int32
         var view: String?
         var isOpen: Bool
+        var isProxy: Bool?
         var topics: [CallerReport.Topic]
     }
 
@@ -17,6 +18,7 @@ public struct NodeCallers: Decodable, Sendable {
     var isCut: Bool
     var connections: [Connection]
     var unasked: [String]
+    var nextPage: String?
 }
 
 /// Who asks for which topics, merged over all nodes.
@@ -41,6 +43,8 @@ public struct CallerReport: Encodable, Sendable {
         public var release: String?
         /// The address view that it asks through.
         public var view: String?
+        /// Whether its lookups are those of RocketMQ's proxy, which hides its own clients.
+        package var isProxy = false
         /// How many of its connections are open.
         public var connections = 0
         /// The consumer groups whose `%RETRY%` topics it asks for.
@@ -53,37 +57,62 @@ public struct CallerReport: Encodable, Sendable {
 
     /// By address.
     public var clients: [Client]
-    /// Topics that have a route, and that no node has been asked for. RocketMQ's own are left out.
+    /// Topics that have a route, and that no node has been asked for. RocketMQ's own are left out. Empty if there are `notes`.
     public var unasked: [String]
     /// For how long that is known: the shortest uptime of a node.
     public var knownForMillis: Int64
     /// Why the report is not complete, one sentence each.
     public var notes: [String]
+    /// Whether no node is missing or has reached a limit. A node that has just started only adds a note.
+    package var isComplete: Bool
+
+    /// How often RocketMQ's clients fetch their routes by default.
+    package static let pollPeriod = Duration.seconds(30)
 
     private static let retryPrefix = "%RETRY%"
 
     /// Merges the answers. `system` says which topics are RocketMQ's own.
     public init(_ answers: [NodeAnswer<NodeCallers>], system: SystemTopics) {
+        self.init(answers, system: system, leftOut: [])
+    }
+
+    /// - Parameter leftOut: a sentence for each node that was not asked.
+    package init(
+        _ answers: [NodeAnswer<NodeCallers>], system: SystemTopics, leftOut: [String],
+        pollPeriod: Duration = Self.pollPeriod
+    ) {
         let nodes = answers.compactMap(\.content)
         let connections = Dictionary(grouping: nodes.flatMap(\.connections)) { connection in
             Client(
                 address: host(of: connection.address),
                 language: "\((LanguageCode(rawValue: connection.language) ?? .other).name)",
-                version: connection.version, release: releaseName(version: connection.version), view: connection.view)
+                version: connection.version, release: releaseName(version: connection.version), view: connection.view,
+                isProxy: connection.isProxy == true)
         }
         clients = connections.map(Self.client).sorted {
-            ($0.address, $0.language, $0.version, $0.view ?? "") < ($1.address, $1.language, $1.version, $1.view ?? "")
+            ($0.address, $0.language, $0.version, $0.view ?? "", $0.isProxy ? 1 : 0) < (
+                $1.address, $1.language, $1.version, $1.view ?? "", $1.isProxy ? 1 : 0
+            )
         }
         let never = nodes.dropFirst().reduce(Set(nodes.first?.unasked ?? [])) { $0.intersection($1.unasked) }
-        unasked = never.filter { !system.contains($0) }.sorted()
         knownForMillis = nodes.map(\.uptimeMillis).min() ?? 0
-        notes = answers.flatMap { answer in
-            let full = answer.content?.fullMillis.map {
-                "its limit of remembered lookups was reached \(DurationText.short($0)) ago, so some are missing"
+        notes =
+            leftOut
+            + answers.flatMap { answer in
+                let full = answer.content?.fullMillis.map {
+                    "limits.clientLookups or another limit was reached \(DurationText.short($0)) ago, so some lookups are missing"
+                }
+                let cut = answer.content?.isCut == true ? "its answer was truncated; use --topic" : nil
+                return [answer.problem, full, cut].compactMap { $0.map { "\(answer.node): \($0)" } }
             }
-            let cut = answer.content?.isCut == true ? "its answer was truncated; use --topic" : nil
-            return [answer.problem, full, cut].compactMap { $0.map { "\(answer.node): \($0)" } }
+        isComplete = notes.isEmpty
+        for answer in answers {
+            guard let uptime = answer.content?.uptimeMillis, .milliseconds(uptime) < pollPeriod else { continue }
+            notes.append(
+                "\(answer.node) started \(DurationText.short(uptime)) ago, so some of its clients may not have asked yet"
+            )
         }
+        unasked = notes.isEmpty ? never.filter { !system.contains($0) }.sorted() : []
     }
 
     private static func client(_ key: Client, _ connections: [NodeCallers.Connection]) -> Client {
@@ -111,12 +140,16 @@ public struct CallerReport: Encodable, Sendable {
         for client in clients {
             table.add(
                 [
-                    client.address + (client.view.map { " (view \($0))" } ?? ""), client.language,
+                    client.address + (client.isProxy ? " (proxy)" : "") + (client.view.map { " (view \($0))" } ?? ""),
+                    client.language,
                     client.release ?? "version \(client.version)", "\(client.connections)",
                     "\(DurationText.short(client.ageMillis)) ago", list(client.groups), list(client.topics.map(\.name)),
                 ].map(printable))
         }
-        var lines = clients.isEmpty ? ["no client has looked up a route in the last hour"] : table.lines
+        let none =
+            notes.isEmpty
+            ? "no client has looked up a route in the last hour" : "no client is known, but the report is incomplete"
+        var lines = clients.isEmpty ? [none] : table.lines
         if !unasked.isEmpty {
             lines += [
                 "",

@@ -158,7 +158,7 @@ public final class ClusterSurvey {
     }
 
     private func askForRoute(_ index: Int, of topic: String) {
-        let request = RemotingCommand(request: RequestCode.getRouteInfoByTopic, fields: ["topic": topic])
+        let request = RemotingCommand(inspectingRouteOf: topic)
         ask(index, request) { node, answer in
             if answer.code == ResponseCode.success { node.route = try? TopicRouteData.decode(answer.body) }
         }
@@ -263,7 +263,7 @@ private final class TopicSweep {
     private func ask(_ topic: String) {
         let pending = Pending(connections.count)
         pending.waiting = isAsked.count { $0 }
-        let request = RemotingCommand(request: RequestCode.getRouteInfoByTopic, fields: ["topic": topic])
+        let request = RemotingCommand(inspectingRouteOf: topic)
         for index in connections.indices where isAsked[index] {
             connections[index].call(request, timeout: timeout) { [self] result in
                 pending.answers[index] = answer(index, result)

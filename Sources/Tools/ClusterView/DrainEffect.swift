@@ -22,6 +22,14 @@ public struct NodeDrain: Decodable, Sendable {
     var lastWritableIn: [DrainEffect.Scope]?
     var ordered: [String]
     var staticTopics: [String]
+
+    // Nodes of earlier releases lack the following. See `StaleRoutes` in NameServerCore.
+    var node: String?
+    var fifo: [String]?
+    var proxyPolling: Int?
+    var proxyStale: Int?
+    var keptByProxy: [String]?
+    var closedMillis: Int64?
 }
 
 /// What draining a broker does, according to all nodes.
@@ -45,6 +53,8 @@ public struct DrainEffect: Encodable, Sendable {
     public var ordered: [String]
     /// Static topics, whose senders ignore it too.
     public var staticTopics: [String]
+    /// Topics with the message type FIFO or the flag `order`, whose order a drain can break.
+    var fifo: [String]
 
     /// Merges the answers.
     public init(_ nodes: [NodeDrain], system: SystemTopics) {
@@ -57,6 +67,7 @@ public struct DrainEffect: Encodable, Sendable {
             .map { Scope(view: $0[0].view, zone: $0[0].zone, topics: listed($0.flatMap(\.topics))) }
             .filter { !$0.topics.isEmpty }
         lastWritableIn = scopes.isEmpty ? nil : scopes.sorted { $0.clients < $1.clients }
+        fifo = Set(nodes.flatMap { $0.fifo ?? [] }).sorted()
         ordered = Set(nodes.flatMap(\.ordered)).sorted()
         staticTopics = Set(nodes.flatMap(\.staticTopics)).sorted()
     }
@@ -79,6 +90,9 @@ public struct DrainEffect: Encodable, Sendable {
             + section("It is \(last)", lastWritable) + scoped
             + section("Senders of these topics ignore a drain, because they follow orderTopicConf:", ordered)
             + section("Senders of these static topics ignore a drain:", staticTopics)
+            + section(
+                "These FIFO topics are drained too, which can break the order of their messages:",
+                fifo.filter { isForced || !lastWritable.contains($0) })
             + ["Keys that producers hash over the queues move to other queues, so their order can break."]
         return lines.map(printable)
     }

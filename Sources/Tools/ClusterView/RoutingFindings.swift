@@ -105,7 +105,7 @@ extension ClusterJudgement {
 }
 
 /// The first ten, and how many more there are.
-func shortened(_ words: [String]) -> [String] {
+package func shortened(_ words: [String]) -> [String] {
     words.count <= 11 ? words : words.prefix(10) + ["\(words.count - 10) more"]
 }
 

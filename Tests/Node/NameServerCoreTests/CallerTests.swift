@@ -23,9 +23,10 @@ import Testing
     /// `host topic` of every remembered lookup.
     private func remembered() -> [String] {
         var found: [String] = []
-        for lookup in node.core.callers.lookups {
-            let host = node.core.callers.connections[Int(lookup.slot)]?.address.host ?? "?"
-            found.append("\(host) \(node.core.callers.names.text(of: lookup.topic))")
+        for (connection, table) in zip(node.core.callers.connections, node.core.callers.tables) {
+            found += table.all.map {
+                "\(connection?.address.host ?? "?") \(node.core.callers.names.text(of: $0.topic))"
+            }
         }
         return found.sorted()
     }
@@ -70,6 +71,63 @@ import Testing
         sweep(after: .seconds(10))
         ask(["y"], as: connect("c"))
         #expect(remembered() == ["b both", "c y"])
+        sweep(after: CallerLog.retention)
+        #expect(!node.call(RequestCode.getCallers).text.contains("fullMillis"))
+    }
+
+    private struct Page: Decodable {
+        struct Topic: Decodable { var name: String }
+        struct Connection: Decodable {
+            var address: String
+            var topics: [Topic]
+        }
+        var connections: [Connection]
+        var unasked: [String]
+        var nextPage: String?
+    }
+
+    /// One connection fills several pages, and its table grows between them.
+    @Test(arguments: [nil, "both"]) func pagesListEveryLookup(topic: String?) throws {
+        let large = connect("large")
+        ask(["both"] + (0..<6_000).map { "%RETRY%\($0)" }, as: large)
+        for host in 0..<1_000 { ask([host % 2 == 0 ? "both" : "only-a"], as: connect("h\(host)")) }
+        let expected = Set(remembered().filter { topic == nil || !$0.hasSuffix("only-a") })
+        var (listed, unasked, next, pages): (Set<String>, [String], String?, Int) = ([], [], "0", 0)
+        while let page = next {
+            let text = node.call(RequestCode.getCallers, ["page": page, topic == nil ? "none" : "topic": "both"]).text
+            let answer = try Array(text.utf8).withUnsafeBytes { try JSONReader.decode(Page.self, from: $0) }
+            for connection in answer.connections {
+                listed.formUnion(connection.topics.map { "\(connection.address.dropLast(2)) \($0.name)" })
+            }
+            unasked += answer.unasked
+            (next, pages) = (answer.nextPage, pages + 1)
+            if pages == 1 { ask((0..<500).map { "late-\($0)" }, as: large) }
+        }
+        let isComplete = listed.filter { !$0.contains("late-") } == expected
+        #expect(isComplete && pages > 4 && unasked == (topic == nil ? ["only-b"] : []))
+    }
+
+    @Test(
+        arguments: [("", 1), ("-1.0.0.0", 1), ("1.2", 1), ("4000000000.0.0.4000000000", 0), ("1.4000000000.1.0", 0)]
+            as [(String, Int32)])
+    func anyCursorIsAnswered(cursor: String, code: Int32) {
+        ask(["both"], as: connect("a"))
+        #expect(node.call(RequestCode.getCallers, ["page": cursor]).code == code)
+    }
+
+    @Test(arguments: [("DefaultHeartBeatSyncerTopic", true), ("broker-c", true), ("C", true), ("only-b", false)])
+    func aProxyIsKnownByItsLookups(topic: String, isProxy: Bool) {
+        node.register(
+            Registration().with {
+                ($0.name, $0.address, $0.topics) = (
+                    "broker-c", "10.0.0.9:1", ["broker-c", "C"].map { Registration.topic($0) }
+                )
+            }, from: 9)
+        ask(["both", topic], as: connect("a"))
+        #expect(node.call(RequestCode.getCallers).text.contains("isProxy") == isProxy)
+        node.pass(CallerReport.pollingWindow)
+        let drain = node.call(RequestCode.getDrain, ["brokerName": "broker-a", "sinceUptime": "1000"]).text
+        #expect(drain.contains(#""polling":0,"#) && drain.contains(#""keptByProxy":["both"]"#) == isProxy)
     }
 
     @Test func aNameThatComesBackIsNotTakenForAnother() {

@@ -42,6 +42,7 @@ import Testing
         "limits.topics": ("topics: 10", "topics: 9"),
         "limits.brokers": ("brokers: 11", "brokers: 9"),
         "limits.routeCacheBytes": ("routeCacheBytes: 1MiB", "routeCacheBytes: 0B"),
+        "limits.clientLookups": ("routeCacheBytes: 1MiB", "routeCacheBytes: 1MiB, clientLookups: 64"),
         "gossip.mode": ("http: '127.0.0.1:3', gossipMode: replicate", "http: '127.0.0.1:3', gossipMode: protect"),
         "gossip.period": ("period: 1s", "period: 2s"), "gossip.label": ("label: l", "label: m"),
         "gossip.preSharedKeys": ("insecure: false", "preSharedKeys: [k]"),
@@ -139,7 +140,7 @@ import Testing
         #expect(
             atOnce.filter { !$0.hasPrefix("nameserver.") && !$0.hasPrefix("access.") && !$0.hasPrefix("tls.") } == [
                 "peers", "views", "log.level", "limits.idleConnection", "limits.topics", "limits.brokers",
-                "limits.routeCacheBytes",
+                "limits.routeCacheBytes", "limits.clientLookups",
                 "gossip.preSharedKeys", "gossip.allow", "http.brokerMetrics", "http.hosts",
             ])
         for section in ["nameserver.", "access.", "tls."] {

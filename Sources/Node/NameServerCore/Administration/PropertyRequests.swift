@@ -108,6 +108,7 @@ extension NameServer {
         registry.limits.brokers = new.brokers
         registry.limits.routeCacheBytes = new.routeCacheBytes
         responder.change(cacheBytes: new.routeCacheBytes)
+        (registry.limits.clientLookups, callers.limits) = (new.clientLookups, .init(new))
     }
 
     /// Replaces the views. A `ViewIndex` then refers to the new list.

@@ -17,7 +17,7 @@ typealias AskedID = NameID<AskedKind>
 
 /// Which connection asked for which topic, and when last.
 ///
-/// A repeated lookup is one probe of a flat hash table and one store. Memory is taken only for a first lookup, and is bounded.
+/// A repeated lookup is one probe of the connection's hash table and one store. Memory is taken only for a first lookup, and is bounded.
 struct CallerLog: ~Copyable {
     struct Limits {
         var connections = 32_768
@@ -34,14 +34,8 @@ struct CallerLog: ~Copyable {
         /// The name of its view.
         var view: String?
         var isOpen = true
-    }
-
-    /// One connection's last lookup of one topic.
-    struct Lookup {
-        /// 0 in a vacant place.
-        var slot: UInt32 = 0
-        var topic = AskedID(number: 0)
-        var at = Instant.zero
+        /// Whether it has asked for a topic that only RocketMQ's proxy asks for.
+        var isProxy = false
     }
 
     /// Lookups of one topic that got no route.
@@ -49,31 +43,49 @@ struct CallerLog: ~Copyable {
         var count: Int
         var first: Instant
         var last: Instant
+        /// Some of the connections that have asked.
+        var slots = SIMD8<UInt32>.zero
+    }
+
+    /// What is known about one name.
+    private struct Name {
+        /// The connections that have a lookup of it.
+        var users: Int32 = 0
+        /// Whether a counted connection has asked for it. Outlasts the lookups while the topic has a route.
+        var wasAsked = false
+        var showsProxy = false
     }
 
     /// How long a lookup is remembered.
     static let retention = Duration.seconds(3_600)
     /// No RocketMQ topic has a longer name.
     private static let nameBytes = 255
+    /// The table positions that one call of `sweep` reads.
+    private static let sweepStep = 65_536
 
     var limits = Limits()
     private(set) var names = NameTable<AskedKind>()
-    /// By `AskedID`: whether a counted connection has asked for it. Outlasts the lookups while the topic has a route.
-    private var wasAsked: ContiguousArray<Bool> = []
+    /// By `AskedID`.
+    private var facts: ContiguousArray<Name> = []
     /// By slot.
     private(set) var connections: [Connection?] = [nil]
     private var vacantSlots: [UInt32] = []
-    /// Open addressing, at most half full.
-    private var table = ContiguousArray(repeating: Lookup(), count: 16)
+    /// By slot.
+    private(set) var tables: ContiguousArray<LookupTable> = [LookupTable()]
     private var count = 0
     private(set) var misses: [AskedID: Misses] = [:]
     /// When something was last left out because of a limit.
-    private(set) var fullAt: Instant?
+    private var fullAt: Instant?
     private var sweptAt = Instant.zero
+    /// The sweep in progress: its next slot, and whether it forgets closed connections to make room.
+    private var sweeping: (slot: Int, makesRoom: Bool)?
 
-    var lookups: some Sequence<Lookup> { table.lazy.filter { $0.slot != 0 } }
+    /// How long ago a lookup was left out because of a limit; nil if it would be forgotten by now.
+    func sinceOverflow(now: Instant) -> Duration? { fullAt.flatMap { now - $0 < Self.retention ? now - $0 : nil } }
 
-    func isAsked(_ name: UnsafeRawBufferPointer) -> Bool { names.lookup(name).map { wasAsked[$0.index] } ?? false }
+    func isAsked(_ name: UnsafeRawBufferPointer) -> Bool {
+        names.lookup(name).map { facts[$0.index].wasAsked } ?? false
+    }
 
     // MARK: Recording
 
@@ -82,6 +94,7 @@ struct CallerLog: ~Copyable {
         if vacantSlots.isEmpty, connections.count <= limits.connections {
             vacantSlots.append(UInt32(connections.count))
             connections.append(nil)
+            tables.append(LookupTable())
         }
         guard let slot = vacantSlots.popLast() else {
             fullAt = now
@@ -94,24 +107,25 @@ struct CallerLog: ~Copyable {
     mutating func closed(_ slot: UInt32) { connections[Int(slot)]?.isOpen = false }
 
     /// The number of a topic that has a route. It stays valid while the topic has one.
-    mutating func id(ofRouted name: UnsafeRawBufferPointer) -> AskedID {
-        guard let id = names.lookup(name) else { return intern(name) }
+    ///
+    /// - Parameter namesBrokers: whether it is the name of a cluster or a broker group. A proxy finds brokers by these topics.
+    mutating func id(ofRouted name: UnsafeRawBufferPointer, namesBrokers: Bool) -> AskedID {
+        let id = names.lookup(name) ?? intern(name)
         if !misses.isEmpty { misses[id] = nil }
+        if namesBrokers { facts[id.index].showsProxy = true }
         return id
     }
 
     private mutating func intern(_ name: UnsafeRawBufferPointer) -> AskedID {
         let id = names.retain(name)
-        if id.index == wasAsked.count { wasAsked.append(false) }
+        if id.index == facts.count { facts.append(Name()) }
+        facts[id.index] = Name(showsProxy: name.elementsEqual("DefaultHeartBeatSyncerTopic".utf8))
         return id
     }
 
     @inline(__always)
     mutating func asked(for topic: AskedID, by slot: UInt32, now: Instant) {
-        guard slot != 0 else { return }
-        let position = position(of: topic, slot)
-        if table[position].slot == 0 { return insert(Lookup(slot: slot, topic: topic, at: now)) }
-        table[position].at = now
+        if slot != 0, !tables[Int(slot)].refresh(topic, at: now) { insert(topic, slot, now) }
     }
 
     /// A lookup got no route.
@@ -123,78 +137,67 @@ struct CallerLog: ~Copyable {
             return
         }
         let id = known ?? intern(name)
-        let before = misses[id]
-        misses[id] = Misses(count: (before?.count ?? 0) + 1, first: before?.first ?? now, last: now)
+        var entry = misses[id] ?? Misses(count: 0, first: now, last: now)
+        (entry.count, entry.last, entry.slots[Int(slot) % 8]) = (entry.count + 1, now, slot)
+        misses[id] = entry
         asked(for: id, by: slot, now: now)
     }
 
-    @inline(__always)
-    private func position(of topic: AskedID, _ slot: UInt32) -> Int {
-        let mask = table.count &- 1
-        let key = UInt64(slot) << 32 | UInt64(topic.number)
-        var position = Int(truncatingIfNeeded: (key &* 0x9E37_79B9_7F4A_7C15) >> 38) & mask
-        while table[position].slot != 0, table[position].slot != slot || table[position].topic != topic {
-            position = (position &+ 1) & mask
-        }
-        return position
-    }
-
     @inline(never)
-    private mutating func insert(_ lookup: Lookup) {
-        wasAsked[lookup.topic.index] = true
+    private mutating func insert(_ topic: AskedID, _ slot: UInt32, _ now: Instant) {
+        facts[topic.index].wasAsked = true
+        if facts[topic.index].showsProxy { connections[Int(slot)]?.isProxy = true }
         guard count < limits.lookups else {
-            fullAt = lookup.at
+            fullAt = now
             return
         }
-        if 2 * (count + 1) > table.count { rebuild(Array(lookups)) }
-        table[position(of: lookup.topic, lookup.slot)] = lookup
+        tables[Int(slot)].insert(.init(topic: topic, at: now))
+        facts[topic.index].users += 1
         count += 1
-    }
-
-    private mutating func rebuild(_ kept: [Lookup]) {
-        var size = 16
-        while size < 2 * (kept.count + 1) { size *= 2 }
-        table = ContiguousArray(repeating: Lookup(), count: size)
-        for lookup in kept { table[position(of: lookup.topic, lookup.slot)] = lookup }
-        count = kept.count
     }
 
     // MARK: Forgetting
 
-    /// Whether `sweep` should run: after a limit was reached, and otherwise every ten minutes.
-    func isSweepDue(now: Instant) -> Bool { fullAt.map { $0 >= sweptAt } ?? false || now - sweptAt >= .seconds(600) }
-
-    /// Forgets old lookups, and all those of closed connections if a limit was reached.
+    /// Forgets old lookups every ten minutes, and those of closed connections after a limit was reached. A large log takes
+    /// several calls.
     ///
     /// - Returns: the names that no lookup refers to any more; `forget` those that have no route.
     mutating func sweep(now: Instant) -> [AskedID] {
         let wasFull = fullAt.map { $0 >= sweptAt } ?? false
-        sweptAt = now.advanced(byNanoseconds: 1)
-        var isUsed = (
-            slot: [Bool](repeating: false, count: connections.count), name: [Bool](repeating: false, count: names.bound)
-        )
-        var kept: [Lookup] = []
-        for lookup in lookups
-        where now - lookup.at < Self.retention && (!wasFull || connections[Int(lookup.slot)]?.isOpen == true) {
-            kept.append(lookup)
-            (isUsed.slot[Int(lookup.slot)], isUsed.name[lookup.topic.index]) = (true, true)
+        if sweeping == nil, wasFull || now - sweptAt >= .seconds(600) {
+            (sweeping, sweptAt) = ((1, wasFull), now.advanced(byNanoseconds: 1))
         }
-        if kept.count < count { rebuild(kept) }
-        for slot in connections.indices where !isUsed.slot[slot] && connections[slot]?.isOpen == false {
+        guard let (first, makesRoom) = sweeping.take() else { return [] }
+        var budget = Self.sweepStep
+        for slot in first..<connections.count {
+            guard budget > 0 else {
+                sweeping = (slot, makesRoom)
+                return []
+            }
+            budget -= tables[slot].capacity + 1
+            let isClosed = connections[slot]?.isOpen == false
+            for topic in tables[slot].remove(through: isClosed && makesRoom ? now : now + Self.retention * -1) {
+                facts[topic.index].users -= 1
+                count -= 1
+            }
+            guard isClosed, tables[slot].count == 0 else { continue }
             connections[slot] = nil
             vacantSlots.append(UInt32(slot))
         }
-        misses = misses.filter { isUsed.name[$0.key.index] }
         var unused: [AskedID] = []
-        for index in isUsed.name.indices where !isUsed.name[index] {
+        for index in facts.indices where facts[index].users == 0 {
             let id = AskedID(number: UInt32(index))
             if names.bytes(of: id).baseAddress != nil { unused.append(id) }
+            misses[id] = nil
         }
         return unused
     }
 
     mutating func forget(_ id: AskedID) {
-        wasAsked[id.index] = false
         names.release(id)
     }
+}
+
+extension CallerLog.Limits {
+    init(_ limits: NameServerLimits) { self.init(connections: limits.clientLookups / 8, lookups: limits.clientLookups) }
 }

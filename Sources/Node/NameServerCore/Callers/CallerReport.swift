@@ -1,4 +1,7 @@
-// GET_CALLERS (29006), a request of ours: who asks for which topic, as JSON. Ext field `topic`: only that one.
+// GET_CALLERS (29006), a request of ours: who asks for which topic, as JSON.
+//
+//     topic    only the callers of this topic
+//     page     `0`, or the member `nextPage` of the previous answer. Without it, one answer has up to `listLimit` lookups
 
 import Basics
 import Remoting
@@ -12,43 +15,47 @@ enum CallerReport {
 
     static func answer(
         _ header: borrowing CommandHeader, _ arrival: Arrival, _ node: inout NameServer, _ output: inout ByteWriter
-    ) {
-        let name = header.field("topic")
-        let wanted = name.flatMap { node.callers.names.lookup($0) }
-        let slots = Set(node.callers.lookups.filter { $0.topic == wanted }.map(\.slot))
-        // The %RETRY% topics of those who ask tell their consumer groups.
-        let lookups = node.callers.lookups.filter {
-            name == nil || $0.topic == wanted
-                || slots.contains($0.slot) && node.callers.names.bytes(of: $0.topic).starts(with: "%RETRY%".utf8)
+    ) throws(RequestError) {
+        let (topic, isPaged) = (header.field("topic"), header.field("page") != nil)
+        guard let cursor = CallerPage.Cursor(header.string("page") ?? "0") else {
+            throw RequestError("page must be 0, or the nextPage of the previous answer")
         }
-        let topics: [ShownTopic] =
-            if let name { node.registry.routedTopic(named: name).map { [$0] } ?? [] } else {
-                Array(node.registry.sortedShownTopics())
+        var page = CallerPage(from: cursor, reading: isPaged ? CallerPage.size : .max)
+        var isComplete = page.readConnections(node.callers, topic: topic, limit: listLimit)
+        if let topic {
+            if node.registry.routedTopic(named: topic) != nil, !node.callers.isAsked(topic) {
+                page.unasked = [String(decoding: topic, as: UTF8.self)]
             }
-        let unasked = topics.filter { !node.callers.isAsked(node.registry.name(of: $0)) }
-        let bySlot = Dictionary(grouping: lookups.prefix(listLimit), by: \.slot).sorted { $0.key < $1.key }
+        } else if !page.readTopics(node) {
+            isComplete = false
+        }
+        let unasked = isPaged ? page.unasked : Set(page.unasked).sorted()
         let mark = output.beginAnswer(arrival)
         output.appendObject { json in
             json.member("uptimeMillis", arrival.now.milliseconds(since: node.startedAt))
-            json.member("fullMillis", node.callers.fullAt.map { arrival.now.milliseconds(since: $0) })
-            json.member("isCut", max(lookups.count, unasked.count) > listLimit)
-            json.member("connections", bySlot) { encodeConnection($1.key, $1.value, now: arrival.now, node, to: &$0) }
-            json.member("unasked", unasked.prefix(listLimit)) { $0.add(utf8: node.registry.name(of: $1)) }
+            json.member("fullMillis", node.callers.sinceOverflow(now: arrival.now)?.wholeMilliseconds)
+            json.member("isCut", !isPaged && (!isComplete || unasked.count > listLimit))
+            if isPaged, !isComplete { json.member("nextPage", page.cursor.description) }
+            json.member("connections", page.connections) {
+                encodeConnection($1.slot, $1.lookups, now: arrival.now, node, to: &$0)
+            }
+            json.member("unasked", Array(unasked.prefix(listLimit)))
         }
         ResponseFrame.end(&output, mark)
     }
 
     private static func encodeConnection(
-        _ slot: UInt32, _ lookups: [CallerLog.Lookup], now: Instant, _ node: borrowing NameServer,
+        _ slot: Int, _ lookups: [LookupTable.Lookup], now: Instant, _ node: borrowing NameServer,
         to json: inout JSONWriter
     ) {
-        guard let connection = node.callers.connections[Int(slot)] else { return }
+        guard let connection = node.callers.connections[slot] else { return }
         json.object { json in
             json.member("address", connection.address.description)
             json.member("language", connection.language)
             json.member("version", connection.version)
             json.member("view", connection.view)
             json.member("isOpen", connection.isOpen)
+            if connection.isProxy { json.member("isProxy", true) }
             json.member("topics", lookups) { json, lookup in
                 json.object { json in
                     json.member("name", node.callers.names.text(of: lookup.topic))
@@ -84,9 +91,14 @@ enum CallerReport {
     static func encodeMissingTopics(now: Instant, _ node: borrowing NameServer, to json: inout JSONWriter) {
         let missing = missingTopics(now: now, node)
         if missing.isEmpty { return }
-        var hosts = Dictionary(uniqueKeysWithValues: missing.prefix(20).map { ($0.id, Set<String>()) })
-        for lookup in node.callers.lookups where now - lookup.at < pollingWindow {
-            if let host = node.callers.connections[Int(lookup.slot)]?.address.host { hosts[lookup.topic]?.insert(host) }
+        var hosts: [AskedID: Set<String>] = [:]
+        for (id, _, misses) in missing.prefix(20) {
+            for slot in misses.slots.indices.map({ Int(misses.slots[$0]) }) {
+                guard let at = node.callers.tables[slot].time(of: id), now - at < pollingWindow,
+                    let host = node.callers.connections[slot]?.address.host
+                else { continue }
+                hosts[id, default: []].insert(host)
+            }
         }
         json.member("missingTopics", missing.prefix(20)) { json, topic in
             json.object { json in

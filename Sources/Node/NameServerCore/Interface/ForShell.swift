@@ -150,7 +150,6 @@ extension NameServer {
     public mutating func callerClosed(_ caller: Caller) { callers.closed(caller.slot) }
 
     mutating func sweepCallers(now: Instant) {
-        guard callers.isSweepDue(now: now) else { return }
         for id in callers.sweep(now: now) where registry.routedTopic(named: callers.names.bytes(of: id)) == nil {
             callers.forget(id)
         }

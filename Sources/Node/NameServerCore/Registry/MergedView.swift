@@ -211,6 +211,25 @@ extension BrokerRegistry {
         return isShown(topic) ? topic : nil
     }
 
+    /// Whether a cluster or a broker group has this name.
+    func isClusterOrGroup(_ name: UnsafeRawBufferPointer) -> Bool {
+        tables.clusterNames.lookup(name) != nil || knownGroup(named: name) != nil
+    }
+
+    /// The end of the positions of `routedName`.
+    var topicPositions: Int { 2 * max(tables.topicNames.bound, learnedTable.topicNames.bound) }
+
+    /// For a walk through all topics in several steps: a topic keeps its position. It may have two, and many positions are empty.
+    func routedName(at position: Int) -> UnsafeRawBufferPointer? {
+        let (number, isLearned) = (UInt32(position / 2), position % 2 == 1)
+        guard number < (isLearned ? learnedTable.topicNames.bound : tables.topicNames.bound) else { return nil }
+        let name =
+            isLearned
+            ? learnedTable.topicNames.bytes(of: .init(number: number))
+            : tables.topicNames.bytes(of: .init(number: number))
+        return name.baseAddress != nil && routedTopic(named: name) != nil ? name : nil
+    }
+
     /// Whether a broker may have registered the topic as ordered or FIFO. Gossip does not carry the message type, so this is
     /// true for a topic that is only learned.
     func mayBeOrdered(_ topic: ShownTopic) -> Bool {

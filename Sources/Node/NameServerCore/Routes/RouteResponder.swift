@@ -107,7 +107,8 @@ struct RouteResponder: ~Copyable {
             callers.asked(for: asked, by: arrival.caller.slot, now: arrival.now)
             return output.append(body)
         }
-        let (asked, start) = (callers.id(ofRouted: registry.name(of: topic)), output.count)
+        let (name, start) = (registry.name(of: topic), output.count)
+        let asked = callers.id(ofRouted: name, namesBrokers: registry.isClusterOrGroup(name))
         callers.asked(for: asked, by: arrival.caller.slot, now: arrival.now)
         route(of: topic, for: Audience(view: view, zone: zone), registry, keyValues).encode(
             dialect, registry, keyValues, &output)

@@ -25,6 +25,7 @@ enum DrainReport {
         let mark = output.beginAnswer(arrival)
         output.appendObject { json in
             json.member("uptimeMillis", arrival.now.milliseconds(since: node.startedAt))
+            json.member("node", node.name)
             json.member("isKnown", group != nil)
             json.member("mark", node.keyValues[DrainMark.namespace, broker])
             json.member("topicCount", effect.writable.count)
@@ -40,8 +41,9 @@ enum DrainReport {
             }
             json.member("ordered", Array(effect.ordered.prefix(CallerReport.listLimit)))
             json.member("staticTopics", Array(effect.mapped.prefix(CallerReport.listLimit)))
+            json.member("fifo", Array(effect.fifo.prefix(CallerReport.listLimit)))
             guard let uptime = header.integer("sinceUptime") else { return }
-            encodeStaleCallers(of: effect.writable, before: uptime, now: arrival.now, node, to: &json)
+            StaleRoutes(of: effect.writable, before: uptime, now: arrival.now, node).encode(to: &json)
         }
         ResponseFrame.end(&output, mark)
     }
@@ -54,6 +56,8 @@ enum DrainReport {
         /// Those whose senders ignore the write bit.
         var ordered: [String] = []
         var mapped: [String] = []
+        /// Those that a broker has registered as FIFO or ordered, and whose senders follow the drain.
+        var fifo: [String] = []
     }
 
     /// - Parameter audiences: the first one is the main port without a zone.
@@ -79,35 +83,13 @@ enum DrainReport {
             guard effect.writable.contains(name) else { continue }
             if node.properties.orderMessageEnable, node.keyValues[KeyValueStore.orderTopicNamespace, name] != nil {
                 effect.ordered.append(name)
+            } else if topic.firstHand != nil, node.registry.mayBeOrdered(topic) {
+                effect.fifo.append(name)
             }
             if node.registry.shownMappings(of: topic, showsExcluded: { _ in true }) != nil {
                 effect.mapped.append(name)
             }
         }
         return effect
-    }
-
-    /// Adds how many pairs of connection and topic are polling, how many of them have an older route, and the first of those.
-    private static func encodeStaleCallers(
-        of topics: Set<String>, before uptime: Int64, now: Instant, _ node: borrowing NameServer,
-        to json: inout JSONWriter
-    ) {
-        var ids: Set<AskedID> = []
-        for topic in topics {
-            if let id = topic.withBytes({ node.callers.names.lookup($0) }) { ids.insert(id) }
-        }
-        var (polling, stale) = (0, [(address: Address, topic: AskedID)]())
-        for lookup in node.callers.lookups
-        where now - lookup.at < CallerReport.pollingWindow && ids.contains(lookup.topic) {
-            guard let connection = node.callers.connections[Int(lookup.slot)], connection.isOpen else { continue }
-            polling += 1
-            if lookup.at.milliseconds(since: node.startedAt) < uptime {
-                stale.append((connection.address, lookup.topic))
-            }
-        }
-        json.member("polling", polling)
-        json.member("stale", stale.count)
-        json.member("staleExample", stale.first.map { "\($0.address) for \(node.callers.names.text(of: $0.topic))" })
-        json.member("isFull", node.callers.fullAt.map { now - $0 < CallerReport.pollingWindow } ?? false)
     }
 }

@@ -46,6 +46,13 @@ extension GossipShell {
         }
     }
 
+    /// Adds the members `mode`, `incarnation` and `peers`.
+    func encodeMembership(to json: inout JSONWriter) {
+        json.member("mode", options.settings.mode.name)
+        json.member("incarnation", hexadecimal(core.pointee.incarnation))
+        json.member("peers", core.pointee.status(tables: node.hot.pointee.core, now: now).peers) { encode($1, &$0) }
+    }
+
     /// Adds what gossip knows of one broker group: `mode`, `state`, and the entries of `encodeStatus` that are about it.
     func encodeAccount(of group: String, to json: inout JSONWriter) {
         let status = core.pointee.status(tables: node.hot.pointee.core, now: now)

@@ -37,7 +37,8 @@ struct AdminCommand: ParsableCommand {
             func run() throws {
                 let request = RemotingCommand(
                     request: RequestCode.getKVConfig, fields: ["namespace": namespace, "key": key])
-                try admin.send(request) { ["value": $0["value"] ?? ""] }
+                let target = try admin.target()
+                try admin.send(request, to: target) { ["value": $0["value"] ?? ""] }
             }
         }
 
@@ -49,10 +50,11 @@ struct AdminCommand: ParsableCommand {
             @OptionGroup var admin: AdminOptions
 
             func run() throws {
+                let target = try admin.target()
                 try admin.send(
                     RemotingCommand(
                         request: RequestCode.putKVConfig,
-                        fields: ["namespace": namespace, "key": key, "value": value]))
+                        fields: ["namespace": namespace, "key": key, "value": value]), to: target)
             }
         }
 
@@ -63,10 +65,11 @@ struct AdminCommand: ParsableCommand {
             @OptionGroup var admin: AdminOptions
 
             func run() throws {
-                try admin.checkKnown(namespace: namespace)
+                let target = try admin.target()
+                try target.checkKnown(namespace: namespace)
                 try admin.send(
                     RemotingCommand(
-                        request: RequestCode.deleteKVConfig, fields: ["namespace": namespace, "key": key]))
+                        request: RequestCode.deleteKVConfig, fields: ["namespace": namespace, "key": key]), to: target)
             }
         }
 
@@ -78,7 +81,8 @@ struct AdminCommand: ParsableCommand {
             func run() throws {
                 let request = RemotingCommand(
                     request: RequestCode.getKVListByNamespace, fields: ["namespace": namespace])
-                try admin.send(request) { try KVTable.decode($0.body)?.table }
+                let target = try admin.target()
+                try admin.send(request, to: target) { try KVTable.decode($0.body)?.table }
             }
         }
     }
@@ -96,9 +100,11 @@ struct AdminCommand: ParsableCommand {
             @OptionGroup var admin: AdminOptions
 
             func run() throws {
-                try admin.checkKnown(broker, as: .broker)
+                let target = try admin.target()
+                try target.checkKnown(broker, as: .broker)
                 try admin.send(
-                    RemotingCommand(request: RequestCode.wipeWritePermOfBroker, fields: ["brokerName": broker])
+                    RemotingCommand(request: RequestCode.wipeWritePermOfBroker, fields: ["brokerName": broker]),
+                    to: target
                 ) { ["topics": $0["wipeTopicCount"] ?? "?"] }
             }
         }
@@ -109,9 +115,11 @@ struct AdminCommand: ParsableCommand {
             @OptionGroup var admin: AdminOptions
 
             func run() throws {
-                try admin.checkKnown(broker, as: .broker)
+                let target = try admin.target()
+                try target.checkKnown(broker, as: .broker)
                 try admin.send(
-                    RemotingCommand(request: RequestCode.addWritePermOfBroker, fields: ["brokerName": broker])
+                    RemotingCommand(request: RequestCode.addWritePermOfBroker, fields: ["brokerName": broker]),
+                    to: target
                 ) { ["topics": $0["addTopicCount"] ?? "?"] }
             }
         }
@@ -134,12 +142,13 @@ struct AdminCommand: ParsableCommand {
 
             func run() throws {
                 try checkTopic(topic)
-                if let cluster { try admin.checkKnown(cluster, as: .cluster) }
+                let target = try admin.target()
+                if let cluster { try target.checkKnown(cluster, as: .cluster) }
                 var request = RemotingCommand(request: RequestCode.deleteTopicInNameServer, fields: ["topic": topic])
                 request["clusterName"] = cluster
                 // Not a fault: what is to be gone is gone.
-                for notice in try admin.unknown([topic], .topic) { printError("hearsay: \(printable(notice))") }
-                try admin.send(request)
+                for notice in try target.unknown([topic], .topic) { printError("hearsay: \(printable(notice))") }
+                try admin.send(request, to: target)
             }
         }
     }
@@ -156,8 +165,9 @@ struct AdminCommand: ParsableCommand {
             @OptionGroup var admin: AdminOptions
 
             func run() throws {
-                if let key { try admin.checkKnown(key, as: .setting) }
-                try admin.send(RemotingCommand(request: RequestCode.getNameServerConfig)) { answer in
+                let target = try admin.target()
+                if let key { try target.checkKnown(key, as: .setting) }
+                try admin.send(RemotingCommand(request: RequestCode.getNameServerConfig), to: target) { answer in
                     settings(in: answer).filter { key == nil || $0.key == key }
                 }
             }
@@ -183,8 +193,10 @@ struct AdminCommand: ParsableCommand {
                     }
                     text[parts[0].trimmed] = parts[1].trimmed
                 }
-                try admin.checkKnown(text.entries.map(\.key), as: .setting)
-                try admin.send(RemotingCommand(request: RequestCode.updateNameServerConfig, body: text.escaped()))
+                let target = try admin.target()
+                try target.checkKnown(text.entries.map(\.key), as: .setting)
+                try admin.send(
+                    RemotingCommand(request: RequestCode.updateNameServerConfig, body: text.escaped()), to: target)
             }
         }
     }

@@ -1,18 +1,19 @@
 import Arguments
 import Basics
-import EventLoop
-import Platform
+import ClusterView
 import Remoting
 import RemotingTransport
 import TerminalText
 
 /// Which nodes an administrative command goes to, and how it says what they answered.
 struct AdminOptions: ParsableArguments {
-    @OptionGroup var nameServers: NameServerOptions
+    @OptionGroup var nodes: TargetOptions
     @Option(help: "How long to wait for a node.") var timeout = TimeArgument(.seconds(3))
     @Flag(help: "Print JSON.") var json = false
 
-    typealias Answer = Result<RemotingCommand, RemotingCallError>
+    func target(willWiden: Bool = false) throws -> ClusterTarget {
+        try ClusterTarget(nodes, timeout: timeout, willWiden: willWiden)
+    }
 
     /// What one node answered.
     private struct Outcome: Encodable {
@@ -21,6 +22,8 @@ struct AdminOptions: ParsableArguments {
         /// Why it was not done, or what is to be known besides.
         var remark: String?
         var values: [String: String]?
+        /// The nodes of the cluster that did not get the request; nil for none.
+        var leftOut: [String]?
 
         var isDone: Bool { code == ResponseCode.success }
     }
@@ -28,10 +31,11 @@ struct AdminOptions: ParsableArguments {
     /// Sends the request to every node at once and prints what each answered; `values` reads what an answer tells.
     ///
     /// Throws exit status 1 when a node did not do it.
-    func send(_ request: RemotingCommand, values: (RemotingCommand) throws -> [String: String]? = { _ in nil }) throws {
-        let nodes = try nameServers.cluster().nodes
-        let answers = try answers(request)
-        let outcomes = zip(nodes, answers).map { node, answer -> Outcome in
+    func send(
+        _ request: RemotingCommand, to target: ClusterTarget,
+        values: (RemotingCommand) throws -> [String: String]? = { _ in nil }
+    ) throws {
+        let outcomes = zip(target.nodes, try target.answers(request)).map { node, answer -> Outcome in
             switch answer {
             case .failure(let error): return Outcome(node: node.name, remark: error.description)
             case .success(let answer):
@@ -46,12 +50,12 @@ struct AdminOptions: ParsableArguments {
                 return outcome
             }
         }
-        try report(outcomes)
+        try report(outcomes, target)
     }
 
     /// Sends many requests to every node, and prints how many each has done and why it did not do the others.
-    func send(_ requests: [RemotingCommand], counting noun: String) throws {
-        let outcomes = zip(try nameServers.cluster().nodes, try answers(requests)).map { node, answers in
+    func send(_ requests: [RemotingCommand], to target: ClusterTarget, counting noun: String) throws {
+        let outcomes = zip(target.nodes, try target.answers(requests)).map { node, answers in
             let done = answers.count { (try? $0.get())?.code == ResponseCode.success }
             let count = "\(done) of \(requests.count) \(noun)"
             switch answers.first(where: { (try? $0.get())?.code != ResponseCode.success }) {
@@ -62,50 +66,15 @@ struct AdminOptions: ParsableArguments {
                     node: node.name, code: answer.code, remark: "\(answer.remark ?? "refused"); done: \(count)")
             }
         }
-        try report(outcomes)
+        try report(outcomes, target)
     }
 
-    private func report(_ outcomes: [Outcome]) throws {
+    private func report(_ outcomes: [Outcome], _ target: ClusterTarget) throws {
+        var outcomes = outcomes
+        let leftOut = target.leftOut.map(\.name)
+        for index in outcomes.indices where !leftOut.isEmpty { outcomes[index].leftOut = leftOut }
         if json { printJSON(outcomes) } else { for outcome in outcomes { print(outcome) } }
-        if !outcomes.allSatisfy(\.isDone) { throw ExitCode(1) }
-    }
-
-    /// What every node answers, in the order of the cluster.
-    func answers(_ request: RemotingCommand) throws -> [Answer] { try answers([request]).map { $0[0] } }
-
-    /// The same for several requests, which each node gets one after the other. A node that does not answer one gets no more.
-    ///
-    /// - Parameter positions: only the nodes at these positions.
-    func answers(_ requests: [RemotingCommand], at positions: [Int]? = nil) throws -> [[Answer]] {
-        let all = try nameServers.cluster().nodes.map(\.address)
-        let addresses = positions?.map { all[$0] } ?? all
-        guard timeout.duration > .zero else { throw failUsage("--timeout must be above 0") }
-        var options = RemotingConnectionOptions()
-        options.connectTimeout = timeout.duration
-        options.sign = try nameServers.signing.signer()
-        var answers = [[Answer]](repeating: [], count: addresses.count)
-        guard !requests.isEmpty, !addresses.isEmpty else { return answers }
-        do {
-            let loop = try EventLoop()
-            let platform = try nameServers.tls.platform(over: loop)
-            var waiting = addresses.count
-            func ask(_ index: Int, _ connection: RemotingConnection) {
-                connection.call(requests[answers[index].count], timeout: timeout.duration) { answer in
-                    answers[index].append(answer)
-                    if case .success = answer, answers[index].count < requests.count { return ask(index, connection) }
-                    connection.close()
-                    waiting -= 1
-                    if waiting == 0 { loop.stop() }
-                }
-            }
-            for (index, address) in addresses.enumerated() {
-                ask(index, RemotingConnection(platform: platform, address: address, options: options))
-            }
-            loop.run()
-        } catch let error as PlatformError {
-            throw failUsage(error)
-        }
-        return answers
+        if !outcomes.allSatisfy(\.isDone) || nodes.allNodes && !leftOut.isEmpty { throw ExitCode(1) }
     }
 
     private func print(_ outcome: Outcome) {
@@ -114,7 +83,8 @@ struct AdminOptions: ParsableArguments {
             let code = outcome.code.map { " (code \($0))" } ?? ""
             printError(printable("\(outcome.node): not done\(code): \(outcome.remark ?? "no reason given")"))
         case (true, nil):
-            printLine(printable("\(outcome.node): done\(outcome.remark.map { "; \($0)" } ?? "")"))
+            let rest = outcome.leftOut.map { ", but not sent to \(enumeration(shortened($0)))" } ?? ""
+            printLine(printable("\(outcome.node): done\(rest)\(outcome.remark.map { "; \($0)" } ?? "")"))
         case (true, let values?):
             if values.isEmpty { printLine("\(outcome.node): nothing") }
             for (key, value) in values.sorted(by: { $0.key < $1.key }) {

@@ -20,9 +20,17 @@ struct DrainChange {
         var nodes: [Node] = []
         /// After `--wait`: the pairs of connection and topic that have the new route.
         var fetched: Int?
+        /// After `--wait`: the topics whose old route a proxy still has, and why some clients are unknown.
+        var keptByProxy: [String]?, notes: [String]?
+        /// The nodes of the cluster that the change was not sent to; nil for none.
+        var leftOut: [String]?
     }
 
     private let admin: AdminOptions
+    private let target: ClusterTarget
+    /// Nil without `--wait`.
+    private let pollPeriod: Duration?
+    private var written: DrainMark?
     private let readings: [NodeReading]
     private let before: [NodeAnswer<NodeDrain>]
     private var report: Report
@@ -30,16 +38,17 @@ struct DrainChange {
     private var staysWritable = false
 
     /// Ends with exit status 2 if no node knows the broker or has a mark of it.
-    init(broker: String, admin: AdminOptions) throws {
+    init(broker: String, admin: AdminOptions, pollPeriod: Duration?) throws {
         guard !broker.isEmpty, broker.utf8.count <= 1_024 else {
             throw failUsage("a broker name must have 1 to 1024 bytes")
         }
-        self.admin = admin
-        report = Report(broker: broker)
-        readings = try admin.readings()
-        before = try admin.ask(RemotingCommand(request: RequestCode.getDrain, fields: ["brokerName": broker]))
+        (self.admin, self.pollPeriod) = (admin, pollPeriod)
+        target = try admin.target(willWiden: pollPeriod != nil)
+        report = Report(broker: broker, leftOut: target.leftOut.isEmpty ? nil : target.leftOut.map(\.name))
+        readings = try target.readings()
+        before = try target.ask(RemotingCommand(request: RequestCode.getDrain, fields: ["brokerName": broker]))
         if marks.isEmpty, !before.contains(where: { $0.content?.isKnown == true }) {
-            try admin.checkKnown(broker, as: .broker)
+            try target.checkKnown(broker, as: .broker)
         }
     }
 
@@ -56,7 +65,7 @@ struct DrainChange {
 
     /// Shows what the mark would do.
     mutating func preview(_ mark: DrainMark) throws {
-        let answers: [NodeAnswer<NodeDrain>] = try admin.ask(ask("mark", mark.value))
+        let answers: [NodeAnswer<NodeDrain>] = try target.ask(ask("mark", mark.value))
         let nodes = answers.compactMap(\.content)
         let spreads = answers.indices.contains { answers[$0].content != nil && replicatesMarks($0) }
         report.nodes = answers.indices.filter { answers[$0].problem != nil }.map {
@@ -74,10 +83,10 @@ struct DrainChange {
         var request = RemotingCommand(
             request: mark == nil ? RequestCode.deleteKVConfig : RequestCode.putKVConfig,
             fields: ["namespace": DrainMark.namespace, "key": report.broker])
-        request["value"] = mark?.value
+        (request["value"], written) = (mark?.value, mark)
         // A NameServer that cannot drain would store the mark and ignore it.
         let able = before.indices.filter { before[$0].content != nil }
-        let answers = Dictionary(uniqueKeysWithValues: zip(able, try admin.answers([request], at: able).map { $0[0] }))
+        let answers = Dictionary(uniqueKeysWithValues: zip(able, try target.answers([request], at: able).map { $0[0] }))
         let spreads = able.contains { index in
             (try? answers[index]?.get())?.code == ResponseCode.success && replicatesMarks(index)
         }
@@ -94,7 +103,23 @@ struct DrainChange {
     }
 
     private func replicatesMarks(_ node: Int) -> Bool {
-        ["protect", "replicate"].contains(readings[node].gossip?.mode)
+        Self.replicatingModes.contains(readings[node].gossip?.mode)
+    }
+
+    private var isReplicated: Bool { readings.indices.contains(where: replicatesMarks) }
+
+    private static let replicatingModes: [String?] = ["protect", "replicate"]
+
+    /// The nodes that are left out, and that gossip does not bring the change to now.
+    private func unreached(_ leftOut: [Membership.LeftOut]) -> [String] {
+        leftOut.filter { !isReplicated || !Self.replicatingModes.contains($0.connectedMode) }.map(\.name)
+    }
+
+    /// What follows `done` if nodes are left out.
+    private var extent: String {
+        let (all, unreached) = (target.leftOut.map(\.name), unreached(target.leftOut))
+        if !unreached.isEmpty { return ", but not sent to \(enumeration(shortened(unreached)))" }
+        return all.isEmpty ? "" : "; gossip brings it to \(enumeration(shortened(all)))"
     }
 
     /// The result for a node that cannot take the change now.
@@ -104,57 +129,54 @@ struct DrainChange {
     }
 
     /// Prints what each node did, and waits for clients if all went well.
-    mutating func finish(waits: Bool) throws {
+    mutating func finish() throws {
         for node in report.nodes where !admin.json {
             switch node.result {
-            case "done": say("\(node.node): done")
+            case "done": say("\(node.node): done\(extent)")
             case "byGossip": say("\(node.node): down; it will receive the change from its peers when it is back")
             default: printError(printable("\(node.node): not done: \(node.remark ?? "no reason given")"))
             }
         }
         var isDone = !report.nodes.contains { $0.result == "failed" }
-        if waits, isDone { isDone = try waitForClients() }
+        if admin.nodes.allNodes, !unreached(target.leftOut).isEmpty { isDone = false }
+        if let pollPeriod, isDone { isDone = try waitForClients(pollPeriod) }
         if admin.json { printJSON(report) }
         if !isDone { throw ExitCode(1) }
     }
 
-    /// Ends within two minutes, because a node no longer counts a client that has not polled for so long.
-    private mutating func waitForClients() throws -> Bool {
-        let nodes = report.nodes.indices.filter { report.nodes[$0].result == "done" }
-        var since: [Int: Int64] = [:]
+    private mutating func waitForClients(_ pollPeriod: Duration) throws -> Bool {
+        func fail(_ reason: String) -> Bool {
+            let advice = admin.nodes.allNodes ? "run hearsay status" : "repeat the command with --all-nodes"
+            printError(printable("hearsay: clients may still get the old routes: \(reason); \(advice)"))
+            return false
+        }
+        let (whole, start) = (try target.widened(), ContinuousClock.now)
+        // Without replication, a node that is down would come back with the old routes.
+        let down = isReplicated ? [] : whole.nodes.filter { $0.failure != nil }
+        let unreached = unreached(whole.leftOut) + down.map(\.name)
+        guard unreached.isEmpty else { return fail("the change has not reached \(enumeration(shortened(unreached)))") }
+        var wait = DrainWait(
+            mark: written?.value, isReplicated: isReplicated, pollPeriod: pollPeriod, leftOut: whole.notes)
         var shown = ""
         while true {
-            var states: [NodeDrain] = []
-            for index in nodes {
-                let request = ask("sinceUptime", "\(since[index] ?? .max)")
-                let answer: NodeAnswer<NodeDrain> = try admin.ask(request, at: [index])[0]
-                guard let state = answer.content, state.isFull != true, state.uptimeMillis >= since[index] ?? 0 else {
-                    let reason = answer.problem ?? "it has restarted, or has reached its limit of remembered lookups"
-                    printError(
-                        printable("\(answer.node): cannot determine which clients have the new routes: \(reason)"))
-                    return false
-                }
-                since[index] = since[index] ?? state.uptimeMillis + 1
-                states.append(state)
+            let answers: [NodeAnswer<NodeDrain>] = try whole.ask {
+                ask("sinceUptime", "\(wait.sinceUptime(at: $0.name))")
             }
-            let (polling, stale) = (states.compactMap(\.polling).reduce(0, +), states.compactMap(\.stale).reduce(0, +))
-            if stale == 0 {
-                report.fetched = polling
-                say(
-                    polling == 0
-                        ? "No known client polls this broker's topics."
-                        : "Every known client has fetched the new routes (\(polling) in all).")
+            switch wait.take(answers, ownNames: whole.nodes.map(\.introduction?.node), at: .now - start) {
+            case .failed(let reason): return fail(reason)
+            case .waiting(let line):
+                if line != shown { say(line) }
+                shown = line
+                usleep(500_000)
+            case .finished:
+                (report.fetched, report.keptByProxy, report.notes) = (wait.fetched, wait.keptByProxy, wait.gaps)
+                wait.lines.forEach(say)
                 if staysWritable {
                     say("Producers still send to \(report.broker) where it is the last writable broker.")
                 }
                 if report.effect != nil { say("Retries, delayed messages and sends to named queues still arrive.") }
                 return true
             }
-            let example = states.lazy.compactMap(\.staleExample).first.map { "; waiting for \($0)" } ?? ""
-            let line = "\(polling - stale) of \(polling) routes fetched\(example)"
-            if line != shown { say(line) }
-            shown = line
-            usleep(500_000)
         }
     }
 }

@@ -13,7 +13,7 @@ struct DrainCommand: ParsableCommand {
             registrations and restarts. Consumers continue to read. Retries and delayed messages still arrive at the \
             broker.
 
-            Exits with 0 if every node has the change or will receive it by gossip, 1 if not, 2 for a usage error or \
+            Exits with 0 if every given node has the change or will receive it by gossip, 1 if not, 2 for a usage error or \
             if no node knows the broker.
 
               hearsay drain broker-a --dry-run --config cluster.yaml
@@ -23,18 +23,19 @@ struct DrainCommand: ParsableCommand {
     @Argument(help: "The broker's name.") var broker: String
     @Flag(help: "Also drain topics that have no other writable broker. Sends to them will fail.") var force = false
     @Flag(help: "Show what would happen, and change nothing.") var dryRun = false
-    @Flag(help: "Wait until every known client has fetched the new routes.") var wait = false
+    @Flag(help: "Wait until the clients of all nodes have fetched the new routes.") var wait = false
+    @OptionGroup var clients: PollPeriodOption
     @OptionGroup var admin: AdminOptions
 
     func run() throws {
         guard !dryRun || !wait else { throw failUsage("--dry-run and --wait cannot be used together") }
-        var change = try DrainChange(broker: broker, admin: admin)
+        var change = try DrainChange(broker: broker, admin: admin, pollPeriod: wait ? clients.pollPeriod.duration : nil)
         var mark = DrainMark(since: try EventLoop().wallTime, isForced: force)
         // A repeated drain keeps its time, and so its place among the drained brokers of a topic.
         if let earlier = change.marks.map(\.since).min() { mark.since = earlier }
         try change.preview(mark)
         if dryRun { change.say("Dry run: nothing was changed.") } else { try change.write(mark) }
-        try change.finish(waits: wait)
+        try change.finish()
     }
 }
 
@@ -45,12 +46,13 @@ struct UndrainCommand: ParsableCommand {
         discussion: "The exit status is the same as for hearsay drain.")
 
     @Argument(help: "The broker's name.") var broker: String
-    @Flag(help: "Wait until every known client has fetched the new routes.") var wait = false
+    @Flag(help: "Wait until the clients of all nodes have fetched the new routes.") var wait = false
+    @OptionGroup var clients: PollPeriodOption
     @OptionGroup var admin: AdminOptions
 
     func run() throws {
-        var change = try DrainChange(broker: broker, admin: admin)
+        var change = try DrainChange(broker: broker, admin: admin, pollPeriod: wait ? clients.pollPeriod.duration : nil)
         try change.write(nil)
-        try change.finish(waits: wait)
+        try change.finish()
     }
 }

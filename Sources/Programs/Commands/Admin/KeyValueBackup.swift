@@ -1,5 +1,6 @@
 import Arguments
 import Basics
+import ClusterView
 import Platform
 import Remoting
 import RemotingTransport
@@ -28,14 +29,15 @@ extension AdminCommand.KeyValues {
         func run() throws {
             let namespaces = namespace.map { namesListed(in: $0) }
             guard namespaces != [] else { throw failUsage("--namespace is empty") }
-            for name in namespaces ?? [] { try admin.checkKnown(namespace: name) }
+            let target = try admin.target()
+            for name in namespaces ?? [] { try target.checkKnown(namespace: name) }
             let requests =
                 namespaces?.map {
                     RemotingCommand(request: RequestCode.getKVListByNamespace, fields: ["namespace": $0])
                 }
                 ?? [RemotingCommand(request: RequestCode.getAllKVConfig)]
             var (tables, problems): ([(node: String, table: Table)], [String]) = ([], [])
-            for (node, answers) in zip(try admin.nameServers.cluster().nodes, try admin.answers(requests)) {
+            for (node, answers) in zip(target.nodes, try target.answers(requests)) {
                 do {
                     tables.append((node.name, try table(in: answers, of: namespaces)))
                 } catch {
@@ -52,7 +54,7 @@ extension AdminCommand.KeyValues {
             if !problems.isEmpty { throw ExitCode(1) }
         }
 
-        private func table(in answers: [AdminOptions.Answer], of namespaces: [String]?) throws -> Table {
+        private func table(in answers: [ClusterTarget.Answer], of namespaces: [String]?) throws -> Table {
             var table = Table()
             for (index, answer) in try answers.map({ try $0.get() }).enumerated() {
                 switch (answer.code, namespaces?[index]) {
@@ -95,7 +97,8 @@ extension AdminCommand.KeyValues {
                         fields: ["namespace": namespace, "key": $0.key, "value": $0.value])
                 }
             }
-            try admin.send(requests, counting: "keys")
+            let target = try admin.target()
+            try admin.send(requests, to: target, counting: "keys")
         }
 
         private func read() throws -> [String: [String: String]] {

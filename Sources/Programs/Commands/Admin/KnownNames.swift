@@ -30,7 +30,7 @@ enum AdministeredName: String {
     }
 }
 
-extension AdminOptions {
+extension ClusterTarget {
     /// A sentence for each of the names that no node knows; none when no node tells what it knows.
     func unknown(_ names: [String], _ kind: AdministeredName) throws -> [String] {
         var known: Set<String> = []

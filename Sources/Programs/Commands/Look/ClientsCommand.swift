@@ -1,6 +1,5 @@
 import Arguments
 import ClusterView
-import Remoting
 import TerminalText
 
 /// `hearsay clients`: who asks for which topics.
@@ -8,7 +7,8 @@ struct ClientsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "clients", abstract: "Show which clients look up which topics, and which topics are unused.",
         discussion: """
-            Merges the route lookups of the last hour from all nodes. A client can keep looking up a topic that it no longer \
+            Merges the route lookups of the last hour from the given nodes and those that they list. \
+            A client can keep looking up a topic that it no longer \
             uses, and a producer that selects its queues by name may never look one up.
 
             Exits with 0 if the report is complete. Exits with 1 if a node does not report its clients or has reached its \
@@ -19,22 +19,21 @@ struct ClientsCommand: ParsableCommand {
             """)
 
     @Option(help: "Show only the clients that look up this topic.") var topic: String?
+    @OptionGroup var clients: PollPeriodOption
     @OptionGroup var admin: AdminOptions
 
     func run() throws {
         if let topic { try checkTopic(topic) }
-        var request = RemotingCommand(request: RequestCode.getCallers)
-        request["topic"] = topic
-        let answers: [NodeAnswer<NodeCallers>] = try admin.ask(request)
-        let system = SystemTopics(of: ClusterModel(cluster: "", readings: try admin.readings()))
-        let report = CallerReport(answers, system: system)
-        let isBlind = answers.allSatisfy { $0.content == nil }
+        let target = try admin.target(willWiden: true)
+        let system = SystemTopics(of: ClusterModel(cluster: "", readings: try target.readings()))
+        let (report, isAnswered) = try target.callers(
+            of: topic, system: system, pollPeriod: clients.pollPeriod.duration)
         if admin.json {
             printJSON(report)
-        } else if !isBlind {
+        } else if isAnswered {
             for line in report.lines { printLine(line) }
         }
         for note in report.notes { printError("hearsay: \(printable(note))") }
-        if !report.notes.isEmpty { throw ExitCode(isBlind ? 2 : 1) }
+        if !report.isComplete { throw ExitCode(isAnswered ? 1 : 2) }
     }
 }

@@ -23,7 +23,7 @@ struct DiffCommand: ParsableCommand {
               hearsay diff --namesrv '10.0.0.1:9876;10.0.0.2:9876' --topics Orders,Payments --json
             """)
 
-    @OptionGroup var nameServers: NameServerOptions
+    @OptionGroup var nodes: TargetOptions
     @Option(parsing: .list, help: "Topics whose routes are compared: all, none, or names separated by commas.")
     var topics = "all"
     @Option(help: "With --topics all, the maximum number of topics to compare. Default: no limit.") var topicLimit: Int?
@@ -34,7 +34,7 @@ struct DiffCommand: ParsableCommand {
 
     func run() throws {
         let selection = try selection()
-        let run = try SurveyRun(nodes: try nameServers.cluster().nodes, nameServers, timeout: timeout)
+        let run = try SurveyRun(ClusterTarget(nodes, timeout: timeout))
         var search: DifferenceSearch?
         let report: DifferenceReport = run.result { survey, finish in
             search = DifferenceSearch(

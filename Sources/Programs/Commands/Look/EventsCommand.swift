@@ -26,7 +26,7 @@ struct EventsCommand: ParsableCommand {
             """)
 
     @Argument(help: "Show only the events about this broker: its name, or name:id for one replica.") var broker: String?
-    @OptionGroup var nameServers: NameServerOptions
+    @OptionGroup var nodes: TargetOptions
     @Option(help: "Show only the events at this node and about it.") var node: String?
     @Option(help: "The start of the period. Default: one hour before its end.") var since: MomentArgument?
     @Option(help: "The end of the period. Default: now.") var until: MomentArgument?
@@ -37,15 +37,19 @@ struct EventsCommand: ParsableCommand {
 
     func run() throws {
         guard !follow || until == nil else { throw failUsage("--follow cannot be combined with --until") }
-        let run = try SurveyRun(nodes: [], nameServers, timeout: timeout)
+        let target = try ClusterTarget(nodes, timeout: timeout)
+        let run = try SurveyRun(target)
         let (start, end) = try period(now: run.loop.wallTime.milliseconds)
         let survey = run.history(
-            of: try nameServers.cluster().nodes, since: WallTime(milliseconds: start),
+            since: WallTime(milliseconds: start),
             until: WallTime(milliseconds: end))
-        if follow { return try stream(survey, on: run.loop) }
+        if follow { return try stream(survey, of: target, on: run.loop) }
         let history = selection(of: run.result { _, finish in survey.start(completion: finish) })
-        try checkNode(in: history)
-        if let broker, history.events.isEmpty { try checkKnown(broker) }
+        try checkNode(in: history, of: target)
+        // A name without events may be a quiet broker, or no broker at all.
+        if let broker, history.events.isEmpty {
+            try target.checkKnown(String(broker.prefix { $0 != ":" }), as: .broker)
+        }
         let output = EventOutput(nodes: history.nodeNames, listsAll: all, isJSON: json)
         if json {
             printJSON(history)
@@ -59,7 +63,7 @@ struct EventsCommand: ParsableCommand {
     }
 
     /// Prints the past events, then new ones until a signal arrives.
-    private func stream(_ survey: HistorySurvey, on loop: EventLoop) throws {
+    private func stream(_ survey: HistorySurvey, of target: ClusterTarget, on loop: EventLoop) throws {
         var output: EventOutput?
         var failure: (any Error)?
         var isStopped = false
@@ -70,7 +74,7 @@ struct EventsCommand: ParsableCommand {
         }
         func take(_ history: ClusterHistory) throws {
             if let output { return output.follow(history) }
-            try checkNode(in: history)
+            try checkNode(in: history, of: target)
             output = EventOutput(nodes: history.nodeNames, listsAll: all, isJSON: json)
             output?.print(history.namedEvents)
             output?.report(silent: history.silent)
@@ -96,8 +100,8 @@ struct EventsCommand: ParsableCommand {
     }
 
     /// A node that was given by its address and does not answer may have any name.
-    private func checkNode(in history: ClusterHistory) throws {
-        guard let node, !history.hasNode(node), history.silent.isEmpty || nameServers.clusterFile != nil else { return }
+    private func checkNode(in history: ClusterHistory, of target: ClusterTarget) throws {
+        guard let node, !history.hasNode(node), history.silent.isEmpty || target.file != nil else { return }
         throw failUsage("there is no node '\(node)'; the nodes are \(enumeration(history.nodeNames))")
     }
 
@@ -116,11 +120,6 @@ struct EventsCommand: ParsableCommand {
         if let broker { history.keep(broker: broker) }
         if let node { history.keep(node: node) }
         return history
-    }
-
-    /// A name without events may be a quiet broker, or no broker at all.
-    private func checkKnown(_ broker: String) throws {
-        try AdminOptions(nameServers, timeout: timeout).checkKnown(String(broker.prefix { $0 != ":" }), as: .broker)
     }
 }
 

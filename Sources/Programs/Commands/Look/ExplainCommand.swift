@@ -24,7 +24,7 @@ struct ExplainCommand: ParsableCommand {
 
     @Argument(help: "A broker's name, or name:id for one replica.") var broker: String
     @Flag(help: "Treat the name as a topic, and explain why it has no route or no writable queue.") var topic = false
-    @OptionGroup var nameServers: NameServerOptions
+    @OptionGroup var nodes: TargetOptions
     @Option(help: "How long to wait for a node.") var timeout = TimeArgument(.seconds(3))
     @Flag(help: "Print JSON.") var json = false
 
@@ -33,8 +33,8 @@ struct ExplainCommand: ParsableCommand {
             throw failUsage("the broker name must have 1 to 1024 bytes")
         }
         if topic { return try explainTopic() }
-        let run = try SurveyRun(nodes: try nameServers.cluster().nodes, nameServers, timeout: timeout)
-        let explanation = run.result { survey, finish in
+        let target = try ClusterTarget(nodes, timeout: timeout)
+        let explanation = try SurveyRun(target).result { survey, finish in
             survey.read(includesTopics: false, routeOf: BrokerExplanation.ownTopic(broker)) {
                 finish(BrokerExplanation(broker, $0))
             }
@@ -45,7 +45,7 @@ struct ExplainCommand: ParsableCommand {
             for line in explanation.lines(colour: Colours.areWanted) { printLine(line) }
             if explanation.replicas.isEmpty {
                 printError("hearsay: no node knows a broker \(broker)")
-                let causes = explanation.errors.isEmpty ? try topicCauses().lines : []
+                let causes = explanation.errors.isEmpty ? try target.causes(ofTopic: broker).lines : []
                 for line in causes { printError("hearsay: as a topic, at \(line)") }
                 for (node, error) in explanation.errors.sorted(by: { $0.key < $1.key }) {
                     printError("hearsay: \(node) does not answer: \(error)")
@@ -55,13 +55,10 @@ struct ExplainCommand: ParsableCommand {
         if explanation.exitStatus != 0 { throw ExitCode(explanation.exitStatus) }
     }
 
-    private func topicCauses() throws -> [TopicCause] {
-        try AdminOptions(nameServers, timeout: timeout).causes(ofTopic: broker)
-    }
-
     private func explainTopic() throws {
         try checkTopic(broker)
-        let (causes, nodes) = (try topicCauses(), try nameServers.cluster().nodes.map(\.name))
+        let target = try ClusterTarget(nodes, timeout: timeout)
+        let (causes, nodes) = (try target.causes(ofTopic: broker), target.nodes.map(\.name))
         if json { printJSON(causes) } else { for line in causes.lines { printLine(line) } }
         for node in nodes where !causes.contains(where: { $0.node == node }) {
             printError("hearsay: \(node) does not answer, or cannot explain topics")

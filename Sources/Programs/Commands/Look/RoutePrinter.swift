@@ -49,10 +49,22 @@ struct RoutePrinter {
         var differences: [String]
     }
 
-    /// Prints one NameServer's answer; returns the exit status.
-    func print(_ answer: Result<TopicRouteData, RouteClientError>, from nameServer: Address) -> Int32 {
-        switch answer {
-        case .success(let route): print(route, from: nameServer)
+    /// Prints the most common answer, and names the NameServers that answer differently. Returns the exit status.
+    func printOne(of survey: RouteSurvey) -> Int32 {
+        let common = survey.rows.first { $0.differences.isEmpty && error($0) == nil }
+        let shown = common ?? survey.rows.first { error($0)?.isAnswer == true } ?? survey.rows[0]
+        defer {
+            for row in survey.rows where common != nil && (error(row) != nil || !row.differences.isEmpty) {
+                let how =
+                    error(row) == nil
+                    ? "answers differently: \(shortened(row.differences).joined(separator: "; "))"
+                    : "gives no route\(reason(row))"
+                printError(printable("hearsay: NameServer \(row.nameServer) \(how)"))
+            }
+        }
+        switch shown.route {
+        case .success(let route): print(route, from: shown.nameServer)
+        case .failure(.noAnswer(let error, let address)): return print(.noNameServer(error, last: address))
         case .failure(let error): return print(error)
         }
         return 0

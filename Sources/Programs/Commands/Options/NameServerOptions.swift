@@ -1,6 +1,7 @@
 import Arguments
 import Basics
 import ClusterConfiguration
+import ClusterView
 import RouteClient
 
 /// Which NameServers a client command asks.
@@ -9,7 +10,7 @@ struct NameServerOptions: ParsableArguments {
         name: [.customShort("n"), .long], parsing: .list,
         help: """
             NameServers: host or host:port (default port 9876), separated by semicolons or commas. Default: the \
-            environment variable NAMESRV_ADDR, then the nodes of a cluster.yaml, then HEARSAY_PEERS.
+            environment variable NAMESRV_ADDR, then the nodes of a cluster.yaml, then HEARSAY_PEERS, which outranks the example file.
             """)
     var namesrv: String?
     @Option(
@@ -21,28 +22,16 @@ struct NameServerOptions: ParsableArguments {
     @OptionGroup var tls: TLSClientOptions
     @OptionGroup var signing: SigningOptions
 
-    /// The cluster.yaml that says which NameServers there are; nil when they are named otherwise, or not at all.
-    var clusterFile: String? {
-        if namesrv != nil { return nil }
-        return config ?? (variable == nil ? usualClusterFile() : nil)
+    /// The nodes that the options or the environment name, or exit status 2. Standard error names a source that is ignored.
+    func named() throws -> NamedNodes {
+        guard namesrv == nil || config == nil else { throw failUsage("--namesrv and --config cannot be used together") }
+        if let namesrv { return try NamedNodes(list: namesrv, source: "--namesrv") }
+        if let config { return try NamedNodes(file: config) }
+        return try NamedNodes.found()
     }
-
-    private var variable: String? { environment("NAMESRV_ADDR").flatMap { $0.trimmed.isEmpty ? nil : $0 } }
 
     /// At least one address, or exit status 2.
-    func addresses() throws -> [Address] {
-        guard namesrv == nil || config == nil else { throw failUsage("--namesrv and --config cannot be used together") }
-        if let clusterFile {
-            return try ClusterConfiguration.loadOrExit(path: clusterFile, isOnlyAsked: true).nodes.map(\.listen)
-        }
-        let source = namesrv != nil ? "--namesrv" : variable != nil ? "NAMESRV_ADDR" : "HEARSAY_PEERS"
-        guard let text = namesrv ?? variable ?? environment("HEARSAY_PEERS").map(unquoted) else {
-            throw failUsage("no NameServer: give --namesrv host:port, --config cluster.yaml or set NAMESRV_ADDR")
-        }
-        let addresses = try nameServersListed(in: text, source)
-        guard !addresses.isEmpty else { throw failUsage("\(source) contains no NameServer address") }
-        return addresses
-    }
+    func addresses() throws -> [Address] { try named().nodes.map(\.address) }
 }
 
 /// The value of `--topics` when it is neither `all` nor `none`; ends with exit status 2 when it names nothing.

@@ -163,14 +163,20 @@ extension ClusterConfiguration {
     ///   file, because the nodes may get it from a variable.
     static func loadOrExit(path: String, isOnlyAsked: Bool = false) throws -> ClusterConfiguration {
         do throws(ConfigurationErrors) {
-            var keyed = SettingOverrides()
-            try keyed.add("gossip.keyFile", GossipConfiguration.keyVariable, source: path)
-            if isOnlyAsked, let cluster = try? load(path: path, overrides: keyed) { return cluster }
+            if isOnlyAsked { return try loadForAsking(path: path) }
             return try load(path: path)
         } catch {
             printError("\(error)")
             throw ExitCode(2)
         }
+    }
+
+    /// Loads the file for a command that only asks the nodes, and so needs no gossip key.
+    static func loadForAsking(path: String) throws(ConfigurationErrors) -> ClusterConfiguration {
+        var keyed = SettingOverrides()
+        try keyed.add("gossip.keyFile", GossipConfiguration.keyVariable, source: path)
+        if let cluster = try? load(path: path, overrides: keyed) { return cluster }
+        return try load(path: path)
     }
 
     /// For who wants all nodes: prints why they cannot run together and asks for exit status 2.

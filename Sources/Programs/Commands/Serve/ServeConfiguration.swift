@@ -85,7 +85,10 @@ struct ServeConfiguration {
             ?? NodeOptions(setup, cluster, node: node, file: source.file ?? "")
         options.gossip = try GossipOptions(setup, cluster, node: node)
         options.gossip?.settings.scan = options.scanInterval
-        if source.hasNodeList { options.gossip?.nodes = cluster.nodes.map { ($0.name, $0.listen) } }
+        if source.hasNodeList {
+            options.gossip?.nodes = cluster.nodes.map { ($0.name, $0.listen) }
+            options.listedAddress = cluster.nodes.first { $0.name == options.name }?.listen
+        }
         if source.rocketMQ != nil, source.settings.sources["nodes.gossip"] == nil {
             options.gossip?.listen.host = options.listen.host
         }

@@ -91,6 +91,8 @@ struct SettingReference {
         "limits.topics": .init("Topics in the tables. 1 to 10000000"),
         "limits.brokers": .init("Masters and slaves in the tables. 1 to 1000000"),
         "limits.routeCacheBytes": .init("Size of the cache of encoded routes. 0B to 4GiB"),
+        "limits.clientLookups": .init(
+            "Remembered pairs of connection and topic, for `clients` and `drain --wait`. 64 to 16000000"),
         "gossip.mode": .init(
             """
             `off`, `observe`, `protect` or `replicate`. With a list of peers, or with `gossip.discovery` and no \

@@ -105,3 +105,10 @@ public struct RemotingCommand: Hashable, Sendable {
         }
     }
 }
+
+extension RemotingCommand {
+    /// A lookup of an inspecting tool. Hearsay's nodes do not count its connection as a client, and Apache's ignore the field.
+    package init(inspectingRouteOf topic: String) {
+        self.init(request: RequestCode.getRouteInfoByTopic, fields: ["topic": topic, "hearsayInspects": "true"])
+    }
+}

@@ -272,9 +272,9 @@ private final class RoutePair {
 
     /// As a Java client of 5.3 asks, and as the Go client does, whose dialect is that of 4.9.0 too.
     private var requests: [RemotingCommand] {
-        let standard = RemotingCommand(
-            request: RequestCode.getRouteInfoByTopic, fields: ["topic": topic, "acceptStandardJsonOnly": "true"])
-        var legacy = RemotingCommand(request: RequestCode.getRouteInfoByTopic, fields: ["topic": topic])
+        var standard = RemotingCommand(inspectingRouteOf: topic)
+        standard["acceptStandardJsonOnly"] = "true"
+        var legacy = RemotingCommand(inspectingRouteOf: topic)
         legacy.version = RemotingVersion.goClient
         legacy.language = LanguageCode.go.rawValue
         return [standard, legacy]

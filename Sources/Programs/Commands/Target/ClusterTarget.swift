@@ -1,0 +1,117 @@
+import Arguments
+import Basics
+import ClusterConfiguration
+import ClusterView
+import Platform
+import Remoting
+import RemotingTransport
+import TerminalText
+
+/// The options of every command that inspects or changes a cluster.
+struct TargetOptions: ParsableArguments {
+    @OptionGroup var nameServers: NameServerOptions
+    @Flag(help: "Also use the nodes that the given NameServers list.") var allNodes = false
+}
+
+/// The nodes that a command works on. `Membership` decides; this type resolves names and asks the nodes.
+struct ClusterTarget {
+    let options: TargetOptions
+    let timeout: Duration
+    /// The cluster.yaml that names the nodes, if one does.
+    let file: ClusterConfiguration?
+    private var membership = Membership([])
+    private var hasFollowed = false
+
+    var nodes: [Membership.Node] { membership.nodes }
+    var leftOut: [Membership.LeftOut] { membership.leftOut }
+    /// The nodes in the form that the surveys take.
+    var places: [(name: String, address: Address)] { nodes.map { ($0.name, $0.address) } }
+
+    /// Finds the nodes, and names those that are left out on standard error.
+    ///
+    /// - Parameter willWiden: whether the command goes on to `widened`, and reports for itself what that leaves out.
+    init(_ options: TargetOptions, timeout: TimeArgument, willWiden: Bool = false) throws {
+        guard timeout.duration > .zero else { throw failUsage("--timeout must be above 0") }
+        let named = try options.nameServers.named()
+        (self.options, self.timeout, file) = (options, timeout.duration, named.file)
+        let resolved = file == nil ? try resolve(named.nodes) : named.nodes.map { [$0] }
+        var found = try introduce(Array(resolved.joined()), endsEarly: !willWiden && !options.allNodes)[...]
+        membership = Membership(zip(named.nodes, resolved).map { ($0, $1.map { _ in found.removeFirst() }) })
+        if options.allNodes { try follow() }
+        if !willWiden { for note in notes { printError("hearsay: \(printable(note))") } }
+    }
+
+    /// The same with the nodes that the named ones report. Without `--all-nodes`, it is only for reading.
+    func widened() throws -> ClusterTarget {
+        var wider = self
+        try wider.follow()
+        return wider
+    }
+
+    private mutating func follow() throws {
+        if !hasFollowed { membership.add(try introduce(membership.candidates, endsEarly: false)) }
+        hasFollowed = true
+    }
+
+    /// Why nodes are left out.
+    var notes: [String] {
+        guard hasFollowed else {
+            let names = enumeration(shortened(leftOut.map(\.label)))
+            return leftOut.isEmpty ? [] : ["this leaves out \(names); add --all-nodes for the whole cluster"]
+        }
+        let hint =
+            signsEverywhere || (try? options.nameServers.signing.signer()) == nil
+            ? "" : "; --all-nodes signs requests to it"
+        return leftOut.map {
+            "\($0.label) cannot be reached or identified from here"
+                + ($0.connectedMode == nil ? "" : ", but gossips with its peers") + hint
+        }
+    }
+
+    /// A signature can be replayed, so it goes to a reported address only if the user or a certificate vouches for that.
+    var signsEverywhere: Bool { options.allNodes || options.nameServers.tls.tlsAuthority != nil }
+
+    /// One node for each address of each name.
+    private func resolve(_ named: [Membership.Node]) throws -> [[Membership.Node]] {
+        var resolved = named.map { [$0] }
+        var timer: (any PlatformTimer)?
+        try run { platform, finish in
+            var waiting = named.count
+            timer = platform.makeTimer(finish)
+            timer?.start(at: platform.now + timeout)
+            for (index, node) in named.enumerated() {
+                platform.resolve(node.address) { result in
+                    if case .success(let all) = result, all.count > 1 {
+                        resolved[index] = all.map { .init(address: $0) }
+                    }
+                    waiting -= 1
+                    if waiting == 0 { finish() }
+                }
+            }
+        }
+        timer?.cancel()
+        return resolved
+    }
+
+    /// Asks each address which node it is.
+    ///
+    /// - Parameter endsEarly: whether to stop when a node lists exactly these addresses, so that a hung node costs no time.
+    private func introduce(_ candidates: [Membership.Node], endsEarly: Bool) throws -> [Membership.Node] {
+        var (nodes, isOver) = (candidates, false)
+        try talk(to: candidates, until: { isOver }) { index, connection, _, done in
+            // Apache's 4.x does not answer a request that it does not know, so its version must be known first.
+            connection.call(RemotingCommand(request: RequestCode.getBrokerClusterInfo), timeout: timeout) { result in
+                if case .failure(let error) = result, !isOver { nodes[index].failure = error }
+                guard case .success(let answer) = result, answer.version >= RemotingVersion.v5_0_0 else {
+                    return done()
+                }
+                connection.call(Introduction.request, timeout: timeout) { result in
+                    nodes[index].introduction = NodeAnswer<Introduction>("", result).content
+                    if endsEarly, nodes[index].introduction?.lists(candidates.map(\.address)) == true { isOver = true }
+                    done()
+                }
+            }
+        }
+        return nodes
+    }
+}

@@ -1,0 +1,63 @@
+import TestSupport
+import Testing
+
+/// Commands get the address of one node of three.
+@Suite(.ownThread) struct ClusterTargetTests {
+    private func run(_ cluster: GossipCluster, _ words: String...) throws -> Command {
+        try Command(words + ["-n", "localhost:\(cluster.nodes[0].port)", "--timeout", "20s"])
+    }
+
+    @Test(arguments: ["off", "protect"]) func otherNodesAreNamedOrIncluded(mode: String) throws {
+        let cluster = try GossipCluster.started(GossipCluster.Plan(modes: [mode, mode, mode]))
+        let client = try cluster.nodes[2].connect()
+        let put = try run(cluster, "admin", "kv", "put", "space", "key", "value")
+        #expect(put.status == .exit(0) && put.output.contains("done, but not sent to ns-2 and ns-3"), "\(put)")
+        #expect(try client.call(101, ["namespace": "space", "key": "key"]).code == 22)
+        let all = try run(cluster, "admin", "kv", "put", "space", "key", "value", "--all-nodes")
+        #expect(all.lines == ["ns-1: done", "ns-2: done", "ns-3: done"] && all.errors.isEmpty, "\(all)")
+        try client.call(101, ["namespace": "space", "key": "key"]).expectOK()
+        for command in ["status", "diff", "events"] {
+            #expect(try run(cluster, command).errors.contains("leaves out ns-2 (\(cluster.nodes[1].address)) and ns-3"))
+        }
+        _ = try client.route("%RETRY%billing")
+        #expect(try run(cluster, "clients").output.contains("billing"))
+
+        try client.register(Registration { $0.broker = "broker-c" }).expectOK()
+        let route = try Command(["route", "A", "--config", cluster.file, "--timeout", "20s"])
+        #expect(route.errors.contains("\(cluster.nodes[2].address) answers differently"), "\(route)")
+    }
+
+    @Test func aDrainWaitsForTheClientsOfOtherNodes() throws {
+        let cluster = try GossipCluster.started(GossipCluster.Plan(modes: ["protect", "protect", "protect"]))
+        let client = try cluster.nodes[2].connect()
+        _ = try client.route("orders")
+        let drain = try NodeProcess(
+            ProductsDirectory.executable("hearsay"),
+            arguments: [
+                "drain", "broker-a", "--wait", "--poll-period", "1s", "-n", cluster.nodes[0].address, "--timeout",
+                "20s",
+            ])
+        try drain.line(within: .seconds(60)) { $0.hasPrefix("0 of 1 routes fetched") ? () : nil }
+        #expect(try client.queues("orders")?["broker-a"]?.perm == 4)
+        #expect(try drain.waitForExit(within: .seconds(60)) == .exit(0), "\(drain.errorText)")
+    }
+
+    @Test func withoutGossipADrainAtOneNodeIsNoAllClear() throws {
+        let cluster = try GossipCluster.started(GossipCluster.Plan(modes: ["off", "off"]))
+        let drain = try run(cluster, "drain", "broker-a", "--wait", "--poll-period", "1ms")
+        #expect(drain.status == .exit(1) && drain.errors.contains("not in force at ns-2"), "\(drain)")
+        #expect(
+            try run(cluster, "drain", "broker-a", "--wait", "--poll-period", "1ms", "--all-nodes").status == .exit(0))
+    }
+
+    @Test(arguments: [true, false]) func thePeersOutrankOnlyTheExampleFile(isExample: Bool) throws {
+        let (directory, inFile, inPeers) = (TemporaryDirectory(), try PortReservation(), try PortReservation())
+        let nodes = (isExample ? [9876, 9886, 9896] : [inFile.port]).map {
+            "  - {name: n\($0), listen: '127.0.0.1:\($0)'}\n"
+        }
+        try directory.write("nodes:\n" + nodes.joined(), to: "cluster.yaml")
+        let status = try Command(["status"], variables: ["HEARSAY_PEERS": inPeers.address], in: directory)
+        #expect(status.output.contains(isExample ? inPeers.address : inFile.address), "\(status)")
+        #expect(status.errors.contains("HEARSAY_PEERS lists other nodes") != isExample, "\(status)")
+    }
+}
