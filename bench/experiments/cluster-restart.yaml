@@ -32,7 +32,8 @@ checks:
     in: [stock]
   - wrongAnswers: 0
     in: [off, observe, protect, replicate]
-  # With --runs this can fail: a node that knows only slaves so far returns a route without a writable queue.
+  # Under Apache's rule, a node that knows only slaves so far returns a route without a writable queue.
   - sendsFailed: 0
+    in: [off, observe, protect, replicate]
   - zombies: 0
   - timeToConverge: 60s

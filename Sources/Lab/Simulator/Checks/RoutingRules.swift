@@ -92,8 +92,9 @@ final class RoutingRules: Invariant {
         let missing = node.node?.inspectTables { $0.serving.missingGroups } ?? []
         switch (answer.code, inside.code) {
         case (ResponseCode.systemError, ResponseCode.success):
-            let names = Set(groups.map(\.brokerName))
-            return names.isDisjoint(with: inside.route.writableGroups) && !names.isDisjoint(with: missing)
+            // The missing master can have an outer address although its slave has none.
+            return Set(groups.map(\.brokerName)).isDisjoint(with: inside.route.writableGroups)
+                && inside.route.brokerDatas.contains { missing.contains($0.brokerName) }
         case (ResponseCode.success, ResponseCode.systemError):
             return !missing.isEmpty && answer.route.writableGroups.isEmpty
         default: return false
