@@ -74,6 +74,8 @@ extension Gossip {
         let effects = serving.handle(.gossip(facts), now: now)
         standalone?.state = serving
         announce(NodeState(serving))
-        for case .changed(let text, let isWarning) in effects { log(.state, isWarning ? .warning : .info, text) }
+        for case .changed(let text, let facts, let isWarning) in effects {
+            log(.state, isWarning ? .warning : .info, facts: facts, text)
+        }
     }
 }

@@ -139,10 +139,11 @@ public struct Gossip: ~Copyable {
     /// Asks for one line of log.
     mutating func log(
         _ kind: GossipEvent.Kind, _ level: GossipEvent.Level = .info, peer: String? = nil,
-        replica: ReplicaIdentity? = nil, divergence: DivergenceKind? = nil, _ text: String
+        replica: ReplicaIdentity? = nil, divergence: DivergenceKind? = nil, facts: EventFacts, _ text: String
     ) {
-        let event = GossipEvent(
+        var event = GossipEvent(
             kind: kind, level: level, peer: peer, replica: replica, divergence: divergence, text: text)
+        event.facts = facts
         outbox.append(.event(event))
     }
 }

@@ -89,6 +89,8 @@ public struct GossipEvent: Hashable, Sendable {
     public var divergence: DivergenceKind?
     /// One line, with the cause, and with what to do when something is to be done.
     public var text: String
+    /// The names and numbers in `text`.
+    package var facts: EventFacts?
 
     /// Puts the parts together.
     public init(

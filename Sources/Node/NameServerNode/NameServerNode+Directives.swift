@@ -116,6 +116,7 @@ extension GossipEvent {
         self.init(
             kind: .absent, level: text == nil ? .info : .warning, replica: broker,
             text: "\(broker.label) \(text ?? "can be reached again")")
+        facts = silence == nil ? .reachable : .unreachable
     }
 
     fileprivate init(outageOf silent: Int, of hosts: Int, isOver: Bool) {
@@ -125,5 +126,6 @@ extension GossipEvent {
             text: isOver
                 ? "the outage is over: \(silent) of \(hosts) broker hosts are still unreachable"
                 : "\(silent) of \(hosts) broker hosts are unreachable from all nodes, \(advice)")
+        facts = isOver ? .outageOver(silent: silent, hosts: hosts) : .outage(silent: silent, hosts: hosts)
     }
 }

@@ -1,3 +1,5 @@
+import Basics
+
 // The inputs and outputs of `ServingState`.
 
 /// Something that can change whether the node is ready.
@@ -25,7 +27,7 @@ package enum ServingEffect: Hashable, Sendable {
     /// Store the expected groups and the waited times.
     case store
     /// Log a change of phase.
-    case changed(String, isWarning: Bool)
+    case changed(String, EventFacts, isWarning: Bool)
     /// Log that the node no longer expects some groups, which have not registered.
     case gaveUp(String)
 }

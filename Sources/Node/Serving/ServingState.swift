@@ -196,10 +196,24 @@ package struct ServingState {
         stage = new
         guard !isStopping else { return }
         if isLasting, let obstacle = obstacle(in: new, now) {
-            effects.append(.changed(obstacle.text, isWarning: new != .awaiting))
+            effects.append(.changed(obstacle.text, lastingFacts(now), isWarning: new != .awaiting))
             owesReadyLine = true
         } else if new == .serving, owesReadyLine {
-            effects.append(.changed("this node is ready", isWarning: false))
+            effects.append(.changed("this node is ready", .ready, isWarning: false))
+        }
+    }
+
+    /// The facts of the current phase, which `isLasting`.
+    private func lastingFacts(_ now: Instant) -> EventFacts {
+        switch stage {
+        case .awaiting:
+            let shown = expected.missing.sorted().prefix(8)
+            return .awaitsMasters(
+                groups: list(shown), more: expected.missing.count - shown.count,
+                leftMillis: ((expected.lastDue - (now - startedAt)).wholeMilliseconds + 999) / 1_000 * 1_000,
+                isRefusing: isGated)
+        case .empty: return .lacksBrokers(others: list(Set(asked.names + gossiped.names)), isRefusing: isGated)
+        default: return .isolated(isRefusing: isGated)
         }
     }
 

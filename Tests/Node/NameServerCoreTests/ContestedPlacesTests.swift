@@ -89,7 +89,7 @@ import Testing
         play(end.acts, node)
         #expect(
             told(node).dropFirst() == [
-                "broker-a:0 is claimed only by the broker at \(end.stays), after \(end.seconds * 1_000) ms"
+                "broker-a:0 is claimed only by the broker at \(end.stays), after \(end.seconds) s"
             ])
         #expect(node.core.figures(now: node.now).contested == 0)
         #expect(!node.call(RequestCode.getNodeStatus).text.contains("\"contested\":["))

@@ -89,7 +89,8 @@ import Testing
         node.scan()
         guard case .event(let event) = node.directives.first(where: { if case .event = $0 { true } else { false } })
         else { return #expect(Bool(false)) }
-        #expect(event.text == "broker-a:0 at 10.0.0.1:10911 removed: no heartbeat for 121000 ms")
+        #expect(event.text == "broker-a:0 at 10.0.0.1:10911 removed: no heartbeat for 121 s")
+        #expect(event.facts?.parameters == ["sentence": "expired", "silentMillis": "121000"])
         #expect(event.broker == ReplicaIdentity(cluster: "C", name: "broker-a", id: 0, address: "10.0.0.1:10911"))
     }
 }

@@ -38,9 +38,21 @@ import Testing
         #expect(told(log).contains(#""broker":"a;b","id":1,"text":"t","cause":"lateThere","subject":"ns;2"}"#))
     }
 
+    /// Released versions read the first line, and skip the second because it has no time.
+    @Test func parametersHaveTheirOwnLine() {
+        var log = HistoryLog()
+        let lines = log.add("k", "a", "0", "t", parameters: ["b": "x\ty\n", "a": ""], at: at(1))
+        #expect(String(decoding: lines, as: UTF8.self) == "1\tk\ta\t0\tt\n\ta\t\tb\tx y \n")
+        let again = HistoryLog(reading: log.bytes)
+        #expect(again.bytes == log.bytes && told(again).contains(#""text":"t","parameters":{"a":"","b":"x y "}}"#))
+        #expect(
+            log.add("k", "", "", "t", parameters: ["a": String(repeating: "x", count: 9_000)], at: at(1)).count == 8)
+    }
+
     /// A crash tears the last line, a full disk leaves zeros, people edit: what is no line of ours is left out.
     @Test(arguments: [
         "", "\n\n", "1\tk\t\t\tx", "1\tk\t\t\tx\n1\tk\t\t", "1\tk\t\t\tx\n\u{0}\u{0}\u{0}", "1\tk\t\t\tx\nhello\n",
+        "1\tk\t\t\tx\n\ta\ttorn", "1\tk\t\t\tx\n\ta\n", "1\tk\t\t\tx\n\ta\t\u{0}\n", "\ta\tb\n1\tk\t\t\tx\n2\n\ta\tb\n",
         "-1\tk\t\t\tx\n1\tk\t\t\tx",
         "99999999999999999999\tk\t\t\tx\n1\tk\t\t\tx\n", "1\ttraffic\ta\tb\tc\n1\tk\t\t\tx\n",
         "1\ttraffic\t-1\t1\t1\n1\tk\t\t\tx\n",

@@ -56,8 +56,8 @@ extension Gossip {
         if isNews || loss >= Self.longStall {
             stallAlarmedAt = now
             log(
-                .stalled, .warning,
-                "this node's clock paused for up to \(loss.wholeMilliseconds) ms, or runs slow (compared with "
+                .stalled, .warning, facts: .clockPaused(pauseMillis: loss.wholeMilliseconds, observer: observer),
+                "this node's clock paused for up to \(secondsText(milliseconds: loss.wholeMilliseconds)), or runs slow (compared with "
                     + "\(observer)). Check for a paused virtual machine or a suspended host")
         }
         reconsiderAll(now: now)

@@ -32,7 +32,7 @@ extension Gossip {
         for peer in peers { peer.session.keyValuePull = nil }
         let isLacking = peers.contains { $0.session.digest?.keyValueDigest ?? keyValueDigest != keyValueDigest }
         log(
-            .state, isLacking ? .warning : .info,
+            .state, isLacking ? .warning : .info, facts: .keysNotCopied,
             "this node has started without key-values, and no ready peer of this release has sent any. If the other nodes "
                 + "have some, copy them with hearsay admin kv export and kv import")
     }
@@ -45,6 +45,7 @@ extension Gossip {
         let rest = copy.sources.count > 1 ? "; hearsay diff shows the keys on which they differ" : ""
         log(
             .state, .info,
+            facts: .keysCopied(count: operations.count, sources: copy.sources.map(\.name).joined(separator: ", ")),
             "this node has copied \(operations.count) key-values from \(copy.sources.map(\.name).joined(separator: " and "))\(rest)"
         )
     }

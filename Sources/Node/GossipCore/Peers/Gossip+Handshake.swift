@@ -69,7 +69,7 @@ extension Gossip {
         }
         let name = peers[peer].name
         log(
-            .peerDown, isFarewell ? .info : .warning, peer: name,
+            .peerDown, isFarewell ? .info : .warning, peer: name, facts: .peerDown(isShutdown: isFarewell),
             "\(name) is disconnected from gossip: \(peers[peer].problem ?? "its connection closed"). Divergence "
                 + "from it is not detected until it reconnects")
         // Closed connections that wait for its answer need not.
@@ -213,7 +213,9 @@ extension Gossip {
             peers[peer].problem = text
             note(.configuration, peer: peer, text: text, advice: advice, now: now)
         } else {
-            log(.refused, .warning, peer: hello.node, "gossip with \(hello.node) refused: \(text). \(advice)")
+            log(
+                .refused, .warning, peer: hello.node, facts: .peerRefused,
+                "gossip with \(hello.node) refused: \(text). \(advice)")
         }
         if let contact = links[link]?.contact { contacts[contact].failures += 1 }
         outbox.append(.close(link))
@@ -276,7 +278,9 @@ extension Gossip {
         compareTimings(hello, peer, now: now)
         if wasDown {
             dialOthersSoon(now: now)
-            log(.peerUp, peer: hello.node, "\(hello.node) is connected for gossip, mode \(hello.mode.name)")
+            log(
+                .peerUp, peer: hello.node, facts: .peerUp(mode: hello.mode.name),
+                "\(hello.node) is connected for gossip, mode \(hello.mode.name)")
         }
         sendTombstones(to: peer, now: now)
     }
@@ -366,7 +370,7 @@ extension Gossip {
         let name = links[link]?.peer.map { peers[$0].name } ?? links[link]?.contact.flatMap { contacts[$0].name }
         if counters.malformedFrames <= 10 || counters.malformedFrames.isMultiple(of: 1_000) {
             log(
-                .refused, .warning, peer: name,
+                .refused, .warning, peer: name, facts: .frameRefused,
                 "gossip connection of \(name ?? "an unknown peer") closed: \(what). Check whether another "
                     + "program or version uses that port")
         }

@@ -87,7 +87,9 @@ extension Gossip {
         administrationDigest = tables.administrationDigest(hash: settings.hash)
 
         let place = settings.keys.firstIndex(of: next.key).map { $0 + 1 } ?? 1
-        log(.state, .info, "this node now uses key \(place) of its \(settings.keys.count) gossip keys")
+        log(
+            .state, .info, facts: .gossipKey(position: place, count: settings.keys.count),
+            "this node now uses key \(place) of its \(settings.keys.count) gossip keys")
         if let (hello, link) = next.handshake, links[link] != nil { received(hello, on: link, now: now) }
     }
 

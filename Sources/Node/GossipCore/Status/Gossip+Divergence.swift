@@ -61,11 +61,12 @@ extension Gossip {
             let level: GossipEvent.Level = isAlarm && localHealth.score < LocalHealth.worst / 2 ? .warning : .info
             if level == .warning { counters.alarms += 1 }
             log(
-                .diverged, level, peer: found.peer, replica: found.replica, divergence: found.kind,
+                .diverged, level, peer: found.peer, replica: found.replica, divergence: found.kind, facts: .diverged,
                 "\(found.text). \(found.advice)")
         case .healed(let found, let duration):
             log(
                 .healed, peer: found.peer, replica: found.replica, divergence: found.kind,
+                facts: .healed(afterMillis: duration.wholeMilliseconds),
                 "\(resolution(of: found)) (after \(duration.wholeMilliseconds / 1_000) s)")
         }
     }

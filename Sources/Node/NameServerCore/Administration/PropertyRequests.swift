@@ -48,7 +48,8 @@ extension NameServer {
             let forgets = properties.origin?.file == nil && properties.configStorePath.isEmpty
             let end = forgets ? "they are lost when this node stops" : remark
             registry.events.note(
-                .propertiesChanged, nil, "settings changed by request: \(keys)\(end.map { "; \($0)" } ?? "")", arrival,
+                .propertiesChanged, nil, .settingsChanged(keys: keys, isTemporary: forgets),
+                "settings changed by request: \(keys)\(end.map { "; \($0)" } ?? "")", arrival,
                 &directives)
         }
         if !properties.configStorePath.isEmpty {
@@ -91,7 +92,8 @@ extension NameServer {
         registry.properties.update(former)
         propertiesChanged()
         registry.events.note(
-            .propertiesChanged, nil, "the settings change was rolled back: \(refusal)", write.arrival, &directives)
+            .propertiesChanged, nil, .settingsRolledBack(error: "\(refusal)"),
+            "the settings change was rolled back: \(refusal)", write.arrival, &directives)
         fail(RequestError("nothing changed: \(refusal)"), write.arrival, &output)
     }
 

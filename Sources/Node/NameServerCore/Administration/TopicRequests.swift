@@ -41,7 +41,7 @@ extension NameServer {
             if let basis = permissionBasis(ofGroup: name) {
                 directives.append(.firstHand(.wrote(.writePermission(broker: name, grants: grants, basis: basis))))
             }
-            count = registry.setWritePermission(of: name, grants: grants, "by request", arrival, &directives)
+            count = registry.setWritePermission(of: name, grants: grants, from: nil, arrival, &directives)
         }
         output.answer(arrival, fields: .one(grants ? "addTopicCount" : "wipeTopicCount", "\(count)"))
     }
@@ -56,6 +56,6 @@ extension NameServer {
     ) {
         registrations.completeSteps(of: broker, &registry, &directives)
         _ = registry.setWritePermission(
-            of: broker, grants: grants, "replicated from \(origin)", Arrival(now: now, wallTime: wallTime), &directives)
+            of: broker, grants: grants, from: origin, Arrival(now: now, wallTime: wallTime), &directives)
     }
 }

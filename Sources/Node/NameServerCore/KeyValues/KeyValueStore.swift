@@ -179,23 +179,30 @@ struct KeyValueStore {
         }
         guard isChange else { return }
         if registry.firstHand != nil { directives.append(.firstHand(.administered)) }
-        noteChange(of: key, in: namespace, to: value, " by request", write.arrival, &registry, &directives)
+        noteChange(of: key, in: namespace, to: value, from: nil, write.arrival, &registry, &directives)
     }
 
     /// Logs the change of a key. The change of a drain mark is logged as an event of its broker.
     private func noteChange(
-        of key: String, in namespace: String, to value: String?, _ cause: String, _ arrival: Arrival,
+        of key: String, in namespace: String, to value: String?, from origin: String?, _ arrival: Arrival,
         _ registry: inout BrokerRegistry, _ directives: inout [Directive]
     ) {
+        let cause = origin.map { ", replicated from \($0)" } ?? " by request"
         guard namespace == DrainMark.namespace else {
-            let text = "configuration \(namespace)/\(key) \(value == nil ? "deleted" : "set")\(cause)"
-            return registry.events.note(.keyValueChanged, nil, text, arrival, &directives)
+            let key = "\(namespace)/\(key)"
+            let facts: EventFacts =
+                value == nil ? .keyDeleted(key: key, origin: origin) : .keySet(key: key, origin: origin)
+            let text = "configuration \(key) \(value == nil ? "deleted" : "set")\(cause)"
+            return registry.events.note(.keyValueChanged, nil, facts, text, arrival, &directives)
         }
         let verb = drains[key].map { $0.isForced ? "drained with --force" : "drained" } ?? "undrained"
         let first = registry.tables.sortedLive(named: key).first.map {
             registry.tables.identity(of: LiveID(number: UInt32($0)))
         }
-        registry.events.note(.keyValueChanged, first, "\(key) \(verb)\(cause)", arrival, &directives)
+        let facts: EventFacts =
+            drains[key].map { .drained(group: key, isForced: $0.isForced, origin: origin) }
+            ?? .undrained(group: key, origin: origin)
+        registry.events.note(.keyValueChanged, first, facts, "\(key) \(verb)\(cause)", arrival, &directives)
     }
 
     // MARK: Requested or replicated
@@ -253,6 +260,7 @@ struct KeyValueStore {
             {
                 registry.events.note(
                     .refused, nil,
+                    .keyRefused(key: "\(namespace)/\(key)", origin: write.node, limit: registry.limits.keyValueBytes),
                     "configuration \(namespace)/\(key) of \(write.node) not replicated: the limit of \(registry.limits.keyValueBytes) bytes "
                         + "is reached", arrival, &directives)
                 continue
@@ -270,13 +278,14 @@ struct KeyValueStore {
             changed += 1
             if changed <= Self.namedKeys {
                 noteChange(
-                    of: key, in: namespace, to: write.value, ", replicated from \(write.node)", arrival, &registry,
+                    of: key, in: namespace, to: write.value, from: write.node, arrival, &registry,
                     &directives)
             }
         }
         if changed > Self.namedKeys {
             registry.events.note(
-                .keyValueChanged, nil, "\(changed - Self.namedKeys) more configuration keys replicated", arrival,
+                .keyValueChanged, nil, .moreKeys(count: changed - Self.namedKeys),
+                "\(changed - Self.namedKeys) more configuration keys replicated", arrival,
                 &directives)
         }
         if !kept.isEmpty { directives.append(.keep(kept)) }

@@ -155,6 +155,7 @@ struct ContestedPlaces {
         let places = claimants.map { $0.address + (isOneCluster ? "" : " (cluster \($0.cluster))") }
         events.note(
             .contested, claimants.last,
+            .contested(addresses: claimants.map(\.address).joined(separator: ", "), isDecided: isDecided),
             "\(place) is claimed by \(claimants.count) brokers, at \(places.joined(separator: " and at ")): clients are sent to "
                 + (isDecided ? "the last one, whose stateVersion is newer" : "the one that registered last")
                 + ". Give each a unique brokerName or brokerId", arrival, &directives)
@@ -164,10 +165,11 @@ struct ContestedPlaces {
         of place: ReplicaPlace, _ contest: ContestedPlace, stays: ReplicaIdentity?, _ arrival: Arrival,
         _ events: inout EventLog, _ directives: inout [Directive]
     ) {
+        let time = arrival.now.milliseconds(since: contest.since)
         let who = stays.map { "only by the broker at \($0.address)" } ?? "by no broker any more"
         events.note(
-            .uncontested, stays,
-            "\(place) is claimed \(who), after \(arrival.now.milliseconds(since: contest.since)) ms", arrival,
+            .uncontested, stays, .uncontested(place: "\(place)", holder: stays?.address, afterMillis: time),
+            "\(place) is claimed \(who), after \(secondsText(milliseconds: time))", arrival,
             &directives)
     }
 

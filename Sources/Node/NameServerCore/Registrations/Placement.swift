@@ -9,6 +9,17 @@ struct RegistrationDifference {
     var altered = 0
     var removed = 0
     var details: [String] = []
+    var isNewConnection = false
+    /// Whether the broker id or the ability to act as master has changed.
+    var isNewRole = false
+    /// The zone, if it has changed; `-` for none.
+    var newZone: String?
+
+    var facts: EventFacts {
+        .reregistered(
+            added: added, changed: altered, removed: removed, isNewConnection: isNewConnection, isNewRole: isNewRole,
+            zone: newZone)
+    }
 
     mutating func count(_ change: EntryChange) {
         switch change {
@@ -63,18 +74,25 @@ extension IncomingRegistration {
         if tables.groups[names.group.index].actsAsMaster != actsAsMaster {
             tables.groups[names.group.index].actsAsMaster = actsAsMaster
             tables.groupChanged(names.group, at: tick)
-            if standing.groupExists { difference.details.append("acting master \(actsAsMaster ? "on" : "off")") }
+            if standing.groupExists {
+                difference.isNewRole = true
+                difference.details.append("acting master \(actsAsMaster ? "on" : "off")")
+            }
         }
         if tables.groups[names.group.index].zone != request.zone {
             tables.groups[names.group.index].zone = request.zone
             tables.groupChanged(names.group, at: tick)
-            if standing.groupExists { difference.details.append("zone \(request.zone ?? "none")") }
+            if standing.groupExists {
+                difference.newZone = request.zone ?? "-"
+                difference.details.append("zone \(request.zone ?? "none")")
+            }
         }
         let given = tables.removeSlots(in: names.group) {
             $0.address == names.address && $0.brokerID != request.brokerID
         }
         if given > 0 {
             tables.groupChanged(names.group, at: tick)
+            difference.isNewRole = true
             difference.details.append("its id changed to \(request.brokerID)")
         }
     }
@@ -87,7 +105,10 @@ extension IncomingRegistration {
         let group = names.group
         let hadConnection = tables.live[id.index].connection
         tables.bind(id, to: arrival.connection)
-        if hadConnection != 0, hadConnection != arrival.connection { difference.details.append("new connection") }
+        if hadConnection != 0, hadConnection != arrival.connection {
+            difference.isNewConnection = true
+            difference.details.append("new connection")
+        }
         updateFilterServers(of: id, group, body, at: tick, &tables)
         // A registration that a worker has decoded arrived a while ago; a light heartbeat may have come since.
         if timeout != tables.live[id.index].timeout {

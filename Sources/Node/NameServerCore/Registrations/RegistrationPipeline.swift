@@ -184,7 +184,8 @@ struct RegistrationPipeline: ~Copyable {
         _ directives: inout [Directive]
     ) -> RegistrationOutcome {
         registry.events.note(
-            .refused, request.identity, "\(request.label) refused: \(error.remark)", arrival, &directives)
+            .refused, request.identity, .registrationRefused(remark: error.remark),
+            "\(request.label) refused: \(error.remark)", arrival, &directives)
         return .refused(error)
     }
 

@@ -82,11 +82,13 @@ extension BrokerRegistry {
         if standing.live == nil {
             let verb = registration.fingerprint == nil ? "is back with a light heartbeat" : "registered"
             events.note(
-                .registered, request.identity, "\(request.label) \(verb), \(body.topicCount) topics",
+                .registered, request.identity,
+                .registered(topics: body.topicCount, isLightHeartbeat: registration.fingerprint == nil),
+                "\(request.label) \(verb), \(body.topicCount) topics",
                 registration.arrival, &directives)
         } else if let text = step.difference.text(about: request) {
             events.note(
-                .reregistered, request.identity, text,
+                .reregistered, request.identity, step.difference.facts, text,
                 registration.arrival, &directives)
         }
         if request.brokerID < standing.previousSmallest, properties.notifyMinBrokerIdChanged, !planted(.smallestUntold)
@@ -131,12 +133,13 @@ extension BrokerRegistry {
         contested.turnDown(request, arrival, limits)
         settleContests(arrival, &directives)
         if let live = standing.live {
-            remove(live, .conflict, cause, arrival, &directives)
+            remove(live, .conflict, .conflict(holder: holder), cause, arrival, &directives)
         } else if contested.isKnownRival(request.identity) {
             events.countAgain(.conflict)
         } else {
             events.note(
-                .conflict, request.identity, "\(request.label) not registered: \(cause)", arrival, &directives)
+                .conflict, request.identity, .conflict(holder: holder), "\(request.label) not registered: \(cause)",
+                arrival, &directives)
         }
     }
 

@@ -37,7 +37,7 @@ extension BrokerRegistry {
         }
         if let live, tables.isFromOlderConnection(arrival, for: live) {
             return events.note(
-                .lateUnregister, broker,
+                .lateUnregister, broker, .lateUnregister,
                 "\(broker.name):\(broker.id) at \(broker.address) not unregistered: the request came over an old "
                     + "connection, and the broker has registered again since", arrival, &directives)
         }
@@ -63,7 +63,8 @@ extension BrokerRegistry {
         }
         guard hasLeft else { return }
         events.note(
-            .unregistered, broker, "\(broker.name):\(broker.id) at \(broker.address) unregistered at its own request",
+            .unregistered, broker, .unregistered(origin: nil),
+            "\(broker.name):\(broker.id) at \(broker.address) unregistered at its own request",
             arrival, &directives)
     }
 
@@ -72,7 +73,8 @@ extension BrokerRegistry {
     ) {
         guard let live = tables.inUse(replica) else { return }
         remove(
-            live, .unregistered, "it unregistered at \(node)", as: .conflict, Arrival(now: now, wallTime: wallTime),
+            live, .unregistered, .unregistered(origin: node), "it unregistered at \(node)", as: .conflict,
+            Arrival(now: now, wallTime: wallTime),
             &directives)
     }
 
@@ -112,7 +114,8 @@ extension BrokerRegistry {
 
     /// Removes the live entry and the replica's slot in its group.
     mutating func remove(
-        _ id: LiveID, _ kind: TableEvent.Kind, _ cause: String, as removal: FirstHandRemoval? = nil, _ arrival: Arrival,
+        _ id: LiveID, _ kind: TableEvent.Kind, _ facts: EventFacts, _ cause: String,
+        as removal: FirstHandRemoval? = nil, _ arrival: Arrival,
         _ directives: inout [Directive]
     ) {
         let broker = tables.identity(of: id)
@@ -137,7 +140,7 @@ extension BrokerRegistry {
         endFirstHand(id, broker, entry.group, removal ?? FirstHandRemoval(kind), &directives)
         let standing = hadSlot ? "" : "; another broker had already replaced it in its group"
         events.note(
-            kind, broker,
+            kind, broker, facts,
             "\(broker.name):\(broker.id) at \(broker.address) \(kind == .replaced ? "replaced" : "removed"): \(cause)\(standing)",
             arrival,
             &directives)

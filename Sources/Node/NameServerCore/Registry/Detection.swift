@@ -99,33 +99,42 @@ extension BrokerRegistry {
                 .observed(identity(of: id), silence: new == .unreachable ? silence(of: id, arrival.now) : nil))
         case .exclude(let id):
             routingChanged(id)
-            log(.putAside, id, "is excluded from routes: \(silence(of: id, arrival.now))", arrival, &directives)
+            let (time, isHung) = silenceFacts(of: id, arrival.now)
+            log(
+                .putAside, id, .excluded(silentMillis: time, isHung: isHung),
+                "is excluded from routes: \(silence(of: id, arrival.now))", arrival, &directives)
         case .include(let id):
             routingChanged(id)
             if planted(.returnUntold) { return }
             let cause = detector.isOutage ? "too many hosts are unreachable to exclude it" : "it can be reached again"
-            log(.broughtBack, id, "is back in the routes: \(cause)", arrival, &directives)
+            log(
+                .broughtBack, id, detector.isOutage ? .includedInOutage : .included, "is back in the routes: \(cause)",
+                arrival, &directives)
         case .drain(let id, let isOver): drainChanged(id, isOver: isOver, arrival, &directives)
         case .survivedClose(let id):
             log(
-                .closing, id, "is kept although its connection closed: its process is still running", arrival,
+                .closing, id, .closing, "is kept although its connection closed: its process is still running", arrival,
                 &directives)
         case .lease(let id, isOver: false):
             let age = arrival.now.milliseconds(since: tables.live[id.entry.index].lastHeard)
-            let cause = detector.report(id)?.keptUntil == nil ? "this node was paused" : "a peer has received one"
+            let wasPaused = detector.report(id)?.keptUntil == nil
+            let cause = wasPaused ? "this node was paused" : "a peer has received one"
             log(
-                .held, id, "is kept although this node has received no heartbeat for \(age) ms: \(cause)", arrival,
+                .held, id, wasPaused ? .keptAfterPause(silentMillis: age) : .keptByPeer(silentMillis: age),
+                "is kept although this node has received no heartbeat for \(secondsText(milliseconds: age)): \(cause)",
+                arrival,
                 &directives)
         case .lease(let id, isOver: true):
-            log(.released, id, "sends heartbeats to this node again", arrival, &directives)
+            log(.released, id, .released, "sends heartbeats to this node again", arrival, &directives)
         }
     }
 
     private mutating func log(
-        _ kind: TableEvent.Kind, _ id: BrokerID, _ text: String, _ arrival: Arrival, _ directives: inout [Directive]
+        _ kind: TableEvent.Kind, _ id: BrokerID, _ facts: EventFacts, _ text: String, _ arrival: Arrival,
+        _ directives: inout [Directive]
     ) {
         let broker = identity(of: id)
-        events.note(kind, broker, "\(broker.label) \(text)", arrival, &directives)
+        events.note(kind, broker, facts, "\(broker.label) \(text)", arrival, &directives)
     }
 
     func identity(of id: BrokerID) -> ReplicaIdentity {
@@ -134,9 +143,14 @@ extension BrokerRegistry {
 
     /// Why a broker is suspect or unreachable, in words.
     func silence(of id: BrokerID, _ now: Instant) -> String {
-        guard let report = detector.report(id), report.lastSign != .never else { return "it does not answer" }
-        let text = "no node has had an answer from it for \(now.milliseconds(since: report.lastSign) / 1_000) s"
-        return report.silence == .processHung ? text + ", although its host accepts connections" : text
+        guard case (let time?, let isHung) = silenceFacts(of: id, now) else { return "it does not answer" }
+        let text = "no node has had an answer from it for \(time / 1_000) s"
+        return isHung ? text + ", although its host accepts connections" : text
+    }
+
+    private func silenceFacts(of id: BrokerID, _ now: Instant) -> (milliseconds: Int64?, isHung: Bool) {
+        guard let report = detector.report(id), report.lastSign != .never else { return (nil, false) }
+        return (now.milliseconds(since: report.lastSign), report.silence == .processHung)
     }
 
     private mutating func drainChanged(
@@ -147,9 +161,14 @@ extension BrokerRegistry {
         routingChanged(id)
         if isOver {
             let cause = detector.isOutage ? "too many hosts are silent" : "it answers again"
-            log(.autoUndrained, id, "is no longer drained: \(cause)", arrival, &directives)
+            log(
+                .autoUndrained, id, detector.isOutage ? .autoUndrainedInOutage : .autoUndrained,
+                "is no longer drained: \(cause)", arrival, &directives)
         } else {
-            log(.autoDrained, id, "is drained automatically: \(silence(of: id, arrival.now))", arrival, &directives)
+            let (time, isHung) = silenceFacts(of: id, arrival.now)
+            log(
+                .autoDrained, id, .autoDrained(silentMillis: time, isHung: isHung),
+                "is drained automatically: \(silence(of: id, arrival.now))", arrival, &directives)
         }
     }
 
@@ -160,9 +179,9 @@ extension BrokerRegistry {
     private mutating func removeDead(_ id: BrokerID, _ arrival: Arrival, _ directives: inout [Directive]) {
         if id.isLearned { return dropLearned(id.entry, .dead, arrival, &directives) }
         counters.closedConnections += 1
-        let cause =
-            tables.live[id.entry.index].connection == 0 ? "its connection closed" : "its port refuses connections"
-        remove(id.entry, .connectionClosed, cause, arrival, &directives)
+        let isClosed = tables.live[id.entry.index].connection == 0
+        let cause = isClosed ? "its connection closed" : "its port refuses connections"
+        remove(id.entry, .connectionClosed, isClosed ? .connectionClosed : .portRefused, cause, arrival, &directives)
     }
 
     private mutating func expire(_ id: LiveID, _ arrival: Arrival, _ directives: inout [Directive]) {
@@ -174,7 +193,10 @@ extension BrokerRegistry {
         if isShort, arrival.now < usualEnd, detector.policy != .apache, isWhole, lapsed.count < limits.brokers {
             lapsed.add(LapsedBroker(id, keptUntil: usualEnd, &tables, &firstHand))
         }
-        remove(id, .expired, "no heartbeat for \(arrival.now.milliseconds(since: lastHeard)) ms", arrival, &directives)
+        let age = arrival.now.milliseconds(since: lastHeard)
+        remove(
+            id, .expired, .expired(silentMillis: age), "no heartbeat for \(secondsText(milliseconds: age))", arrival,
+            &directives)
         // Other brokers that registered over the same connection and are not silent would be in doubt if it closed.
         if connection != 0, tables.live(on: connection).isEmpty { directives.append(.close(connection)) }
     }

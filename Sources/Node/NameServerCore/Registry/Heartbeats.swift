@@ -45,7 +45,7 @@ extension BrokerRegistry {
         reportConnection(of: id, &directives)
         let broker = tables.identity(of: id)
         events.note(
-            .reregistered, broker,
+            .reregistered, broker, .reconnected,
             "\(broker.name):\(broker.id) at \(broker.address) sends heartbeats over a new connection",
             arrival, &directives)
     }

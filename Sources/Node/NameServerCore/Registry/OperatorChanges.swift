@@ -29,7 +29,8 @@ extension BrokerRegistry {
         for group in groups { firstHand?.followDeletion(in: group, &tables, &directives) }
         if firstHand != nil { directives.append(.firstHand(.administered)) }
         events.note(
-            .topicDeleted, nil, "topic \(text) deleted from \(groups.count) broker groups by request", arrival,
+            .topicDeleted, nil, .topicDeleted(topic: text, groups: groups.count, isLearned: false),
+            "topic \(text) deleted from \(groups.count) broker groups by request", arrival,
             &directives)
     }
 
@@ -77,18 +78,19 @@ extension BrokerRegistry {
         }
         if firstHand != nil { directives.append(.firstHand(.administered)) }
         guard changed > 0 else { return }
+        let text = String(decoding: name, as: UTF8.self)
         events.note(
-            .topicRegistered, nil,
-            "topic \(String(decoding: name, as: UTF8.self)) added to \(changed) broker groups by request", arrival,
+            .topicRegistered, nil, .topicAdded(topic: text, groups: changed),
+            "topic \(text) added to \(changed) broker groups by request", arrival,
             &directives)
     }
 
     /// Wipes the write permission of every topic of the group, or sets every topic to read and write. The latter clears the
     /// inherit bit, as in RocketMQ. Returns the number of topics, first-hand or learned.
     ///
-    /// - Parameter cause: the end of the event's line.
+    /// - Parameter origin: the node from which the change was replicated; nil for a request.
     mutating func setWritePermission(
-        of name: String, grants: Bool, _ cause: String, _ arrival: Arrival, _ directives: inout [Directive]
+        of name: String, grants: Bool, from origin: String?, _ arrival: Arrival, _ directives: inout [Directive]
     ) -> Int {
         func change(_ permission: Int32) -> Int32 {
             grants ? PermissionBits.read | PermissionBits.write : permission & ~PermissionBits.write
@@ -105,8 +107,12 @@ extension BrokerRegistry {
             firstHand?.markAdministered(group)
             if firstHand != nil { directives.append(.firstHand(.administered)) }
         }
+        let cause = origin.map { "replicated from \($0)" } ?? "by request"
         events.note(
             grants ? .writePermissionAdded : .writePermissionWiped, nil,
+            grants
+                ? .permissionAdded(group: name, topics: count, origin: origin)
+                : .permissionWiped(group: name, topics: count, origin: origin),
             "write permission \(grants ? "added" : "wiped") on \(count) topics of \(name) \(cause)", arrival,
             &directives)
         return count

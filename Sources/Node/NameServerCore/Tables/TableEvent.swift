@@ -68,6 +68,8 @@ public struct TableEvent: Hashable, Sendable {
     public var broker: ReplicaIdentity?
     /// One line for people, with the cause.
     public var text: String
+    /// The names and numbers in `text`; nil if that had to be truncated.
+    package var facts: EventFacts?
 }
 
 /// The last events, for the node's status.
@@ -88,7 +90,7 @@ struct EventLog {
 
     /// Numbers the event and keeps it.
     mutating func record(
-        _ kind: TableEvent.Kind, _ broker: ReplicaIdentity?, _ text: String, at wallTime: WallTime
+        _ kind: TableEvent.Kind, _ broker: ReplicaIdentity?, _ facts: EventFacts, _ text: String, at wallTime: WallTime
     ) -> TableEvent {
         lastSequence += 1
         counts[kind, default: 0] += 1
@@ -96,9 +98,11 @@ struct EventLog {
         broker?.cluster.cut(to: Self.nameBytes)
         broker?.name.cut(to: Self.nameBytes)
         broker?.address.cut(to: Self.nameBytes)
+        let facts = text.utf8.count <= Self.textBytes ? facts : nil
         var text = text
         text.cut(to: Self.textBytes)
-        let event = TableEvent(sequence: lastSequence, wallTime: wallTime, kind: kind, broker: broker, text: text)
+        let event = TableEvent(
+            sequence: lastSequence, wallTime: wallTime, kind: kind, broker: broker, text: text, facts: facts)
         if ring.count < Self.capacity {
             ring.append(event)
         } else {
@@ -121,10 +125,10 @@ struct EventLog {
 
     /// Records a state change and asks for its line in the log.
     mutating func note(
-        _ kind: TableEvent.Kind, _ broker: ReplicaIdentity? = nil, _ text: String, _ arrival: Arrival,
+        _ kind: TableEvent.Kind, _ broker: ReplicaIdentity?, _ facts: EventFacts, _ text: String, _ arrival: Arrival,
         _ directives: inout [Directive]
     ) {
-        directives.append(.event(record(kind, broker, text, at: arrival.wallTime)))
+        directives.append(.event(record(kind, broker, facts, text, at: arrival.wallTime)))
     }
 }
 

@@ -27,15 +27,18 @@ struct HistoryEntry {
     var kind: String
     var topic = Topic()
     var text: String
+    /// The names and numbers in `text`: those of `EventFacts`, or of a problem.
+    var parameters: [String: String] = [:]
 }
 
 extension HistoryEntry {
-    /// Reads the five columns of a line.
+    /// Reads the five columns of an event, which the names and values of its parameters follow.
     init(columns: [String]) {
         let parts = columns[3].utf8.split(separator: UInt8(ascii: ";"), maxSplits: 2, omittingEmptySubsequences: false)
             .map { String(decoding: $0, as: UTF8.self) }
         var topic = Topic(broker: columns[2], id: Int64(parts[0]))
         if parts.count == 3 { (topic.cause, topic.subject) = (parts[1], parts[2]) }
         self.init(kind: columns[1], topic: topic, text: columns[4])
+        for index in stride(from: 6, to: columns.count, by: 2) { parameters[columns[index - 1]] = columns[index] }
     }
 }

@@ -87,9 +87,11 @@ final class HistoryKeeper {
         if let last = log.last, last.kind != "stopped" {
             let text =
                 "this node ended without a shutdown (crash, kill or power loss), at this time or up to 30 s later"
-            append("crashed", "", "", text, at: last.time)
+            append("crashed", "", "", text, EventFacts.crashed.parameters, at: last.time)
         }
-        add(HistoryEntry(kind: "started", text: "this node has started: \(node.options.software)"))
+        add(
+            HistoryEntry(kind: "started", text: "this node has started: \(node.options.software)"),
+            .started(software: node.options.software))
         scheduleCheck()
         sampled.at = node.platform.now
         sampleTimer.start(at: sampled.at + Self.sampleInterval)
@@ -100,7 +102,7 @@ final class HistoryKeeper {
         sampleTimer.cancel()
         checkTimer.cancel()
         recordOmissions()
-        add(HistoryEntry(kind: "stopped", text: "this node has stopped"))
+        add(HistoryEntry(kind: "stopped", text: "this node has stopped"), .stopped)
         guard path != nil, trouble == nil else { return completion() }
         onClosed = completion
         closeTimer.start(at: node.platform.now + Self.longestClose)
@@ -120,21 +122,30 @@ final class HistoryKeeper {
     func add(_ event: TableEvent) {
         problems.take(event)
         let topic = HistoryEntry.Topic(broker: event.broker?.name ?? "", id: event.broker?.id)
-        add(HistoryEntry(kind: event.kind.rawValue, topic: topic, text: event.text))
+        add(
+            HistoryEntry(kind: event.kind.rawValue, topic: topic, text: event.text), event.facts,
+            address: event.broker?.address)
     }
 
     func add(_ event: GossipEvent) {
         let topic = HistoryEntry.Topic(
             cause: event.divergence?.name ?? "", broker: event.replica?.name ?? "", id: event.replica?.id,
             subject: event.peer ?? "")
-        add(HistoryEntry(kind: event.kind.rawValue, topic: topic, text: event.text))
+        add(
+            HistoryEntry(kind: event.kind.rawValue, topic: topic, text: event.text), event.facts,
+            address: event.replica?.address, peer: event.peer)
     }
 
-    private func add(_ entry: HistoryEntry, at time: WallTime? = nil) {
+    private func add(
+        _ entry: HistoryEntry, _ facts: EventFacts? = nil, address: String? = nil, peer: String? = nil,
+        at time: WallTime? = nil
+    ) {
         let count = counts[entry.kind, default: 0] + 1
         counts[entry.kind] = count
         guard count <= Self.limit(of: entry.kind) else { return }
-        append(entry.kind, entry.topic.broker, entry.topic.detail, entry.text, at: time)
+        var parameters = facts?.parameters ?? entry.parameters
+        if facts != nil { (parameters["address"], parameters["peer"]) = (address, peer) }
+        append(entry.kind, entry.topic.broker, entry.topic.detail, entry.text, parameters, at: time)
     }
 
     /// How many events of a kind are recorded between two checks, so that a flood does not displace the whole history. One
@@ -150,7 +161,10 @@ final class HistoryKeeper {
 
     private func recordOmissions() {
         for (kind, count) in counts.sorted(by: { $0.key < $1.key }) where count > Self.limit(of: kind) {
-            append(kind, "", "", "\(count - Self.limit(of: kind)) more events of kind \(kind) were not recorded")
+            let more = count - Self.limit(of: kind)
+            append(
+                kind, "", "", "\(more) more events of kind \(kind) were not recorded",
+                EventFacts.omitted(count: more, kind: kind).parameters)
         }
         counts.removeAll(keepingCapacity: true)
     }
@@ -167,17 +181,22 @@ final class HistoryKeeper {
             // The brokers seem silent until the sockets have been read, so they are checked the next time.
             let start = WallTime(milliseconds: node.platform.wallTime.milliseconds - delay.wholeMilliseconds)
             let pause = NodeProblem.nodeHung.entry("this node is paused, and answers no requests")
-            add(pause, at: start)
+            add(pause, .paused, at: start)
             let text = "this node runs again after a pause of \(delay.wholeMilliseconds / 1_000) s"
-            add(HistoryEntry(kind: NodeProblem.ended, topic: pause.topic, text: text))
+            add(
+                HistoryEntry(kind: NodeProblem.ended, topic: pause.topic, text: text),
+                .resumed(pauseMillis: delay.wholeMilliseconds))
         } else if node.shutdownPhase == .running {
             for entry in problems.changes(at: node) { add(entry) }
         }
         scheduleCheck()
     }
 
-    private func append(_ kind: String, _ subject: String, _ detail: String, _ text: String, at time: WallTime? = nil) {
-        let line = log.add(kind, subject, detail, text, at: time ?? node.platform.wallTime)
+    private func append(
+        _ kind: String, _ subject: String, _ detail: String, _ text: String, _ parameters: [String: String] = [:],
+        at time: WallTime? = nil
+    ) {
+        let line = log.add(kind, subject, detail, text, parameters: parameters, at: time ?? node.platform.wallTime)
         guard path != nil else { return }
         unwritten += line
         if unwritten.count > HistoryLog.byteLimit { (unwritten, isUnfit) = ([], true) }

@@ -1,9 +1,11 @@
 // What a node remembers of its past, as lines of text:
 //
 //     1766458364123 ⇥ connectionClosed ⇥ broker-a ⇥ 0 ⇥ broker-a:0 at 10.0.0.1:10911 removed: its connection closed
+//     ⇥ address ⇥ 10.0.0.1:10911 ⇥ sentence ⇥ connectionClosed  the parameters of the event above
 //     1766458390000 ⇥ traffic ⇥ 5120 ⇥ 48 ⇥ 30000              lookups and registrations within so many milliseconds
 //
-// `HistoryEntry.Topic.detail` describes the fourth column of an event.
+// `HistoryEntry.Topic.detail` describes the fourth column of an event. Parameters have their own line, because released
+// versions skip a line without a time, but would drop an event with more columns.
 // The time is in milliseconds since 1970. Memory holds what the file does, so nothing reads the file but the next start.
 
 import Basics
@@ -35,26 +37,49 @@ struct HistoryLog {
         var rest = content[...]
         while !rest.isEmpty {
             let end = rest.firstIndex(of: UInt8(ascii: "\n")) ?? rest.endIndex
-            let line = rest[..<end]
-            if let (time, isTraffic) = Self.look(at: line) { keep(line, time, isTraffic) }
+            var line = rest[..<end]
             rest = rest[min(end + 1, rest.endIndex)...]
+            guard let (time, isTraffic) = Self.look(at: line) else { continue }
+            if !isTraffic, let last = Self.endOfParameters(in: rest) {
+                (line, rest) = (content[line.startIndex..<last], rest[(last + 1)...])
+            }
+            keep(line, time, isTraffic)
         }
     }
 
     /// Adds a line and gives it as it is to be written.
     @discardableResult
-    mutating func add(_ kind: String, _ subject: String = "", _ detail: String = "", _ text: String, at time: WallTime)
+    mutating func add(
+        _ kind: String, _ subject: String = "", _ detail: String = "", _ text: String,
+        parameters: [String: String] = [:], at time: WallTime
+    )
         -> ArraySlice<UInt8>
     {
-        var line = Array("\(time.milliseconds)".utf8)
-        for column in [kind, subject, detail, text] {
-            line.append(UInt8(ascii: "\t"))
-            // Names may hold anything; a line is a line all the same.
-            line += column.utf8.map { $0 < 0x20 || $0 == 0x7F ? UInt8(ascii: " ") : $0 }
-        }
+        var line = Array("\(time.milliseconds)".utf8) + Self.encode([kind, subject, detail, text])
         guard line.count <= Self.lineLimit else { return [] }
+        let second = Self.encode(parameters.sorted { $0.key < $1.key }.flatMap { [$0.key, $0.value] })
+        if 1...Self.lineLimit ~= second.count { line += [UInt8(ascii: "\n")] + second }
         keep(line[...], time.milliseconds, kind == Self.traffic)
         return bytes.suffix(line.count + 1)
+    }
+
+    /// Each column after a tab. Names may contain anything, so control characters become spaces.
+    private static func encode(_ columns: [String]) -> [UInt8] {
+        var bytes: [UInt8] = []
+        for column in columns {
+            bytes.append(UInt8(ascii: "\t"))
+            bytes += column.utf8.lazy.map { $0 < 0x20 || $0 == 0x7F ? UInt8(ascii: " ") : $0 }
+        }
+        return bytes
+    }
+
+    /// The index of the first line feed, if `rest` starts with a complete and undamaged line of parameters.
+    private static func endOfParameters(in rest: ArraySlice<UInt8>) -> Int? {
+        let tab = UInt8(ascii: "\t")
+        guard rest.first == tab, let end = rest.prefix(lineLimit + 1).firstIndex(where: { $0 < 0x20 && $0 != tab }),
+            rest[end] == UInt8(ascii: "\n"), rest[..<end].count(where: { $0 == tab }).isMultiple(of: 2)
+        else { return nil }
+        return end
     }
 
     private mutating func keep(_ line: ArraySlice<UInt8>, _ time: Int64, _ isTraffic: Bool) {
@@ -168,6 +193,13 @@ struct HistoryLog {
                 json.member("text", entry.text)
                 json.member("cause", entry.topic.cause.isEmpty ? nil : entry.topic.cause)
                 json.member("subject", entry.topic.subject.isEmpty ? nil : entry.topic.subject)
+                if entry.parameters.isEmpty { return }
+                json.member("parameters") { json in
+                    for (name, value) in entry.parameters.sorted(by: { $0.key < $1.key }) {
+                        json.key(name)
+                        json.add(value)
+                    }
+                }
             }
         }
         let hasMore = question.latest == 0 && told.count < events.count
@@ -182,7 +214,8 @@ struct HistoryLog {
     private func columns(of index: Int) -> [String] {
         let start = Int(marks[index].start)
         let end = index + 1 < marks.count ? Int(marks[index + 1].start) : bytes.count
-        return bytes[start..<end - 1].split(separator: UInt8(ascii: "\t"), omittingEmptySubsequences: false).map {
+        let joined = bytes[start..<end].filter { $0 != UInt8(ascii: "\n") }
+        return joined.split(separator: UInt8(ascii: "\t"), omittingEmptySubsequences: false).map {
             String(decoding: $0, as: UTF8.self)
         }
     }

@@ -108,19 +108,30 @@ struct ProblemWatch {
     /// A node cannot know that its list of nodes or its views differ from those of its peers, so it records when they change.
     private mutating func settingChanges(at node: NameServerNode) -> [HistoryEntry] {
         var current: [String: String] = [:]
+        var facts: [String: EventFacts] = [:]
         if let nodes = node.gossip?.options.nodes, !nodes.isEmpty {
-            current["nodes"] =
-                "the list of nodes is " + nodes.map(\.address.description).sorted().joined(separator: ", ")
+            let addresses = nodes.map(\.address.description).sorted().joined(separator: ", ")
+            (current["nodes"], facts["nodes"]) = ("the list of nodes is \(addresses)", .nodeList(addresses: addresses))
         }
-        for name in settings.keys where name.hasPrefix("view ") { current[name] = "\(name) was removed" }
+        for name in settings.keys where name.hasPrefix("view ") {
+            current[name] = "\(name) was removed"
+            facts[name] = .viewRemoved(view: String(name.dropFirst("view ".count)))
+        }
         let views = node.inspectTables { $0.views }
         for view in views {
             let key = "view \(view.name)"
-            current[key] = lastViews.contains(view) ? settings[key] : "\(key) has the rules \(view.rules.prefix(1_000))"
+            current[key] = settings[key]
+            if lastViews.contains(view) { continue }
+            let rules = String(view.rules.prefix(1_000))
+            (current[key], facts[key]) = ("\(key) has the rules \(rules)", .viewRules(view: view.name, rules: rules))
         }
         lastViews = views
         let changed = current.filter { settings[$0.key] != $0.value }.sorted { $0.key < $1.key }
         settings = current
-        return changed.map { HistoryEntry(kind: Self.configured, topic: .init(subject: $0.key), text: $0.value) }
+        return changed.map {
+            HistoryEntry(
+                kind: Self.configured, topic: .init(subject: $0.key), text: $0.value,
+                parameters: facts[$0.key]?.parameters ?? [:])
+        }
     }
 }

@@ -69,8 +69,10 @@ final class ServingShell {
         switch effect {
         case .ask(let skipped): listed.ask(except: skipped) { [unowned self] in handle($0) }
         case .store: files?.update()
-        case .changed(let text, let isWarning):
-            node.report(GossipEvent(kind: .state, level: isWarning ? .warning : .info, text: text))
+        case .changed(let text, let facts, let isWarning):
+            var event = GossipEvent(kind: .state, level: isWarning ? .warning : .info, text: text)
+            event.facts = facts
+            node.report(event)
         case .gaveUp(let text): node.log.logger.warning(text, metadata: ["event": "brokersOverdue"])
         }
     }

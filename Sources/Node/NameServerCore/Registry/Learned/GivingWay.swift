@@ -25,7 +25,7 @@ extension BrokerRegistry {
             unwatch(id, arrival, &directives)
             learnedTable.beginGivingWay(id, end: arrival.now.advanced(byNanoseconds: window))
             stamp(group: replica.name)
-            noteDrop(of: learned.replica, LearnedDrop.heardFirstHand.rawValue, arrival, &directives)
+            noteDrop(of: learned.replica, .heardFirstHand, LearnedDrop.heardFirstHand.rawValue, arrival, &directives)
             directives.append(.learnedDropped(replica, .heardFirstHand))
         }
     }

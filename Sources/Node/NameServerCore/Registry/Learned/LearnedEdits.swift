@@ -52,7 +52,8 @@ extension BrokerRegistry {
         removals.record(text, .init(cause: .deleted, at: arrival.wallTime))
         for group in groups.sorted() { stamp(group: learnedTable.groupNames.text(of: group)) }
         events.note(
-            .topicDeleted, nil, "topic \(text) deleted from \(groups.count) learned broker groups by request", arrival,
+            .topicDeleted, nil, .topicDeleted(topic: text, groups: groups.count, isLearned: true),
+            "topic \(text) deleted from \(groups.count) learned broker groups by request", arrival,
             &directives)
     }
 

@@ -51,7 +51,7 @@ extension BrokerRegistry {
         directives.append(.learned(.learned(id), address: identity.address, witnessed: target))
         if known?.learnedHash != summary.registrationHash {
             events.note(
-                .learned, identity,
+                .learned, identity, .learned(origin: replica.origin, topics: Int(summary.topicCount)),
                 "\(identity.label) learned from \(replica.way), \(summary.topicCount) topics", arrival, &directives)
         }
         return .learned
@@ -67,7 +67,7 @@ extension BrokerRegistry {
         _ replica: ReplicaIdentity, cause: String, now: Instant, wallTime: WallTime, directives: inout [Directive]
     ) {
         guard let id = learnedTable.entry(of: replica) else { return }
-        dropLearned(id, cause, Arrival(now: now, wallTime: wallTime), &directives)
+        dropLearned(id, .evidenceRanOut, cause, Arrival(now: now, wallTime: wallTime), &directives)
     }
 
     /// Removes all learned replicas, and logs one event for them.
@@ -83,7 +83,8 @@ extension BrokerRegistry {
         learnedTable = LearnedTable()
         guard count > 0 else { return }
         events.note(
-            .learnedDropped, nil, "\(count) learned brokers no longer served: \(cause)",
+            .learnedDropped, nil, .allLearnedDropped(count: count),
+            "\(count) learned brokers no longer served: \(cause)",
             Arrival(now: now, wallTime: wallTime), &directives)
     }
 
@@ -205,7 +206,7 @@ extension BrokerRegistry {
         let identity = newcomer.summary.identity
         for live in newcomer.replaces.compactMap({ token(of: $0) }) {
             let cause = "its heartbeats do not reach this node, and \(newcomer.origin) has a later registration"
-            remove(live, .replaced, cause, as: .replaced, arrival, &directives)
+            remove(live, .replaced, .replaced(origin: newcomer.origin), cause, as: .replaced, arrival, &directives)
         }
         let own = learnedTable.entry(of: identity)
         for rival in learnedTable.entries(excludedBy: identity) where rival != own {
@@ -241,26 +242,35 @@ extension BrokerRegistry {
         // The removal of such an entry was reported when it began to give way.
         if learnedTable[id].isGivingWay { return endGivingWay(id) }
         let identity = learnedTable[id].identity
-        dropLearned(id, drop.rawValue, arrival, &directives)
+        dropLearned(id, drop, drop.rawValue, arrival, &directives)
         if drop == .dead || drop == .evidenceRanOut { events.lost.add(identity, at: arrival.wallTime) }
         directives.append(.learnedDropped(identity, drop))
     }
 
     private mutating func dropLearned(
-        _ id: LearnedID, _ cause: String, _ arrival: Arrival, _ directives: inout [Directive]
+        _ id: LearnedID, _ drop: LearnedDrop, _ cause: String, _ arrival: Arrival, _ directives: inout [Directive]
     ) {
         unwatch(id, arrival, &directives)
         recordRemovals(ofLearned: id, at: arrival.wallTime)
         stamp(group: learnedTable[id].identity.name)
-        noteDrop(of: learnedTable.remove(id), cause, arrival, &directives)
+        noteDrop(of: learnedTable.remove(id), drop, cause, arrival, &directives)
     }
 
     mutating func noteDrop(
-        of replica: LearnedReplica, _ cause: String, _ arrival: Arrival, _ directives: inout [Directive]
+        of replica: LearnedReplica, _ drop: LearnedDrop, _ cause: String, _ arrival: Arrival,
+        _ directives: inout [Directive]
     ) {
         let identity = replica.summary.identity
+        let facts: EventFacts =
+            switch drop {
+            case .heardFirstHand: .learnedRegistered(origin: replica.origin)
+            case .evidenceRanOut: .learnedExpired(origin: replica.origin)
+            case .dead: .learnedDead(origin: replica.origin)
+            case .unregistered: .learnedUnregistered(origin: replica.origin)
+            case .outranked: .learnedReplaced(origin: replica.origin)
+            }
         events.note(
-            .learnedDropped, identity,
+            .learnedDropped, identity, facts,
             "\(identity.label), learned from \(replica.origin), is no longer served: \(cause)", arrival, &directives)
     }
 
