@@ -87,8 +87,10 @@ struct ClusterAccount: Sendable {
         }
     }
 
-    private mutating func note(_ kind: String, _ text: String, at node: String) {
-        let record = ClusterHistory.Event(wallMillis: wallTime.milliseconds, nodes: [node], kind: kind, text: text)
+    private mutating func note(_ facts: EventFacts, _ text: String, at node: String) {
+        let record = ClusterHistory.Event(
+            wallMillis: wallTime.milliseconds, nodes: [node], kind: "\(facts)", text: text, parameters: facts.parameters
+        )
         fresh.append(.init(seenAt: wallTime, "\(node) \(text)", records: [record]))
     }
 
@@ -120,7 +122,7 @@ struct ClusterAccount: Sendable {
 
     private mutating func update(_ index: Int, _ status: NodeStatus, at now: Instant) {
         let name = model.nodes[index].name
-        if model.nodes[index].status == nil, tellsFirstSight || isAsked[index] { note("nodeUp", "up", at: name) }
+        if model.nodes[index].status == nil, tellsFirstSight || isAsked[index] { note(.nodeUp, "up", at: name) }
         isAsked[index] = true
         var sample = Sample(at: now, status: status)
         var isSameLife = true
@@ -156,7 +158,7 @@ struct ClusterAccount: Sendable {
 
     private mutating func down(_ index: Int, _ reason: String) {
         isAsked[index] = true
-        if model.nodes[index].status != nil { note("nodeDown", "down: \(reason)", at: model.nodes[index].name) }
+        if model.nodes[index].status != nil { note(.nodeDown, "down: \(reason)", at: model.nodes[index].name) }
         model.nodes[index].status = nil
         model.nodes[index].gossip = nil
         model.nodes[index].error = reason

@@ -18,6 +18,8 @@ public struct NodeHistory: Decodable, Sendable {
         public var cause: String?
         /// The peer, view or topic that it is about; otherwise nil, and from older nodes.
         public var subject: String?
+        /// The names and numbers in `text`; nil from older nodes.
+        package var parameters: [String: String]?
     }
 
     /// The oldest first.
@@ -56,6 +58,8 @@ public struct ClusterHistory: Sendable, Encodable {
         public var cause: String?
         /// The peer, view or topic that it is about; otherwise nil, and from older nodes.
         public var subject: String?
+        /// The names and numbers in `text`; nil from older nodes.
+        package var parameters: [String: String]?
     }
 
     /// The oldest first.
@@ -122,10 +126,16 @@ public struct ClusterHistory: Sendable, Encodable {
         order = told.map(\.node)
         events = []
         var latest: [String: Int] = [:]
+        // The latest start or stop of each node. Merging moves no event before it, and no start or stop before another one.
+        var restarts: [String: Int] = [:]
         let all = told.enumerated().flatMap { place, one in one.events.map { (place, one.node, $0) } }
         for (_, node, event) in all.sorted(by: { ($0.2.wallMillis, $0.0) < ($1.2.wallMillis, $1.0) }) {
             let words = "\(event.kind) \(event.cause ?? "") \(event.subject ?? "") \(event.text)"
-            if let index = latest[words], event.wallMillis - events[index].wallMillis <= Self.togetherness,
+            let isStartOrStop = EventGroup.startsAndStops.contains(event.kind)
+            let earliest = (isStartOrStop ? restarts.values.max() : restarts[node]) ?? 0
+            defer { if isStartOrStop { restarts[node] = latest[words] } }
+            if let index = latest[words], index >= earliest,
+                event.wallMillis - events[index].wallMillis <= Self.togetherness,
                 !events[index].nodes.contains(node)
             {
                 events[index].nodes.append(node)
@@ -135,7 +145,7 @@ public struct ClusterHistory: Sendable, Encodable {
             events.append(
                 Event(
                     wallMillis: event.wallMillis, nodes: [node], kind: event.kind, broker: event.broker, id: event.id,
-                    text: event.text, cause: event.cause, subject: event.subject))
+                    text: event.text, cause: event.cause, subject: event.subject, parameters: event.parameters))
         }
         for index in events.indices where events[index].nodes.count > 1 {
             events[index].nodes = order.filter(events[index].nodes.contains)

@@ -74,6 +74,13 @@ public final class ClusterPoller {
     /// Adds something seen from here, for example that a process has ended.
     public func note(_ line: String) { notes.append(ClusterModel.Event(seenAt: platform.wallTime, line)) }
 
+    /// The same for a line that the console translates.
+    package func note(_ line: String, _ facts: EventFacts) {
+        var event = ClusterModel.Event(seenAt: platform.wallTime, line)
+        event.records[0].parameters = facts.parameters
+        notes.append(event)
+    }
+
     private func ask() {
         if isStopped { return }
         guard waiting == nil else {

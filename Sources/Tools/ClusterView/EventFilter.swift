@@ -91,6 +91,7 @@ struct EventFilter: Sendable {
         var line = EventGroup(event, at: link.node)
         (line.kind, line.phase) =
             isStopped ? (EventGroup.heartbeatsStopped, .began) : (EventGroup.heartbeatsResumed, .ended)
+        line.parameters = nil
         line.cause = isPartition ? EventGroup.partition : nil
         return line
     }
@@ -111,7 +112,7 @@ extension EventGroup {
         self.init(
             wallMillis: event.wallMillis, lastWallMillis: event.wallMillis, kind: event.kind, cause: event.cause,
             phase: phase, nodes: node.map { [$0] } ?? [], subject: event.member, headline: event.text,
-            members: event.member.map { [$0] } ?? [])
+            members: event.member.map { [$0] } ?? [], parameters: event.parameters)
     }
 }
 

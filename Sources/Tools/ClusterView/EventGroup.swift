@@ -42,11 +42,13 @@ public struct EventGroup: Hashable, Sendable, Encodable {
     public var headline: String
     /// The list behind the line: everything that it is about, sorted. Empty if the line is about the nodes themselves.
     public var members: [String]
+    /// The names and numbers in `headline`; nil if it is about several members, and from older nodes.
+    package var parameters: [String: String]?
 }
 
 /// Merges events into lines: first the nodes that report the same about one member, then the members with the same nodes.
 ///
-/// Merging never changes the order of what one node reports about one member.
+/// Merging never changes the order of what one node reports about one member. It moves no event before a start or stop of its node.
 public struct EventGrouper: Sendable {
     /// Events are merged if they happen within so many milliseconds. Brokers register every 30 to 60 s, so one network failure
     /// is noticed for one broker after the other during that time.
@@ -63,8 +65,12 @@ public struct EventGrouper: Sendable {
     /// The lines for events that are sorted by time. Call it again with later events to continue.
     public mutating func lines(for events: [ClusterHistory.Event]) -> [EventGroup] {
         var lines = Self.merged(filter.lines(for: events), within: Self.nodeWindow) { line in
+            // Nodes that stopped or started together already have one time.
+            if EventGroup.startsAndStops.contains(line.kind) {
+                return [line.kind, line.headline, "\(line.wallMillis)"]
+            }
             // Only the texts of kinds with a summary are known to differ in nothing but times and counts.
-            [line.kind, line.causeKey, line.subject ?? "", line.isSummarised ? "" : line.headline]
+            return [line.kind, line.causeKey, line.subject ?? "", line.isSummarised ? "" : line.headline]
         }
         for index in lines.indices {
             let nodes = lines[index].nodes
@@ -76,7 +82,7 @@ public struct EventGrouper: Sendable {
         return lines.map { line in
             var line = line
             line.members.sort()
-            if line.members.count > 1 { line.subject = nil }
+            if line.members.count > 1 { (line.subject, line.parameters) = (nil, nil) }
             if line.subject == nil || line.isAboutHeartbeats, let summary = line.summary { line.headline = summary }
             return line
         }
@@ -89,12 +95,14 @@ public struct EventGrouper: Sendable {
         var open: [[String]: Int] = [:]
         // The latest line about each pair of node and member.
         var latest: [[String]: Int] = [:]
+        var restarts: [String: Int] = [:]
         for line in lines {
             let pairs = (line.nodes.isEmpty ? [""] : line.nodes).map { [$0, line.subject ?? ""] }
             let key = key(line)
             var place = result.count
             if let key, let index = open[key], line.wallMillis - result[index].wallMillis <= window,
-                pairs.allSatisfy({ latest[$0, default: -1] < index })
+                pairs.allSatisfy({ latest[$0, default: -1] < index }),
+                line.nodes.allSatisfy({ restarts[$0, default: -1] < index })
             {
                 place = index
                 result[index].absorb(line)
@@ -103,6 +111,7 @@ public struct EventGrouper: Sendable {
                 result.append(line)
             }
             for pair in pairs { latest[pair] = place }
+            if EventGroup.startsAndStops.contains(line.kind) { for node in line.nodes { restarts[node] = place } }
         }
         return result
     }
@@ -112,6 +121,7 @@ extension EventGroup {
     static let heartbeatsStopped = "heartbeatsStopped"
     static let heartbeatsResumed = "heartbeatsResumed"
     static let partition = "partition"
+    static let startsAndStops = ["started", "stopped", "crashed", "nodeUp", "nodeDown"]
 
     /// Whether `headline` names the nodes.
     var isAboutHeartbeats: Bool { kind == Self.heartbeatsStopped || kind == Self.heartbeatsResumed }

@@ -118,6 +118,20 @@ import Testing
             ])
     }
 
+    @Test(arguments: [0, 300, 5_000] as [Int64]) func onlySimultaneousRestartsShareLines(gap: Int64) {
+        let kinds = ["stopped", "started", "registered"]
+        let events = (1...3).flatMap { node in
+            kinds.enumerated().map { step, kind -> Recorded in
+                let time = Int64(node) * gap + Int64(step * 50 + node)
+                return (node, .init(wallMillis: time, kind: kind, broker: step == 2 ? "a" : nil, text: kind))
+            }
+        }
+        let nodes = gap == 0 ? ["ns-1,ns-2,ns-3"] : ["ns-1", "ns-2", "ns-3"]
+        #expect(
+            history(events).groups.map { "\($0.nodes.joined(separator: ",")) \($0.kind)" }
+                == nodes.flatMap { node in kinds.map { "\(node) \($0)" } })
+    }
+
     @Test func theOrderOfOneBrokersEventsStays() {
         let kinds = ["registered", "connectionClosed", "registered", "connectionClosed"]
         let events = kinds.enumerated().map { event(Int64($0 + 1), at: 1, $1) }
