@@ -23,7 +23,7 @@ package func commandList(
                 name: "Inspect",
                 subcommands: [
                     StatusCommand.self, HealthCommand.self, RouteCommand.self, DiffCommand.self, ExplainCommand.self,
-                    EventsCommand.self, ClientsCommand.self, VersionCommand.self,
+                    EventsCommand.self, TopicsCommand.self, ClientsCommand.self, VersionCommand.self,
                 ]),
             CommandGroup(name: "Administer", subcommands: [DrainCommand.self, UndrainCommand.self, AdminCommand.self]),
             CommandGroup(name: "Migrate", subcommands: [ShadowCommand.self, RecordCommand.self, ReplayCommand.self]),
@@ -39,7 +39,7 @@ private let mqadmin = [
     "getNamesrvConfig": "admin config get", "updateNamesrvConfig": "admin config set",
     "updateKvConfig": "admin kv put", "deleteKvConfig": "admin kv delete", "wipeWritePerm": "admin perm wipe",
     "addWritePerm": "admin perm add", "deleteTopic": "admin topic delete", "sendMessage": "produce",
-    "consumeMessage": "consume",
+    "consumeMessage": "consume", "topicList": "topics",
 ]
 
 /// The summaries of the lab's commands. `hearsay --help` lists them also when `hearsay-lab` is not built.

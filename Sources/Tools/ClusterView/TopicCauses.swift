@@ -1,3 +1,4 @@
+import Remoting
 import TerminalText
 
 /// One node's answer to EXPLAIN_TOPIC (29008).
@@ -9,16 +10,54 @@ public struct TopicState: Decodable, Sendable {
         var obstacles: [String]
     }
 
+    /// Why one broker group takes no sends.
+    struct Obstacle: Decodable, Sendable {
+        var broker: String
+        var kind: String
+    }
+
     var uptimeMillis: Int64
     var state: String
     var broker: String?
     var wallMillis: Int64?
     var obstacles: [String]?
+    /// The same for programs; nil from older nodes.
+    var obstacleKinds: [Obstacle]?
     /// The view that the answer is about. A node of an earlier release ignores the requested view, and answers for its main port.
     var view: String?
     var notWritableIn: [Scope]?
 
     var hasRoute: Bool { obstacles != nil }
+
+    /// The request that is answered with this. After it, the node does not count the connection as a client.
+    package static func request(_ topic: String) -> RemotingCommand {
+        RemotingCommand(request: RequestCode.explainTopic, fields: ["topic": topic, "kinds": "true"])
+    }
+
+    /// Adds the member `cause`, from which the console builds its sentence. It names at most ten obstacles.
+    package func encode(to json: inout JSONWriter) {
+        json.member("cause") { json in
+            json.member("state", state)
+            json.member("view", view)
+            json.member("broker", broker)
+            json.member("wallMillis", wallMillis)
+            json.member("obstacleCount", obstacles?.count)
+            json.member("obstacles", (obstacles ?? []).prefix(10).enumerated()) { json, entry in
+                let obstacle = obstacleKinds?.dropFirst(entry.offset).first
+                json.object { json in
+                    json.member("text", entry.element)
+                    json.member("broker", obstacle?.broker)
+                    json.member("kind", obstacle?.kind)
+                }
+            }
+            json.member("notWritableIn", notWritableIn ?? []) { json, scope in
+                json.object { json in
+                    json.member("view", scope.view)
+                    json.member("zone", scope.zone)
+                }
+            }
+        }
+    }
 }
 
 /// Why one node has no route of a topic, or no writable queue.
@@ -67,7 +106,7 @@ public struct TopicCause: Encodable, Hashable, Sendable {
         }
     }
 
-    private static func text(of state: TopicState, time: (Int64) -> String) -> String {
+    static func text(of state: TopicState, time: (Int64) -> String) -> String {
         let (when, broker) = (state.wallMillis.map { " at \(time($0))" } ?? "", state.broker ?? "?")
         func list(_ obstacles: [String]) -> String { shortened(obstacles).joined(separator: ", ") }
         let place = state.view.map { " in view \($0)" } ?? ""

@@ -1,5 +1,5 @@
 // EXPLAIN_TOPIC (29008), a request of ours: why a topic has no route or no writable queue, as JSON. Ext fields: `topic`, and
-// optionally the `view` and the `zone` of the clients.
+// optionally the `view` and the `zone` of the clients. With the field `kinds`, the obstacles are also listed for programs.
 
 import Basics
 import Remoting
@@ -21,7 +21,8 @@ enum TopicExplanation {
             audience.encode(node.responder, to: &json)
             if node.refusesLookup(of: name, for: audience, now: arrival.now) { return json.member("state", "notReady") }
             if let topic = node.registry.routedTopic(named: name) {
-                return encodeObstacles(of: topic, for: audience, node, to: &json)
+                return encodeObstacles(
+                    of: topic, for: audience, withKinds: header.field("kinds") != nil, node, to: &json)
             }
             guard let removal = node.registry.removals[String(decoding: name, as: UTF8.self)] else {
                 return json.member("state", node.registry.removals.isIncomplete ? "unknown" : "neverRegistered")
@@ -34,12 +35,22 @@ enum TopicExplanation {
     }
 
     private static func encodeObstacles(
-        of topic: ShownTopic, for audience: Audience, _ node: borrowing NameServer, to json: inout JSONWriter
+        of topic: ShownTopic, for audience: Audience, withKinds: Bool, _ node: borrowing NameServer,
+        to json: inout JSONWriter
     ) {
         let entries = node.responder.route(of: topic, for: audience, node.registry, node.keyValues).entries
         let isWritable = entries.contains(where: \.takesSends)
         json.member("state", isWritable ? "writable" : "notWritable")
-        json.member("obstacles", obstacles(in: entries, for: audience, node))
+        let found = obstacles(in: entries, for: audience, node)
+        json.member("obstacles", found.map(\.text))
+        if withKinds {
+            json.member("obstacleKinds", found) { json, obstacle in
+                json.object { json in
+                    json.member("broker", obstacle.broker)
+                    json.member("kind", obstacle.kind)
+                }
+            }
+        }
         guard isWritable, audience == Audience() else { return }
 
         let zones = Set(entries.compactMap(\.group.served.zone)).sorted().prefix(zoneLimit)
@@ -48,7 +59,7 @@ enum TopicExplanation {
         where !blocked.contains(where: { $0.audience.includes(other) }) {
             let entries = node.responder.route(of: topic, for: other, node.registry, node.keyValues).entries
             if !entries.contains(where: \.takesSends) {
-                blocked.append((other, obstacles(in: entries, for: other, node)))
+                blocked.append((other, obstacles(in: entries, for: other, node).map(\.text)))
             }
         }
         if blocked.isEmpty { return }
@@ -62,23 +73,23 @@ enum TopicExplanation {
 
     /// One sentence for each group that takes no sends. Groups of other zones come last.
     private static func obstacles(in entries: [RouteEntry], for audience: Audience, _ node: borrowing NameServer)
-        -> [String]
+        -> [(broker: String, kind: String, text: String)]
     {
         let (wiped, view) = (node.wipedBrokers, node.responder.name(of: audience.view))
         let sorted = entries.filter { !$0.isInOtherZone } + entries.filter(\.isInOtherZone)
         return sorted.filter { !$0.takesSends }.map { entry in
             let name = entry.group.served.name
             switch entry.omission {
-            case .excluded: return "\(name) is excluded from routes"
-            case .otherZone: return "\(name) is not in zone \(audience.zone ?? "")"
-            case .noOuterAddress: return "\(name) has no outer address in view \(view ?? "")"
+            case .excluded: return (name, "excluded", "\(name) is excluded from routes")
+            case .otherZone: return (name, "otherZone", "\(name) is not in zone \(audience.zone ?? "")")
+            case .noOuterAddress: return (name, "noOuterAddress", "\(name) has no outer address in view \(view ?? "")")
             case nil: break
             }
-            if !entry.hasMaster { return "\(name) has no master" }
-            if entry.permission & PermissionBits.write != 0 { return "\(name) has 0 write queues" }
-            if wiped.contains(name) { return "the write permission of \(name) is wiped" }
+            if !entry.hasMaster { return (name, "noMaster", "\(name) has no master") }
+            if entry.permission & PermissionBits.write != 0 { return (name, "noQueues", "\(name) has 0 write queues") }
+            if wiped.contains(name) { return (name, "wiped", "the write permission of \(name) is wiped") }
             return entry.permission != entry.undrainedPermission
-                ? "\(name) is drained" : "\(name) registered it as read-only"
+                ? (name, "drained", "\(name) is drained") : (name, "readOnly", "\(name) registered it as read-only")
         }
     }
 }

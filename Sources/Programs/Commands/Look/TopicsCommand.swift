@@ -1,0 +1,45 @@
+import Arguments
+import ClusterView
+import Remoting
+import TerminalText
+
+/// `hearsay topics`: each topic with its brokers, queues and clients.
+struct TopicsCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "topics", abstract: "List the topics with their brokers, queues and clients.",
+        discussion: """
+            Shows the routes of one node, and the clients of the last hour at all nodes. WRITABLE counts the queues that \
+            producers can send to. A topic without a route or without a writable queue is followed by the cause. What is not \
+            known is shown as ?, and a minimum as 2+.
+
+            Exits with 0 if the table is complete. Exits with 1 if routes or clients may be missing. Exits with 2 for wrong \
+            usage, or if no node lists its topics.
+
+              hearsay topics --config cluster.yaml
+              hearsay topics --search order --json
+            """)
+
+    @Option(help: "Show only the topics whose names contain this text, in any case.") var search: String?
+    @Flag(help: "Include RocketMQ's own topics.") var system = false
+    @OptionGroup var admin: AdminOptions
+
+    func run() throws {
+        let model = ClusterModel(cluster: "", readings: try admin.readings())
+        let lists = try admin.answers(RemotingCommand(request: RequestCode.getAllTopicListFromNameServer))
+        let callers = CallerReport(
+            try admin.ask(RemotingCommand(request: RequestCode.getCallers)), system: SystemTopics(of: model))
+        let source: TopicTable.Source
+        do {
+            source = try TopicTable.Source(lists: zip(model.nodes, lists).map { ($0.name, $1) }, callers, model)
+        } catch {
+            throw failUsage(printable("\(error)"))
+        }
+        var table = TopicTable(.init(text: search ?? "", includesSystem: system), in: source)
+        while case let requests = table.nextRequests, !requests.isEmpty {
+            table.take(try admin.answers(requests, at: [source.position])[0])
+        }
+        if admin.json { printJSON(table) } else { for line in table.lines(time: localTime) { printLine(line) } }
+        for note in table.notes { printError("hearsay: \(printable(note))") }
+        if !table.hasAllRoutes || !table.hasAllClients { throw ExitCode(1) }
+    }
+}

@@ -1,0 +1,243 @@
+import Remoting
+import RemotingTransport
+import TerminalText
+
+/// The table of `hearsay topics` and of the console: the routes of one node, and the clients of all nodes.
+///
+/// To fill it, send `nextRequests` to `node` over one connection and pass the answers to `take`, until no request is left.
+package struct TopicTable: Encodable, Sendable {
+    package typealias Answer = Result<RemotingCommand, RemotingCallError>
+
+    /// Which topics the table has.
+    package struct Search: Sendable {
+        var text: String
+        var includesSystem: Bool
+
+        /// - Parameter text: a part of the name, in any case.
+        package init(text: String, includesSystem: Bool) {
+            (self.text, self.includesSystem) = (text.lowercased(), includesSystem)
+        }
+    }
+
+    /// One topic. What is not known is nil.
+    package struct Row: Encodable, Sendable {
+        package var name: String
+        /// The broker groups in its route; empty if it has no route.
+        package var brokers: [String]?
+        package var readQueues: Int?
+        package var writeQueues: Int?
+        /// The write queues that producers use: those with the write permission and a master.
+        package var writableQueues: Int?
+        /// The rows of `hearsay clients` that have it. If clients may be missing, this is a minimum, and never 0.
+        package var clients: Int?
+        package var lastAskedMillis: Int64?
+        /// Why it has no route or no writable queue.
+        package var state: TopicState?
+        /// `TopicCause.cause` of `state`.
+        var cause: String?
+
+        private enum CodingKeys: CodingKey {
+            case name, brokers, readQueues, writeQueues, writableQueues, clients, lastAskedMillis, cause
+        }
+    }
+
+    /// No node has listed its topics.
+    package struct Unavailable: Error, CustomStringConvertible {
+        package var description: String
+    }
+
+    /// The names and the clients of all topics, from which several tables can be made.
+    package struct Source: Sendable {
+        /// The node whose routes are read: a ready one if possible, and of those the first with the most brokers.
+        package let node: String
+        /// Its position in `lists`.
+        package let position: Int
+        fileprivate let isReady: Bool
+        /// False for Apache's NameServer, whose release 4 does not answer an unknown request.
+        fileprivate let explains: Bool
+        fileprivate let listed: Set<String>
+        fileprivate let rows: [Row]
+        fileprivate let callers: (notes: [String], knownForMillis: Int64)
+        fileprivate let system: SystemTopics
+
+        /// - Parameters:
+        ///   - lists: each node's answer to GET_ALL_TOPIC_LIST_FROM_NAMESERVER.
+        ///   - model: the same nodes in the same order; nil if their state is not known.
+        package init(lists: [(node: String, answer: Answer)], _ callers: CallerReport, _ model: ClusterModel?) throws {
+            let model = model?.nodes.count == lists.count ? model : nil
+            let states = model.map { ClusterStatus.nodes(of: $0).map(\.state) }
+            func isReady(_ index: Int) -> Bool { states?[index] ?? "ready" == "ready" }
+            func rank(_ index: Int) -> (Int, Int, Int) {
+                (isReady(index) ? 1 : 0, model?.nodes[index].reading.replicas.count ?? 0, -index)
+            }
+            let names = lists.map { body(of: $0.answer).flatMap { try? TopicList.decode($0)?.topicList } }
+            guard let best = lists.indices.filter({ names[$0] != nil }).max(by: { rank($0) < rank($1) }) else {
+                let reasons = lists.map { "; \($0.node): \(failure(of: $0.answer))" }
+                throw Unavailable(description: "no node lists its topics\(reasons.joined())")
+            }
+            (node, position, self.isReady) = (lists[best].node, best, isReady(best))
+            explains = model.map { $0.nodes[best].status != nil || !$0.nodes[best].reading.isUp } ?? true
+            listed = Set(names[best] ?? [])
+            system = SystemTopics(of: model)
+            // A node does not record the lookups that it refuses.
+            let unready = lists.indices.filter { !isReady($0) }.map {
+                "\(lists[$0].node) is not ready, so it may lack topics, brokers and clients"
+            }
+            let notes = callers.notes + unready
+            self.callers = (notes, callers.knownForMillis)
+            rows = Self.rows(names.flatMap { $0 ?? [] }, callers, isComplete: notes.isEmpty, system)
+        }
+
+        private static func rows(_ names: [String], _ callers: CallerReport, isComplete: Bool, _ system: SystemTopics)
+            -> [Row]
+        {
+            var rows: [String: Row] = [:]
+            for name in names { rows[name] = Row(name: name, clients: isComplete ? 0 : nil) }
+            func count(_ name: String, age: Int64?) {
+                // Clients ask for RocketMQ's own topics whether they exist or not.
+                if rows[name] == nil, system.contains(name) || name == "DefaultHeartBeatSyncerTopic" { return }
+                var row = rows[name] ?? Row(name: name)
+                row.clients = (row.clients ?? 0) + 1
+                if let age { row.lastAskedMillis = min(age, row.lastAskedMillis ?? age) }
+                rows[name] = row
+            }
+            for client in callers.clients {
+                for topic in client.topics { count(topic.name, age: topic.ageMillis) }
+                for group in client.groups { count("%RETRY%\(group)", age: nil) }
+            }
+            return rows.values.sorted { $0.name < $1.name }
+        }
+    }
+
+    /// Topics in one batch of requests. A route over 1,000 brokers has about 200 kB, so a batch stays within a few megabytes.
+    private static let batchSize = 25
+    /// Nodes remember a lookup for an hour.
+    private static let memoryMillis: Int64 = 3_600_000
+
+    package let node: String
+    /// Sorted by name. Topics that only other nodes have, or that clients ask for in vain, are included.
+    package private(set) var topics: [Row]
+    /// How many topics match, including those beyond the limit.
+    package let count: Int
+    /// How many more would match with the system topics.
+    package let hidden: Int
+    /// Whether the clients of all nodes are known.
+    package let hasAllClients: Bool
+    /// The time that the clients' columns cover.
+    package let knownForMillis: Int64
+    /// Why the table is not complete, one sentence each.
+    package private(set) var notes: [String]
+    /// Whether `node` is ready and has returned every route.
+    package private(set) var hasAllRoutes: Bool
+    private let source: Source
+    private var done = 0
+
+    private enum CodingKeys: CodingKey { case node, topics, hidden, hasAllClients, hasAllRoutes, knownForMillis, notes }
+
+    package init(_ search: Search, in source: Source, limit: Int = .max) {
+        let all = source.rows.filter { search.text.isEmpty || $0.name.lowercased().contains(search.text) }
+        let found = all.filter { search.includesSystem || !source.system.contains($0.name) }
+        (topics, count, hidden) = (Array(found.prefix(limit)), found.count, all.count - found.count)
+        (self.source, node) = (source, source.node)
+        (hasAllClients, hasAllRoutes) = (source.callers.notes.isEmpty, source.isReady)
+        knownForMillis = min(source.callers.knownForMillis, Self.memoryMillis)
+        notes = source.callers.notes
+    }
+
+    // MARK: Routes
+
+    private var batch: Range<Int> { done..<min(topics.count, done + Self.batchSize) }
+
+    /// Each explanation precedes its lookup, so the node does not count the connection as a client.
+    package var nextRequests: [RemotingCommand] {
+        topics[batch].flatMap { row in
+            let lookup = RemotingCommand(request: RequestCode.getRouteInfoByTopic, fields: ["topic": row.name])
+            return (source.explains ? [TopicState.request(row.name)] : []) + (looksUp(row) ? [lookup] : [])
+        }
+    }
+
+    /// A needless lookup of a missing topic would raise the node's count of misses.
+    private func looksUp(_ row: Row) -> Bool { !source.explains || source.listed.contains(row.name) }
+
+    /// Takes the answers to `nextRequests`, which may end at the first failure. A node that fails is asked no more.
+    package mutating func take(_ answers: [Answer]) {
+        if let failed = answers.first(where: { (try? $0.get()) == nil }) {
+            done = topics.count
+            return noteMissingRoutes(failed)
+        }
+        var rest = answers[...]
+        for index in batch {
+            let state = source.explains ? NodeAnswer<TopicState>(node, rest.removeFirst()).content : nil
+            if state?.state != "writable" { (topics[index].state, topics[index].cause) = (state, state?.state) }
+            guard looksUp(topics[index]) else {
+                if state?.hasRoute != true, state?.state != "notReady" { topics[index].take(TopicRouteData()) }
+                continue
+            }
+            let answer = rest.removeFirst()
+            if let route = Self.body(of: answer).flatMap({ try? TopicRouteData.decode($0) }) {
+                topics[index].take(route)
+            } else if (try? answer.get())?.code == ResponseCode.topicNotExist {
+                topics[index].take(TopicRouteData())
+            } else {
+                noteMissingRoutes(answer)
+            }
+        }
+        done = batch.upperBound
+    }
+
+    private mutating func noteMissingRoutes(_ answer: Answer) {
+        if hasAllRoutes { notes.append("\(node) did not return every route: \(Self.failure(of: answer))") }
+        hasAllRoutes = false
+    }
+
+    private static func body(of answer: Answer) -> [UInt8]? {
+        (try? answer.get()).flatMap { $0.code == ResponseCode.success ? $0.body : nil }
+    }
+
+    private static func failure(of answer: Answer) -> String {
+        switch answer {
+        case .failure(let error): "\(error)"
+        case .success(let answer) where answer.code == ResponseCode.success: "the answer cannot be read"
+        case .success(let answer): answer.remark ?? "code \(answer.code)"
+        }
+    }
+
+    // MARK: Text
+
+    /// For people. `time` formats milliseconds since 1970.
+    package func lines(time: (Int64) -> String) -> [String] {
+        var table = TextTable([
+            .left("TOPIC"), .left("BROKERS"), .right("READ QUEUES"), .right("WRITE QUEUES"), .right("WRITABLE"),
+            .right("CLIENTS"), .right("LAST ASKED"),
+        ])
+        var causes: [String] = []
+        for row in topics {
+            let brokers = row.brokers.map {
+                $0.isEmpty ? "no route" : $0.count > 3 ? "\($0.count) brokers" : $0.joined(separator: ", ")
+            }
+            let queues = [row.readQueues, row.writeQueues, row.writableQueues].map { $0?.description }
+            let clients = row.clients.map { "\($0)\(hasAllClients ? "" : "+")" }
+            let asked =
+                row.clients == 0
+                ? "not in \(DurationText.short(knownForMillis))"
+                : row.lastAskedMillis.map { "\(DurationText.short($0)) ago" }
+            let cells: [String?] = [row.name, brokers] + queues + [clients, asked]
+            table.add(cells.map { printable($0 ?? "?") })
+            if let state = row.state { causes.append("topic \(row.name): \(TopicCause.text(of: state, time: time))") }
+        }
+        let system = hidden > 0 ? "; --system adds \(counted(hidden, "system topic"))" : ""
+        let summary = "\(counted(count, "topic")), with the routes of \(node)\(system)"
+        return (topics.isEmpty ? [] : table.lines + [""]) + (causes + [summary]).map(printable)
+    }
+}
+
+extension TopicTable.Row {
+    fileprivate mutating func take(_ route: TopicRouteData) {
+        let masters = Set(route.brokerDatas.filter { $0.brokerAddrs[0] != nil }.map(\.brokerName))
+        let writable = route.queueDatas.filter { QueueShape($0).isWritable && masters.contains($0.brokerName) }
+        brokers = route.queueDatas.map(\.brokerName).sorted()
+        readQueues = route.queueDatas.reduce(0) { $0 + max(0, Int($1.readQueueNums)) }
+        writeQueues = route.queueDatas.reduce(0) { $0 + max(0, Int($1.writeQueueNums)) }
+        writableQueues = writable.reduce(0) { $0 + max(0, Int($1.writeQueueNums)) }
+    }
+}
