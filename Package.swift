@@ -142,7 +142,7 @@ let package = Package(
                 "page.html", "page.css", "en.json", "zh-CN.json", "kinds.zh-CN.json", "charts.js", "clients.js",
                 "details.js", "events.js", "keyvalues.js", "kinds.js", "language.js", "matrix.js", "members.js",
                 "nodes.js", "page.js", "problems.js", "requests.js", "stream.js", "switches.js", "topics.js",
-                "traffic.js", "verdict.js", "views.js", "words.js",
+                "traffic.js", "verdict.js", "views.js", "words.js", "sentences.js", "events.zh-CN.json",
             ].map { .embedInCode("Assets/\($0)") }),
         module(
             "Tools/Migration", ["Basics", "Platform", "Remoting", "RemotingTransport", "TerminalText", "ClusterView"]),

@@ -142,7 +142,8 @@ import Testing
     /// What is asked for is answered or refused, whatever it is.
     @Test(arguments: [
         ("/page/topics?search=A", 200), ("/page/topics", 200), ("/page/route?topic=none", 200), ("/page/route", 400),
-        ("/page/route?topic=", 400), ("/page/route?topic=\(String(repeating: "t", count: 1_025))", 400),
+        ("/page/route?topic=", 400), ("/page/route?topic=A&view=", 400), ("/page/route?topic=A&view=x", 200),
+        ("/page/route?topic=\(String(repeating: "t", count: 1_025))", 400),
         ("/page/explain", 400), ("/page/explain?broker=a", 409), ("/page/nothing", 404), ("/page", 404),
         ("/page/page.js", 200), ("/page/words.js/x", 404), ("/page/page.css", 200),
         ("/page/en.js", 200), ("/page/client-list", 200), ("/page/key-values", 200), ("/page/events", 400),
@@ -157,7 +158,7 @@ import Testing
         let answer = try RawConnection.get(path, port: port)
         #expect(answer.status == status, "\(answer.text)")
         if path.hasPrefix("/page/topics?") {
-            #expect(answer.text == #"{"node":"namesrv","count":1,"topics":["A"]}"#)
+            #expect(answer.text.hasPrefix(#"{"node":"namesrv","count":1,"topics":["A"],"#))
         }
         if path.hasSuffix("=none") { #expect(answer.text.contains(#""code":17"#)) }
     }

@@ -154,6 +154,63 @@ struct PageViewTests {
         withExtendedLifetime((nodes, held, consumer, older)) {}
     }
 
+    @Test func topicsShowQueuesClientsAndCauses() throws {
+        let nodes = try serveAll()
+        let held = try register(2)
+        let client = try connect(to: "ns-2")
+        for topic in ["A", "typo"] { _ = try client.route(topic) }
+        for node in held {
+            try node.call(100, ["namespace": "HEARSAY_DRAIN", "key": "broker-1", "value": "1"]).expectOK()
+        }
+        try #require(try poll { try RawConnection.get("/readyz", port: cluster.httpPort(of: "ns-1")).status == 200 })
+        let page = try open("#topics")
+        try page.wait(for: 3, "#topic-list tbody tr")
+        #expect(try page.texts("#topic-list [data-title='Writable queues']") == ["8", "4", "0"])
+        try page.wait(for: "no broker has registered this topic", in: "#topic-list td")
+        try page.click(on: "#topic-list a[href='#topic=B']")
+        try page.wait(for: "broker-1 is drained", in: "#route p")
+
+        // Neither the console nor the first run of the command has become a client of B.
+        for _ in 1...2 {
+            let rows = try #require(try cluster.ask("topics")["topics"]).elements
+            #expect(rows.map { $0["clients"]?.integer ?? 0 } == [1, 0, 1])
+            #expect(rows.map { $0["writableQueues"]?.integer } == [8, 4, 0])
+        }
+        try page.go(to: "brokers")
+        try page.wait(for: "1 drained", in: "#counts")
+        #expect(try page.texts("#rows .tag") == ["drained", ""])
+        #expect(browser.complaints == [])
+        withExtendedLifetime((nodes, held, client)) {}
+    }
+
+    @Test func aBrokerThatTwoNodesLackCountsOnce() throws {
+        let nodes = try serveAll()
+        let held = try register(1, at: ["ns-2", "ns-3"]) + register(2, at: ["ns-1"])
+        try open("#brokers").wait(for: "✕ 1 missing", in: "#counts")
+        withExtendedLifetime((nodes, held)) {}
+    }
+
+    @Test func eventsAreChineseSentences() throws {
+        let nodes = try serveAll()
+        let held = try register(1)
+        try held[0].call(100, ["namespace": "HEARSAY_DRAIN", "key": "broker-0", "value": "1 force"]).expectOK()
+        try held[0].call(102, ["namespace": "HEARSAY_DRAIN", "key": "broker-0"]).expectOK()
+        let page = try open("?lang=zh-CN#events")
+        for text in ["broker-0:0（10.0.0.0:10911）已注册，共 2 个 Topic", "ns-1：broker-0 已强制摘流", "ns-1：broker-0 已解除摘流"] {
+            try page.wait(for: text, in: "#event-list .what")
+        }
+        #expect(try page.texts("#event-list .what[lang=en]") == [])
+        // An older node, a newer node, and a missing value.
+        for parameters in ["undefined", "{ sentence: 'new' }", "{ sentence: 'expired' }"] {
+            let line = "{ kind: 'expired', headline: 'English', count: 1, nodes: [], parameters: \(parameters) }"
+            #expect(
+                try page.text("import('./page/sentences.js').then(({ event }) => event(\(line)).headline)") == "English"
+            )
+        }
+        #expect(browser.complaints == [])
+        withExtendedLifetime((nodes, held)) {}
+    }
+
     @Test func keyValuesShowWhereNodesDiffer() throws {
         let nodes = try serveAll()
         for node in PageCluster.nodeNames {
@@ -238,14 +295,14 @@ struct PageViewTests {
         let isSwitched = poll(within: .seconds(60)) { (try? page.texts("nav [aria-current]")) == ["事件"] }
         #expect(isSwitched)
         try page.wait(for: "2 个 Broker 已注册", in: "#event-list .what")
-        #expect(try page.texts("#event-list .hint").contains { $0.hasSuffix("2 brokers registered") })
+        try page.wait(for: "节点已启动，版本为 hearsay", in: "#event-list .what")
 
         let later = try open()
         #expect(try later.text("document.documentElement.lang") == "zh-CN")
         try later.wait(for: "2 个 Broker", in: "#differences .open .what")
         #expect(try later.texts("#differences .open > .hint").first?.contains("2 brokers") == true)
         let unknown = "{ kind: 'new', headline: 'English', advice: 'advice', count: 1, nodes: [], there: [] }"
-        for part in ["problem", "difference", "event"] {
+        for part in ["problem", "difference"] {
             #expect(
                 try later.text("import('./page/kinds.js').then((kinds) => kinds.\(part)(\(unknown)).headline)")
                     == "English")

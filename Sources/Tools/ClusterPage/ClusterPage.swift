@@ -27,7 +27,7 @@ public final class ClusterPage {
         self.platform = platform
         self.site = site
         control = switches.map { switches in
-            PageControl(switches) { [weak self] in self?.watch.note($0.description) }
+            PageControl(switches) { [weak self] in self?.watch.note($0) }
         }
         switches?.onChange = { [weak self] in self?.switched() }
     }
@@ -61,11 +61,14 @@ public final class ClusterPage {
             }
             questions.explain(broker, model, reply)
         case "topics":
-            let hidden = request.parameter("system") == "hidden" ? SystemTopics(of: watch.model) : nil
-            questions.topics(.init(text: request.parameter("search") ?? "", hidden: hidden), reply)
+            questions.topics(
+                .init(text: request.parameter("search") ?? "", includesSystem: request.parameter("system") != "hidden"),
+                watch.model, reply)
         case "route":
             guard let topic = named("topic", request, reply) else { return }
-            questions.route(of: topic, reply)
+            let view = request.parameter("view")
+            if view != nil, named("view", request, reply) == nil { return }
+            questions.route(of: topic, inView: view, reply)
         case "clients":
             guard let topic = named("topic", request, reply) else { return }
             questions.clients(of: topic, reply)

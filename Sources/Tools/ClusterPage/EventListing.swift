@@ -44,7 +44,30 @@ struct EventListing {
         JSONWriter.object { json in
             json.member("isCut", isCut)
             json.member("notes", notes)
-            json.member("events", lines) { LineEncoder.add($1, to: &$0) }
+            json.member("events", lines) { Self.add($1, to: &$0) }
+        }
+    }
+
+    private static func add(_ line: EventGroup, to json: inout JSONWriter) {
+        // The headlines about heartbeats name their nodes already.
+        let needsNodes = !line.nodes.isEmpty && !line.kind.hasPrefix("heartbeats")
+        json.object { json in
+            json.member("wallMillis", line.wallMillis)
+            json.member("kind", line.kind)
+            json.member("cause", line.cause)
+            json.member("phase", line.phase.rawValue)
+            json.member("nodes", line.nodes)
+            json.member("headline", (needsNodes ? "\(line.nodes.joined(separator: ", ")): " : "") + line.headline)
+            json.member("subject", line.subject)
+            json.member("count", line.members.count)
+            json.member("members", Array(line.members.prefix(LineEncoder.memberLimit)))
+            guard let parameters = line.parameters else { return }
+            json.member("parameters") { json in
+                for (name, value) in parameters.sorted(by: { $0.key < $1.key }) {
+                    json.key(name)
+                    json.add(value)
+                }
+            }
         }
     }
 }

@@ -6,6 +6,7 @@ enum PageAssets {
 
     /// The texts of each language, as JSON. They are served as JavaScript modules, so that they load with the scripts.
     static let texts = [
+        "events.zh-CN": PackageResources.events_zh_CN_json,
         "en": PackageResources.en_json, "zh-CN": PackageResources.zh_CN_json,
         "kinds.zh-CN": PackageResources.kinds_zh_CN_json,
     ]
@@ -26,6 +27,7 @@ enum PageAssets {
             "page": PackageResources.page_js,
             "problems": PackageResources.problems_js,
             "requests": PackageResources.requests_js,
+            "sentences": PackageResources.sentences_js,
             "stream": PackageResources.stream_js,
             "switches": PackageResources.switches_js,
             "topics": PackageResources.topics_js,

@@ -9,33 +9,19 @@ import RemotingTransport
 final class PageQuestions {
     /// Bytes of a name that may be asked for, as RocketMQ's nodes take.
     static let nameBytes = 1_024
-    /// Topics told of one search; further ones are counted.
-    private static let topicLimit = 200
+
     /// How long a node's list of topics is used: it may have megabytes, and is asked for while somebody types.
     private static let listLife = Duration.seconds(5)
     /// Scans of a broker's topics that may run at once. Each one sends route lookups to a node.
     private static let scanLimit = 4
 
-    /// What somebody looks for among the topics.
-    struct Search: Sendable {
-        /// What their names hold.
-        var text: String
-        /// Those left out; nil for none.
-        var hidden: SystemTopics?
-    }
-
-    private struct TopicNames: Sendable {
-        var node: String
-        var names: [String]
-    }
-
     private let platform: any Platform
     private let site: PageSite
     private var opened: NodeConnections?
     private var runningScans = 0
-    private var list: (at: Instant, topics: TopicNames)?
+    private var list: (at: Instant, topics: TopicTable.Source)?
     /// Searches that wait for the list.
-    private var waiting: [(search: Search, reply: HTTPReply)] = []
+    private var waiting: [(search: TopicTable.Search, reply: HTTPReply)] = []
 
     init(platform: any Platform, site: PageSite) { (self.platform, self.site) = (platform, site) }
 
@@ -104,80 +90,70 @@ final class PageQuestions {
 
     // MARK: Topics
 
-    /// The topics that are looked for, as the first node lists them that does.
-    func topics(_ search: Search, _ reply: HTTPReply) {
+    /// The table of the topics that match, as `hearsay topics` prints it.
+    ///
+    /// - Parameter model: what polling has seen; nil while no page is open.
+    func topics(_ search: TopicTable.Search, _ model: ClusterModel?, _ reply: HTTPReply) {
         if let list, platform.now - list.at < Self.listLife { return find(search, in: list.topics, reply) }
         waiting.append((search, reply))
         guard waiting.count == 1 else { return }
-        askForTopics(nodes.all[...], "no node is configured")
-    }
-
-    private func askForTopics(_ rest: ArraySlice<(name: String, connection: RemotingConnection)>, _ reason: String) {
-        guard opened != nil, let (name, connection) = rest.first else {
-            let replies = waiting
-            waiting = []
-            for (_, reply) in replies { reply.send(.failure(.serviceUnavailable, reason)) }
-            return
-        }
-        let request = RemotingCommand(request: RequestCode.getAllTopicListFromNameServer)
-        connection.call(request, timeout: NodeConnections.timeout) { [weak self] result in
-            guard let self else { return }
-            switch result {
-            case .success(let answer) where answer.code == ResponseCode.success: read(answer.body, of: name)
-            case .success(let answer):
-                askForTopics(
-                    rest.dropFirst(), "\(name) refused to list its topics: \(answer.remark ?? "code \(answer.code)")")
-            case .failure(let error): askForTopics(rest.dropFirst(), "\(name) does not respond: \(error)")
-            }
-        }
-    }
-
-    private func read(_ body: [UInt8], of node: String) {
-        platform.offload {
-            (try? TopicList.decode(body)).map { TopicNames(node: node, names: $0.topicList.sorted()) }
-        } completion: { [weak self] topics in
-            guard let self else { return }
-            let searches = waiting
-            waiting = []
-            list = topics.map { (platform.now, $0) }
-            for (search, reply) in searches {
-                guard let topics else {
-                    reply.send(.failure(.serviceUnavailable, "\(node) returned an invalid topic list"))
-                    continue
+        let nodes = nodes
+        nodes.askAll(RemotingCommand(request: RequestCode.getAllTopicListFromNameServer)) {
+            [weak self, platform] lists in
+            nodes.askAll(RemotingCommand(request: RequestCode.getCallers)) { answers in
+                platform.offload {
+                    let callers = CallerReport(
+                        answers.map { NodeAnswer($0.node, $0.result) }, system: SystemTopics(of: nil))
+                    return Result { try TopicTable.Source(lists: lists.map { ($0.node, $0.result) }, callers, model) }
+                } completion: {
+                    self?.listed($0)
                 }
-                find(search, in: topics, reply)
             }
         }
     }
 
-    private func find(_ search: Search, in topics: TopicNames, _ reply: HTTPReply) {
-        platform.offload {
-            let wanted = search.text.lowercased()
-            let all = wanted.isEmpty ? topics.names : topics.names.filter { $0.lowercased().contains(wanted) }
-            let found = search.hidden.map { hidden in all.filter { !hidden.contains($0) } } ?? all
-            return JSONWriter.object { json in
-                json.member("node", topics.node)
-                json.member("count", found.count)
-                json.member("hidden", search.hidden.map { _ in all.count - found.count })
-                json.member("topics", Array(found.prefix(Self.topicLimit)))
+    private func listed(_ result: Result<TopicTable.Source, any Error>) {
+        let searches = waiting
+        waiting = []
+        list = (try? result.get()).map { (platform.now, $0) }
+        for (search, reply) in searches {
+            switch result {
+            case .success(let source): find(search, in: source, reply)
+            case .failure(let error): reply.send(.failure(.serviceUnavailable, "\(error)"))
             }
-        } completion: {
-            reply.send(HTTPResponse(contentType: "application/json", body: $0))
         }
+    }
+
+    private func find(_ search: TopicTable.Search, in source: TopicTable.Source, _ reply: HTTPReply) {
+        guard let connection = opened?.all.first(where: { $0.name == source.node })?.connection else {
+            list = nil
+            return reply.send(.failure(.serviceUnavailable, "the connection to \(source.node) was closed; try again"))
+        }
+        TopicListing(platform: platform, connection: connection, reply: reply).start(search, in: source)
     }
 
     // MARK: Routes
 
-    /// A topic's route as clients get it, from every node.
-    func route(of topic: String, _ reply: HTTPReply) {
-        // One of Hearsay's own requests first, so that the nodes do not count this page as a client.
-        nodes.askAll(RemotingCommand(request: RequestCode.explainTopic, fields: ["topic": topic])) { _ in }
-        nodes.askAll(RemotingCommand(request: RequestCode.getRouteInfoByTopic, fields: ["topic": topic])) { answers in
+    /// A topic's route as the clients of a view or of the main port get it, and what it lacks, from every node.
+    func route(of topic: String, inView view: String?, _ reply: HTTPReply) {
+        var explain = TopicState.request(topic)
+        var lookup = RemotingCommand(
+            request: view == nil ? RequestCode.getRouteInfoByTopic : RequestCode.getRouteInView,
+            fields: ["topic": topic])
+        (explain["view"], lookup["view"]) = (view, view)
+        // A node answers in order, so its explanation arrives before its route. RocketMQ 4 never sends one.
+        var states: [String: TopicState] = [:]
+        for (name, connection) in nodes.all {
+            connection.call(explain, timeout: NodeConnections.timeout) {
+                states[name] = NodeAnswer<TopicState>(name, $0).content
+            }
+        }
+        nodes.askAll(lookup) { answers in
             let body = JSONWriter.object { json in
                 json.member("topic", topic)
-                json.member("nodes", answers) { Self.add($1.node, $1.result, to: &$0) }
+                json.member("nodes", answers) { Self.add($1.node, $1.result, states[$1.node], to: &$0) }
             }
-            reply.send(HTTPResponse(contentType: "application/json", body: body))
+            reply.send(.json(body))
         }
     }
 
@@ -275,10 +251,12 @@ final class PageQuestions {
     // MARK: Answers
 
     private static func add(
-        _ node: String, _ answer: Result<RemotingCommand, RemotingCallError>, to json: inout JSONWriter
+        _ node: String, _ answer: Result<RemotingCommand, RemotingCallError>, _ state: TopicState?,
+        to json: inout JSONWriter
     ) {
         json.object { json in
             json.member("node", node)
+            state?.encode(to: &json)
             switch answer {
             case .success(let answer) where answer.code == ResponseCode.success:
                 guard let route = try? TopicRouteData.decode(answer.body) else {

@@ -1,3 +1,5 @@
+import Basics
+
 /// Something that a page can switch: a link, or a process.
 public enum PageSwitch: Hashable, Sendable {
     /// Nothing that one party sends reaches the other any more.
@@ -27,6 +29,18 @@ extension PageSwitch: CustomStringConvertible {
         case .resume(let name): "fault injection: resumed \(name)"
         case .kill(let name): "fault injection: killed \(name)"
         case .restart(let name): "fault injection: started \(name)"
+        }
+    }
+
+    var facts: EventFacts {
+        switch self {
+        case .cut(let from, let to): .linkCut(from: from, to: to)
+        case .heal(let from, let to): .linkRestored(from: from, to: to)
+        case .healAll: .linksRestored
+        case .pause(let name): .processPaused(name: name)
+        case .resume(let name): .processResumed(name: name)
+        case .kill(let name): .processKilled(name: name)
+        case .restart(let name): .processStarted(name: name)
         }
     }
 }

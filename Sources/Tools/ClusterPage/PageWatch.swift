@@ -56,7 +56,7 @@ final class PageWatch {
     }
 
     /// Adds an event to the next round.
-    func note(_ line: String) { poller?.note(line) }
+    func note(_ change: PageSwitch) { poller?.note(change.description, change.facts) }
 
     func stop() {
         poller?.stop()

@@ -41,6 +41,8 @@ struct RoundEncoder: Sendable {
         var cluster: String
         var name: String
         var id: Int64
+        /// The address of a lost broker, whose name and id another broker may have now.
+        var lostAddress: String?
     }
 
     private struct Row: Sendable {
@@ -121,9 +123,14 @@ struct RoundEncoder: Sendable {
     private mutating func take(_ brokers: [ClusterModel.BrokerRow], _ model: ClusterModel) -> Change {
         var change = Change()
         var left = rows
-        for broker in brokers.prefix(Self.rowLimit) {
-            let key = Key(cluster: broker.cluster, name: broker.name, id: broker.id)
-            var cells = zip(broker.sights, model.nodes).map { cell($0, $1.answeredAt ?? origin) }
+        let lost = Self.lostBrokers(model, besides: brokers)
+        for (place, broker) in (lost + brokers).prefix(Self.rowLimit).enumerated() {
+            let isLost = place < lost.count
+            let key = Key(
+                cluster: broker.cluster, name: broker.name, id: broker.id, lostAddress: isLost ? broker.address : nil)
+            var cells = zip(broker.sights, model.nodes).map {
+                isLost && $0 == .missing ? Cell(kind: "lost") : cell($0, $1.answeredAt ?? origin)
+            }
             guard var row = left.removeValue(forKey: key) else {
                 let row = Row(
                     number: nextNumber, key: key, address: broker.address, topics: broker.topics, cells: cells)
@@ -150,6 +157,19 @@ struct RoundEncoder: Sendable {
         }
         change.gone.sort()
         return change
+    }
+
+    /// The brokers that disappeared without unregistering, while a problem reports them or their group's missing master.
+    private static func lostBrokers(_ model: ClusterModel, besides listed: [ClusterModel.BrokerRow]) -> [ClusterModel
+        .BrokerRow]
+    {
+        let reported = Set(model.findings.filter { $0.kind == .lostBroker }.map(\.subject))
+            .union(model.findings.filter { $0.kind == .masterless }.map { "\($0.subject):0" })
+        if reported.isEmpty { return [] }
+        var seen = Set(listed.map { [$0.name, $0.address] })
+        return model.lostRows.filter {
+            reported.contains("\($0.name):\($0.id)") && seen.insert([$0.name, $0.address]).inserted
+        }
     }
 
     private func cell(_ sight: ReplicaSight, _ answeredAt: Instant) -> Cell {
@@ -225,6 +245,9 @@ struct RoundEncoder: Sendable {
             // In thousandths: a table of numbers needs no fractions.
             json.member("registrations", Int64((polled.registrationsPerSecond * 1000).rounded()))
             json.member("lookups", Int64((polled.lookupsPerSecond * 1000).rounded()))
+            let drained = (status.drained ?? []).map(\.name) + (status.autoDrained ?? [])
+            if !drained.isEmpty { json.member("drained", drained) }
+            if let views = status.views { json.member("views", views.map(\.name)) }
             json.member("differs", node.differsFrom ?? [])
             json.member("peers", node.peers) { json, peer in
                 json.object { json in

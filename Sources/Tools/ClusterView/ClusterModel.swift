@@ -172,6 +172,14 @@ public struct ClusterModel: Sendable {
         differences.filter { !$0.isMisfit }
     }
 
+    /// One row for each report of a node that a broker has disappeared without unregistering.
+    package var lostRows: [BrokerRow] {
+        let sights: [ReplicaSight] = nodes.map { $0.reading.isUp ? .missing : .unknown }
+        return nodes.flatMap { $0.status?.lost ?? [] }.map {
+            BrokerRow(cluster: $0.cluster, name: $0.name, id: $0.id, address: $0.address, sights: sights)
+        }
+    }
+
     /// All brokers that any node lists, sorted by cluster, name and id.
     public var brokers: [BrokerRow] {
         struct Key: Hashable, Comparable {

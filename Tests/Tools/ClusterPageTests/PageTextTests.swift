@@ -33,9 +33,13 @@ import Testing
         for (key, text) in english {
             #expect(placeholders(text) == placeholders(chinese[key] ?? ""), "\(key)")
         }
-        // RocketMQ's Chinese manual does not translate Broker, Master and Slave.
+        // RocketMQ's Chinese manual does not translate Broker, Topic, Master and Slave.
         let untranslated = chinese.filter { !isChinese($0.value) }.keys.sorted()
-        #expect(untranslated == ["column.broker", "list.comma", "nav.brokers", "role.master", "role.slave"])
+        #expect(
+            untranslated == [
+                "column.broker", "column.topic", "column.topics", "list.comma", "nav.brokers", "nav.topics",
+                "role.master", "role.slave",
+            ])
     }
 
     @Test func everyKeyThatThePageNamesExists() throws {

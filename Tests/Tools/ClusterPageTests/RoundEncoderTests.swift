@@ -44,6 +44,21 @@ import Testing
         return Told(change: try JSONMeaning(told.change), whole: try told.whole.map { try JSONMeaning($0) })
     }
 
+    @Test func aLostBrokerHasARowWhileItIsAProblem() throws {
+        var encoder = RoundEncoder(origin: Self.start)
+        var model = model([], at: Self.start)
+        for index in 0...1 {
+            model.nodes[index].status?.lost = [
+                .init(cluster: "C", name: "a", id: 0, address: "h:1", sinceMillis: 600_000)
+            ]
+        }
+        model.findings = ClusterJudgement(model).findings
+        let rows = try JSONMeaning(#"[[0,"C","a",0,"h:1",null,[["lost"],["lost"]]]]"#)
+        #expect(try tell(&encoder, model, at: Self.start).change["rows"] == rows)
+        model.findings = []
+        #expect(try tell(&encoder, model, at: Self.start).change["gone"]?.elements.count == 1)
+    }
+
     @Test func tellsTheWholeAndThenOnlyChanges() throws {
         var encoder = RoundEncoder(origin: Self.start)
         var now = Self.start + .seconds(10)

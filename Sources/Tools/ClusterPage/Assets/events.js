@@ -1,9 +1,9 @@
 // The view of events: the nodes' history with one line for each cause, newest first.
 
-import * as kinds from "./kinds.js";
 import { language, t, timeOfDay } from "./language.js";
 import { makeMembers, showMembers } from "./members.js";
 import { ask, summary, warnings } from "./requests.js";
+import { event } from "./sentences.js";
 import { shown } from "./views.js";
 import { find, keep, make, mark, say } from "./words.js";
 
@@ -23,21 +23,24 @@ const makeLine = ({ wallMillis }) => {
   const isToday = time.toDateString() === new Date().toDateString();
   const day = isToday ? "" : `${time.toLocaleDateString(language, { month: "short", day: "numeric" })} `;
   return make("li", {}, make("time", { datetime: time.toISOString() }, day + timeOfDay(time)),
-    make("div", {}, make("p", { class: "what" }), make("p", { class: "hint", lang: "en" }), makeMembers()));
+    make("div", {}, make("p", { class: "what" }), makeMembers(),
+      make("details", {}, make("summary", {}, t("events.logLine")), make("p", { class: "hint", lang: "en" }))));
 };
 
 const showLine = (element, line) => {
-  const [headline, detail, members] = element.lastChild.children;
+  const [headline, members, log] = element.lastChild.children;
   mark(element, "class", { began: "bad", ended: "good" }[line.phase]);
   say(headline, line.headline);
-  say(detail, line.detail ?? "");
+  mark(headline, "lang", line.lang);
+  log.hidden = !line.logLine;
+  say(log.lastChild, line.logLine ?? "");
   showMembers(members, line);
 };
 
 const show = () => {
   const wanted = field.value.trim().toLowerCase();
-  const lines = loaded.events.map((line) => ({ ...line, ...kinds.event(line) }))
-    .filter((line) => [line.headline, line.detail ?? "", ...line.members].some((text) => text.toLowerCase().includes(wanted)));
+  const lines = loaded.events.map((line) => ({ ...line, english: line.headline, ...event(line) }))
+    .filter((line) => [line.headline, line.english, ...line.members].some((text) => text.toLowerCase().includes(wanted)));
   const seen = new Map();
   const keyOf = ({ wallMillis, kind }) => {
     const key = `${wallMillis} ${kind}`;

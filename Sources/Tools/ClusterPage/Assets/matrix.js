@@ -1,13 +1,13 @@
 // Brokers × nodes. Only the rows that can be seen have elements, so that ten thousand brokers cost what forty cost.
 
-import { number, short, t } from "./language.js";
+import { listed, number, short, t } from "./language.js";
 import { clock, find, keep, make, mark, say } from "./words.js";
 
 const rowHeight = 34;
 const spare = 6;
 /// The columns between the name and the nodes.
 const facts = ["cluster", "role", "address", "topics"];
-/// How long a broker that no node lists any more is still shown.
+/// How long a broker that no node lists any more is still shown. The server keeps the row of a lost broker while it is a problem.
 const ghostLife = 60_000;
 
 const box = find("matrix");
@@ -46,6 +46,7 @@ export const reading = (cell, now) => {
     case "aside": return { look: "aside", sign: "⊘", text: short(age), word: "aside", age, share: 1 };
     case "learned": return { look: "learned", sign: "◇", text: age === undefined ? t("cell.learned") : short(age), word: "learned", age };
     case "missing": return { look: "missing", sign: "✕", text: t("cell.missing"), word: "missing" };
+    case "lost": return { look: "missing", sign: "✕", text: t("cell.lost"), word: "lost" };
     case "gone": return { look: "gone", sign: "–", text: t("cell.gone"), word: "gone" };
     case "listed": return { look: "a1", sign: "", text: t("cell.listed"), word: "listed" };
     default: return { look: "unknown", sign: "?", text: "", word: "unknown" };
@@ -58,6 +59,11 @@ const needsAttention = (row, now) =>
 /// Groups with a problem, as cluster and name in JSON.
 let troubled = new Set();
 const isTroubled = (row) => troubled.has(JSON.stringify([row.cluster, row.name]));
+
+const isLost = (row) => row.cells.some(([kind]) => kind === "lost");
+
+/// The nodes at which each broker group is drained.
+let drained = new Map();
 
 /// What is broken comes first, then clusters and names.
 const inOrder = (one, other) =>
@@ -75,6 +81,8 @@ export const take = (round, findings) => {
   const names = round.nodes.map((node) => node.name);
   if (names.join("\n") !== nodes.map((node) => node.name).join("\n")) makeHeads(names);
   nodes = round.nodes;
+  drained = new Map();
+  for (const node of nodes) for (const name of new Set(node.drained)) drained.set(name, [...drained.get(name) ?? [], node.name]);
   for (const [number, cluster, name, id, address, topics, cells] of round.rows ?? [])
     rows.set(number, { number, cluster, name, id, address, topics, cells });
   for (const [number, column, cell] of round.cells ?? []) if (rows.has(number)) rows.get(number).cells[column] = cell;
@@ -104,21 +112,22 @@ let hasFewer = false;
 
 const tally = () => {
   const now = clock.now();
-  const counts = { heard: 0, late: 0, protected: 0, aside: 0, learned: 0, missing: 0, unknown: 0, listed: 0 };
+  const counts = { heard: 0, late: 0, protected: 0, aside: 0, learned: 0, missing: 0, unknown: 0, listed: 0, lost: 0, drained: 0 };
   let brokers = 0, silent = 0;
   for (const row of rows.values()) {
     if (row.goneAt !== undefined) continue;
-    brokers += 1;
-    for (const cell of row.cells) counts[reading(cell, now).word] += 1;
+    if (!isLost(row)) brokers += 1;
+    if (drained.has(row.name)) counts.drained += 1;
+    for (const word of new Set(row.cells.map((cell) => reading(cell, now).word))) counts[word] += 1;
     if (row.cells.some(([kind]) => kind === "aside")) silent += 1;
   }
   return { brokers, silent, ...counts };
 };
 
-/// Updates the summary above the table, and returns the number of brokers and of cells in each state.
+/// Updates the summary above the table, and returns the number of brokers, and how many are in each state at some node.
 export const summarize = () => {
   const counts = tally();
-  const parts = [["late", "▲"], ["missing", "✕"], ["aside", "⊘"], ["protected", "◆"], ["learned", "◇"]]
+  const parts = [["lost", "✕"], ["late", "▲"], ["missing", "✕"], ["aside", "⊘"], ["protected", "◆"], ["learned", "◇"], ["drained", "●"]]
     .filter(([word]) => counts[word]).map(([word, sign]) => `${sign} ${number(counts[word])} ${t(`cell.${word}`)}`);
   const size = `${t("count.brokers", { count: total })} × ${t("count.nodes", { count: nodes.length })}`;
   const state = parts.join(", ") || (counts.brokers && !counts.unknown ? t("brokers.allOnTime") : "");
@@ -142,7 +151,7 @@ const arrange = (isOther = true) => {
   const now = clock.now();
   let hasTurned = isOther;
   for (const row of rows.values()) {
-    const isBroken = row.goneAt === undefined && (isTroubled(row) || needsAttention(row, now));
+    const isBroken = row.goneAt === undefined && (isTroubled(row) || drained.has(row.name) || needsAttention(row, now));
     if (row.isBroken !== isBroken) [row.isBroken, hasTurned] = [isBroken, true];
   }
   if (hasTurned) isSorted = [...rows.values()].sort(inOrder);
@@ -199,7 +208,7 @@ const makeHeads = (names) => {
 };
 
 const makeRow = () => {
-  const row = make("tr", {}, make("th", { scope: "row" }, make("span", { class: "name" }), make("span", { class: "id" })),
+  const row = make("tr", {}, make("th", { scope: "row" }, make("span", { class: "name" }), make("span", { class: "id" }), make("span", { class: "tag" })),
     ...facts.map((name) => make("td", { class: name })));
   nodes.forEach((_, column) => {
     const button = make("button", { type: "button", tabindex: "-1" },
@@ -215,7 +224,7 @@ export const draw = () => {
   if (!box.offsetParent) return;
   const room = isFull ? Math.max(rowHeight * 6, innerHeight * 0.62) : rowHeight * 8.5;
   const height = Math.min(shown.length * rowHeight, room) + heads.offsetHeight;
-  box.style.height = `${Math.ceil(height) + 2}px`;
+  box.style.height = `${Math.ceil(height) + 3}px`;
   const first = Math.max(0, Math.min(Math.floor(box.scrollTop / rowHeight) - spare, shown.length));
   const count = Math.min(shown.length - first, Math.ceil(height / rowHeight) + 2 * spare);
   while (pool.length < count) {
@@ -240,9 +249,12 @@ const drawRow = (element, index, now) => {
   const row = shown[index];
   mark(element, "aria-rowindex", index + 2);
   const [head, clusterName, role, address, topics] = element.children;
-  say(head.children[0], row.name);
-  say(head.children[1], `:${row.id}`);
-  mark(element, "class", row.goneAt !== undefined ? "ghost" : isTroubled(row) ? "troubled" : false);
+  const [name, id, tag] = head.children;
+  say(tag, drained.has(row.name) ? t("cell.drained") : "");
+  mark(tag, "title", drained.has(row.name) && t("brokers.drainedAt", { nodes: listed(drained.get(row.name)) }));
+  say(name, row.name);
+  say(id, `:${row.id}`);
+  mark(element, "class", row.goneAt !== undefined || isLost(row) ? "ghost" : isTroubled(row) ? "troubled" : false);
   mark(head, "title", `${row.name}:${row.id}`);
   say(clusterName, row.cluster);
   say(role, t(row.id === 0 ? "role.master" : "role.slave"));
@@ -284,7 +296,7 @@ const drawStrip = (now) => {
     return colours.get(name);
   };
   const step = width / shown.length;
-  const weight = (told) => ["missing", "aside", "late", "protected", "learned", "unknown"].indexOf(told.word);
+  const weight = (told) => ["lost", "missing", "aside", "late", "protected", "learned", "unknown"].indexOf(told.word);
   for (let lane_ = 0; lane_ < nodes.length; lane_ += 1) {
     // With more brokers than pixels, the gravest of those that share one is drawn.
     let column = -1, told;

@@ -58,6 +58,7 @@ const takeRound = (round) => {
   matrix.take(round, found.findings);
   verdict.judge(round.nodes, found, matrix.summarize());
   events.take(round);
+  topics.take(round);
   traffic.take(round);
   details.refresh();
   if (isFirst) loaders[views.shown()]?.();

@@ -1,29 +1,74 @@
-// The view of topics: the list of names, and one topic's route and clients.
+// The view of topics: their table, and one topic's route and clients.
 
 import { clientTable } from "./clients.js";
-import { listed, t } from "./language.js";
-import { ask, cut, searchable, summary, warnings } from "./requests.js";
+import { hasText, language, listed, number, short, t } from "./language.js";
+import { ask, cut, searchable, summary } from "./requests.js";
 import { find, keep, linkTo, make, mark, table } from "./words.js";
 
 const system = find("system");
 const list = find("topic-list");
 const route = find("route");
+const view = find("view-choice");
 
-/// The topic whose route is shown.
-let chosen;
+/// The topic whose route is shown, and the request for it.
+let chosen, running;
 
 const markChosen = () => {
-  for (const item of list.children) mark(item.firstChild, "aria-current", item.itemKey === chosen && "true");
+  for (const link of list.querySelectorAll("tbody th a")) {
+    const isChosen = chosen !== undefined && link.hash === linkTo("topic", chosen).hash;
+    mark(link, "aria-current", isChosen && "true");
+    mark(link.closest("tr"), "class", isChosen && "chosen");
+  }
 };
+
+/// Why a topic has no route, or queues that are not writable, as zero or one paragraph. Older nodes report obstacles only in English.
+const causeParts = (cause) => {
+  if (!hasText(`topicCause.${cause?.state}`) || (cause.state === "writable" && !cause.obstacleCount)) return [];
+  const obstacles = cause.obstacles.map(({ kind, broker, text }) =>
+    hasText(`obstacle.${kind}`) ? t(`obstacle.${kind}`, { broker, view: cause.view }) : text);
+  if (cause.obstacleCount > obstacles.length) obstacles.push(t("list.more", { count: cause.obstacleCount - obstacles.length }));
+  const time = cause.wallMillis ? new Date(cause.wallMillis).toLocaleString(language, { hourCycle: "h23" }) : "?";
+  return [make("p", { class: cause.state === "writable" ? "odd" : "bad" },
+    t(`topicCause.${cause.state}`, { broker: cause.broker, time, obstacles: obstacles.join(t("list.comma")) }))];
+};
+
+const scopePart = (scope) => make("p", { class: "odd" }, t("route.notWritableIn",
+  { place: [scope.view && t("route.inView", scope), scope.zone && t("route.inZone", scope)].filter(Boolean).join(t("list.comma")) }));
+
+/// The warnings that apply, and behind them the server's notes.
+const partial = (notes, ...texts) => !notes.length ? [] : [
+  ...texts.filter(Boolean).map((text) => make("p", { class: "hint odd warning" }, text)),
+  make("details", {}, make("summary", {}, t("topics.reasons")), ...notes.map((note) => make("p", { class: "hint", lang: "en" }, note))),
+];
+
+const known = (value, format = number) => value === undefined ? t("cell.unknown") : format(value);
+
+const brokerParts = ({ brokers, brokerCount, cause }) => {
+  const names = known(brokerCount, (count) => count > brokers.length ? t("count.brokers", { count }) : brokers.join(t("list.comma")) || "0");
+  return [...brokerCount || !cause ? [names] : [], ...causeParts(cause)];
+};
+
+const topicTable = ({ rows, hasAllClients, knownForMillis }) => table(
+  [t("column.topic"), t("column.brokers"),
+    ...["read", "write", "writable", "clients", "lastLookup"].map((name) => [t(`column.${name}`), "number"])],
+  rows.map((row) => [
+    linkTo("topic", row.name), brokerParts(row), known(row.read), known(row.write),
+    make("span", { class: row.writable === 0 ? "bad" : row.writable < row.write && "odd" }, known(row.writable)),
+    known(row.clients, (count) => hasAllClients ? number(count) : t("topics.atLeast", { count })),
+    row.clients === 0 ? t("topics.unasked", { time: short(knownForMillis) }) : known(row.ageMillis, (age) => t("time.ago", { time: short(age) })),
+  ]));
 
 export const load = searchable({
   field: find("topic"),
   status: find("topic-count"),
   load: (search, signal) => ask("topics", { search, ...(system.checked ? {} : { system: "hidden" }) }, signal),
-  show: ({ node, count, hidden, topics }) => {
-    keep(list, topics, (name) => name, (name) => make("li", {}, linkTo("topic", name)));
+  show: (result) => {
+    const { node, count, hidden, rows } = result;
+    list.replaceChildren(
+      ...partial(result.notes, !result.hasAllRoutes && t("topics.partialRoutes", { node }), !result.hasAllClients && t("topics.partialClients")),
+      ...count ? [topicTable(result)] : []);
     markChosen();
-    return summary(t("topics.count", { count, node }), cut(topics.length, count), hidden && t("topics.hidden", { count: hidden }));
+    return summary(t("topics.summary", { count, node }), cut(rows.length, count), hidden && t("topics.hidden", { count: hidden }));
   },
   clear: () => { list.replaceChildren(); },
 });
@@ -44,11 +89,18 @@ const routeTable = (queues) => table(
   queues.map((queue) =>
     [linkTo("broker", queue.broker), queue.cluster ?? "", queue.read, queue.write, permission(queue.perm), addresses(queue.replicas)]));
 
+const answerParts = ({ queues, cause, code, error }) => {
+  const causes = [...causeParts(cause), ...(cause?.notWritableIn ?? []).map(scopePart)];
+  if (queues) return [...queues.length ? [routeTable(queues)] : [], ...causes];
+  return causes.length ? causes : [make("p", { class: "bad" }, t(code === 17 ? "route.none" : "list.failed", { reason: error }))];
+};
+
 /// Each distinct route once, with the nodes that return it; the most common one first.
 const routeParts = (answers) => {
   const groups = new Map();
   for (const { node, ...answer } of answers) {
-    const key = JSON.stringify(answer);
+    // Nodes record one removal at slightly different times, and older nodes explain less.
+    const key = JSON.stringify({ ...answer, cause: answer.queues ? undefined : [answer.cause?.state, answer.cause?.broker] });
     if (!groups.has(key)) groups.set(key, { answer, nodes: [] });
     groups.get(key).nodes.push(node);
   }
@@ -56,33 +108,48 @@ const routeParts = (answers) => {
   return [...groups.values()].sort((one, other) => other.nodes.length - one.nodes.length).flatMap(({ answer, nodes }) => [
     make("h4", { class: agree ? false : "odd" },
       agree && nodes.length > 1 ? t("route.all", { count: nodes.length }) : t("route.some", { nodes: listed(nodes) })),
-    answer.queues ? routeTable(answer.queues) : make("p", { class: "bad" }, t(answer.code ? "route.none" : "list.failed", { reason: answer.error })),
+    ...answerParts(answer),
     ...answer.order ? [make("p", { class: "hint" }, t("route.order", { order: answer.order }))] : [],
   ]);
 };
 
-const clientParts = ({ clients, count, notes }) => [
+/// `isRefused` means that a node refuses the lookups of the topic, and so does not record them.
+const clientParts = ({ clients, count, notes }, isRefused) => [
   make("h4", {}, t("route.clients")),
-  count ? clientTable(clients, false) : make("p", { class: "hint" }, t("route.noClients")),
+  count ? clientTable(clients, false) : make("p", { class: "hint" }, t(notes.length || isRefused ? "route.unknownClients" : "route.noClients")),
   ...count > clients.length ? [make("p", { class: "hint" }, summary(t("count.clients", { count }), t("list.cut", { shown: clients.length })))] : [],
-  ...warnings(notes),
+  ...partial(notes, t("topics.partialClients")),
 ];
 
-/// Shows a topic's route and clients, or a hint if the name is undefined.
+/// Shows a topic's route and clients, or hides them if the name is undefined.
 export const open = async (topic) => {
   chosen = topic;
   markChosen();
-  if (topic === undefined) return route.replaceChildren(make("p", { class: "hint" }, t("topics.choose")));
+  running?.abort();
+  if (topic === undefined) return mark(find("route-panel"), "hidden", "");
+  const { signal } = running = new AbortController();
+  const query = view.value ? { topic, view: view.value } : { topic };
   let parts;
   try {
-    const [answer, clients] = await Promise.all([ask("route", { topic }), ask("clients", { topic })]);
-    parts = [...routeParts(answer.nodes), make("div", { id: "route-clients" }, ...clientParts(clients))];
+    const [answer, clients] = await Promise.all([ask("route", query, signal), ask("clients", { topic }, signal)]);
+    const isRefused = answer.nodes.some(({ cause }) => cause?.state === "notReady");
+    parts = [...routeParts(answer.nodes), make("div", { id: "route-clients" }, ...clientParts(clients, isRefused))];
   } catch (error) {
     parts = [make("p", { class: "bad" }, t("list.failed", { reason: error.message }))];
   }
-  if (chosen !== topic) return;
+  if (signal.aborted) return;
   route.replaceChildren(make("h3", {}, topic), ...parts);
-  route.firstChild.scrollIntoView({ block: "nearest" });
+  find("route-panel").hidden = false;
+  route.firstChild.scrollIntoView({ block: "center" });
+};
+
+view.addEventListener("change", () => open(chosen));
+
+/// Offers the address views that the nodes of a round have. The chosen one stays, because its route is on the screen.
+export const take = (round) => {
+  const names = [...new Set(["", view.value, ...round.nodes.flatMap((node) => node.views ?? [])])].sort();
+  find("view-field").hidden = names.length < 2;
+  keep(view, names, (name) => name, (name) => make("option", { value: name }, name || t("route.mainPort")));
 };
 
 export const reload = () => {

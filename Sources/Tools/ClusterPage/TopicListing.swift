@@ -1,0 +1,66 @@
+import Basics
+import ClusterView
+import HTTPServer
+import Platform
+import Remoting
+import RemotingTransport
+
+/// Fills the table of `/page/topics` with routes, one batch at a time, and replies with it.
+struct TopicListing {
+    /// Topics in one response, and brokers named for one topic. Further ones are only counted.
+    private static let topicLimit = 200
+    private static let brokerLimit = 3
+
+    let platform: any Platform
+    /// To the node of the table.
+    let connection: RemotingConnection
+    let reply: HTTPReply
+
+    func start(_ search: TopicTable.Search, in source: TopicTable.Source) {
+        platform.offload {
+            TopicTable(search, in: source, limit: Self.topicLimit)
+        } completion: {
+            fill($0)
+        }
+    }
+
+    private func fill(_ table: TopicTable) {
+        let requests = table.nextRequests
+        if requests.isEmpty || reply.isVoid { return reply.send(.json(Self.json(table))) }
+        NodeConnections.call(requests.map { (connection, $0) }) { answers in
+            platform.offload {
+                var table = table
+                table.take(answers)
+                return table
+            } completion: {
+                fill($0)
+            }
+        }
+    }
+
+    private static func json(_ table: TopicTable) -> [UInt8] {
+        JSONWriter.object { json in
+            json.member("node", table.node)
+            json.member("count", table.count)
+            json.member("topics", table.topics.map(\.name))
+            json.member("hidden", table.hidden)
+            json.member("hasAllClients", table.hasAllClients)
+            json.member("hasAllRoutes", table.hasAllRoutes)
+            json.member("knownForMillis", table.knownForMillis)
+            json.member("notes", table.notes)
+            json.member("rows", table.topics) { json, row in
+                json.object { json in
+                    json.member("name", row.name)
+                    json.member("brokerCount", row.brokers?.count)
+                    json.member("brokers", Array((row.brokers ?? []).prefix(brokerLimit)))
+                    json.member("read", row.readQueues)
+                    json.member("write", row.writeQueues)
+                    json.member("writable", row.writableQueues)
+                    json.member("clients", row.clients)
+                    json.member("ageMillis", row.lastAskedMillis)
+                    row.state?.encode(to: &json)
+                }
+            }
+        }
+    }
+}
