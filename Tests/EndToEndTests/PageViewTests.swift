@@ -158,11 +158,12 @@ struct PageViewTests {
         let nodes = try serveAll()
         let held = try register(2)
         let client = try connect(to: "ns-2")
-        for topic in ["A", "typo"] { _ = try client.route(topic) }
+        try client.route("A").expectOK()
+        // A node that has just started may still refuse an unknown topic.
+        for node in held { try #require(try poll(within: .seconds(60)) { try node.route("typo").code == 17 }) }
         for node in held {
             try node.call(100, ["namespace": "HEARSAY_DRAIN", "key": "broker-1", "value": "1"]).expectOK()
         }
-        try #require(try poll { try RawConnection.get("/readyz", port: cluster.httpPort(of: "ns-1")).status == 200 })
         let page = try open("#topics")
         try page.wait(for: 3, "#topic-list tbody tr")
         #expect(try page.texts("#topic-list [data-title='Writable queues']") == ["8", "4", "0"])

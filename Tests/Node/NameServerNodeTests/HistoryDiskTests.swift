@@ -43,7 +43,9 @@ import Testing
     }
 
     private func kinds(_ text: some StringProtocol) -> [String] {
-        text.split(separator: "\n").map { String($0.split(separator: "\t")[1]) }.filter { $0 != "traffic" }
+        text.split(separator: "\n").filter { !$0.hasPrefix("\t") }.map { String($0.split(separator: "\t")[1]) }.filter {
+            $0 != "traffic"
+        }
     }
 
     @Test func theNextLifeKnowsTheLast() throws {

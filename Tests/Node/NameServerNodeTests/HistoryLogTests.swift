@@ -45,6 +45,7 @@ import Testing
         #expect(String(decoding: lines, as: UTF8.self) == "1\tk\ta\t0\tt\n\ta\t\tb\tx y \n")
         let again = HistoryLog(reading: log.bytes)
         #expect(again.bytes == log.bytes && told(again).contains(#""text":"t","parameters":{"a":"","b":"x y "}}"#))
+        #expect(!told(HistoryLog(reading: log.bytes.dropLast(2))).contains("parameters"))
         #expect(
             log.add("k", "", "", "t", parameters: ["a": String(repeating: "x", count: 9_000)], at: at(1)).count == 8)
     }
@@ -52,7 +53,7 @@ import Testing
     /// A crash tears the last line, a full disk leaves zeros, people edit: what is no line of ours is left out.
     @Test(arguments: [
         "", "\n\n", "1\tk\t\t\tx", "1\tk\t\t\tx\n1\tk\t\t", "1\tk\t\t\tx\n\u{0}\u{0}\u{0}", "1\tk\t\t\tx\nhello\n",
-        "1\tk\t\t\tx\n\ta\ttorn", "1\tk\t\t\tx\n\ta\n", "1\tk\t\t\tx\n\ta\t\u{0}\n", "\ta\tb\n1\tk\t\t\tx\n2\n\ta\tb\n",
+        "1\tk\t\t\tx\n\ta\n", "1\tk\t\t\tx\n\ta\t\u{0}\n", "\ta\tb\n1\tk\t\t\tx\n2\n\ta\tb\n",
         "-1\tk\t\t\tx\n1\tk\t\t\tx",
         "99999999999999999999\tk\t\t\tx\n1\tk\t\t\tx\n", "1\ttraffic\ta\tb\tc\n1\tk\t\t\tx\n",
         "1\ttraffic\t-1\t1\t1\n1\tk\t\t\tx\n",
