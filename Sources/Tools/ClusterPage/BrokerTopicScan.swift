@@ -85,7 +85,7 @@ final class BrokerTopicScan {
         let names = Array(candidates.dropFirst(checked).prefix(size))
         if names.isEmpty || reply.isVoid { return end(.json(result)) }
         let calls = names.map {
-            (connection, RemotingCommand(request: RequestCode.getRouteInfoByTopic, fields: ["topic": $0]))
+            (connection, RemotingCommand(inspectingRouteOf: $0))
         }
         NodeConnections.call(calls) { [self, broker = query.broker] results in
             guard let bodies = bodies(results) else { return }

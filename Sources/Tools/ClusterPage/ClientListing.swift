@@ -29,6 +29,7 @@ enum ClientListing {
         json.object { json in
             json.member("address", client.address)
             json.member("view", client.view)
+            if client.isProxy { json.member("isProxy", true) }
             json.member("language", client.language)
             json.member("release", client.release ?? "version \(client.version)")
             json.member("connections", client.connections)

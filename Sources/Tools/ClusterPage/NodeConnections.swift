@@ -1,4 +1,5 @@
 import Basics
+import ClusterView
 import Platform
 import Remoting
 import RemotingTransport
@@ -34,6 +35,20 @@ struct NodeConnections {
     func askAll(_ request: RemotingCommand, _ completion: @escaping ([Answer]) -> Void) {
         let names = all.map(\.name)
         Self.call(all.map { ($0.connection, request) }) { completion(zip(names, $0).map(Answer.init)) }
+    }
+
+    /// Reads the callers of every node and calls back once, with the answers in configured order.
+    func readCallers(
+        of topic: String?, on platform: any Platform, _ completion: @escaping ([NodeAnswer<NodeCallers>]) -> Void
+    ) {
+        if all.isEmpty { return completion([]) }
+        var answers = [NodeAnswer<NodeCallers>?](repeating: nil, count: all.count)
+        for (index, node) in all.enumerated() {
+            CallerPages(of: node.name, over: node.connection, on: platform, timeout: Self.timeout).read(topic: topic) {
+                answers[index] = $0
+                if answers.allSatisfy({ $0 != nil }) { completion(answers.compactMap { $0 }) }
+            }
+        }
     }
 
     /// Sends all requests at once and calls back once, with the results in the same order.

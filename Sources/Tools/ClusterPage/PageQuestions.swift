@@ -100,10 +100,9 @@ final class PageQuestions {
         let nodes = nodes
         nodes.askAll(RemotingCommand(request: RequestCode.getAllTopicListFromNameServer)) {
             [weak self, platform] lists in
-            nodes.askAll(RemotingCommand(request: RequestCode.getCallers)) { answers in
+            nodes.readCallers(of: nil, on: platform) { answers in
                 platform.offload {
-                    let callers = CallerReport(
-                        answers.map { NodeAnswer($0.node, $0.result) }, system: SystemTopics(of: nil))
+                    let callers = CallerReport(answers, system: SystemTopics(of: nil))
                     return Result { try TopicTable.Source(lists: lists.map { ($0.node, $0.result) }, callers, model) }
                 } completion: {
                     self?.listed($0)
@@ -161,19 +160,18 @@ final class PageQuestions {
 
     /// The clients that look up a topic, as `hearsay clients --topic` lists them.
     func clients(of topic: String, _ reply: HTTPReply) {
-        let request = RemotingCommand(request: RequestCode.getCallers, fields: ["topic": topic])
-        listClients(request, search: "", SystemTopics(of: nil), reply)
+        listClients(of: topic, search: "", SystemTopics(of: nil), reply)
     }
 
     /// All clients that match `search`, as `hearsay clients` lists them.
     func clientList(matching search: String, _ system: SystemTopics, _ reply: HTTPReply) {
-        listClients(RemotingCommand(request: RequestCode.getCallers), search: search, system, reply)
+        listClients(of: nil, search: search, system, reply)
     }
 
-    private func listClients(_ request: RemotingCommand, search: String, _ system: SystemTopics, _ reply: HTTPReply) {
-        nodes.askAll(request) { [platform] answers in
+    private func listClients(of topic: String?, search: String, _ system: SystemTopics, _ reply: HTTPReply) {
+        nodes.readCallers(of: topic, on: platform) { [platform] answers in
             platform.offload {
-                let report = CallerReport(answers.map { NodeAnswer($0.node, $0.result) }, system: system)
+                let report = CallerReport(answers, system: system)
                 return ClientListing.json(report, matching: search)
             } completion: {
                 reply.send(.json($0))

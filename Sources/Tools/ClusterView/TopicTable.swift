@@ -151,7 +151,7 @@ package struct TopicTable: Encodable, Sendable {
     /// Each explanation precedes its lookup, so the node does not count the connection as a client.
     package var nextRequests: [RemotingCommand] {
         topics[batch].flatMap { row in
-            let lookup = RemotingCommand(request: RequestCode.getRouteInfoByTopic, fields: ["topic": row.name])
+            let lookup = RemotingCommand(inspectingRouteOf: row.name)
             return (source.explains ? [TopicState.request(row.name)] : []) + (looksUp(row) ? [lookup] : [])
         }
     }

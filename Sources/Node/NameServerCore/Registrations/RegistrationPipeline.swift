@@ -150,7 +150,7 @@ struct RegistrationPipeline: ~Copyable {
         let standing = registration.standing(in: registry.tables)
         if registry.detector.policy != .apache,
             registration.isOvertaken(body, standing, registry.tables)
-                || registration.isOvertaken(body, by: registry.learnedTable)
+                || registry.hasLearnedLater(than: registration, body)
         {
             registry.tables.release(names)
             return .done(nil)

@@ -45,15 +45,6 @@ struct IncomingRegistration {
             ? request.brokerID != tables.live[live.index].brokerID : old.counter ?? .max < known.counter ?? .min
     }
 
-    /// Whether a master's registration has waited in its connection while a later one, learned from a peer, replaced its entry.
-    func isOvertaken(_ body: RegistrationBody, by learned: borrowing LearnedTable) -> Bool {
-        guard request.brokerID == 0, !learned.connections.isEmpty, let id = learned.entry(of: request.identity),
-            learned.connections[id] == arrival.connection
-        else { return false }
-        let (old, known) = (body.dataVersion, learned[id].replica.summary.version)
-        return old.counter ?? .max < known.counter ?? .min && old.timestamp <= known.timestamp
-    }
-
     func judge(
         _ body: RegistrationBody, _ standing: RegistrationStanding, _ tables: borrowing RouteTables,
         _ limits: NameServerLimits, topicsToCome: Int

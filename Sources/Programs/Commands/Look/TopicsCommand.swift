@@ -21,13 +21,16 @@ struct TopicsCommand: ParsableCommand {
 
     @Option(help: "Show only the topics whose names contain this text, in any case.") var search: String?
     @Flag(help: "Include RocketMQ's own topics.") var system = false
+    @OptionGroup var clients: PollPeriodOption
     @OptionGroup var admin: AdminOptions
 
     func run() throws {
-        let model = ClusterModel(cluster: "", readings: try admin.readings())
-        let lists = try admin.answers(RemotingCommand(request: RequestCode.getAllTopicListFromNameServer))
-        let callers = CallerReport(
-            try admin.ask(RemotingCommand(request: RequestCode.getCallers)), system: SystemTopics(of: model))
+        let target = try admin.target(willWiden: true)
+        let model = ClusterModel(cluster: "", readings: try target.readings())
+        let lists = try target.answers(RemotingCommand(request: RequestCode.getAllTopicListFromNameServer))
+        let callers = try target.callers(
+            of: nil, system: SystemTopics(of: model), pollPeriod: clients.pollPeriod.duration
+        ).report
         let source: TopicTable.Source
         do {
             source = try TopicTable.Source(lists: zip(model.nodes, lists).map { ($0.name, $1) }, callers, model)
@@ -36,10 +39,10 @@ struct TopicsCommand: ParsableCommand {
         }
         var table = TopicTable(.init(text: search ?? "", includesSystem: system), in: source)
         while case let requests = table.nextRequests, !requests.isEmpty {
-            table.take(try admin.answers(requests, at: [source.position])[0])
+            table.take(try target.answers(requests, at: [source.position])[0])
         }
         if admin.json { printJSON(table) } else { for line in table.lines(time: localTime) { printLine(line) } }
         for note in table.notes { printError("hearsay: \(printable(note))") }
-        if !table.hasAllRoutes || !table.hasAllClients { throw ExitCode(1) }
+        if !table.hasAllRoutes || !callers.isComplete { throw ExitCode(1) }
     }
 }

@@ -78,4 +78,15 @@ extension BrokerRegistry {
     mutating func endGivingWay(_ id: LearnedID) {
         stamp(group: learnedTable.remove(id).summary.identity.name)
     }
+
+    /// Whether a master's registration has waited in its connection while a later one, learned from a peer, replaced its entry.
+    func hasLearnedLater(than registration: IncomingRegistration, _ body: RegistrationBody) -> Bool {
+        let (request, arrival) = (registration.request, registration.arrival)
+        guard request.brokerID == 0, !learnedTable.connections.isEmpty,
+            let id = learnedTable.entry(of: request.identity),
+            learnedTable.connections[id] == arrival.connection
+        else { return false }
+        let (old, known) = (body.dataVersion, learnedTable[id].replica.summary.version)
+        return old.counter ?? .max < known.counter ?? .min && old.timestamp <= known.timestamp
+    }
 }
