@@ -450,3 +450,75 @@ tests:
         eval_time: 600s
         exp_samples:
           - {labels: '{alertname="HearsayMemory", severity="warning", instance="ns-1:9878"}', value: 1}
+  - name: a node is isolated, and removes all its brokers
+    interval: 10s
+    input_series:
+      - series: hearsay_gossip_peer_connected{job="hearsay",instance="ns-1:9878",peer="ns-2"}
+        values: 1x61
+      - series: hearsay_gossip_peer_connected{job="hearsay",instance="ns-1:9878",peer="ns-3"}
+        values: 1 0x60
+      - series: hearsay_gossip_peer_connected{job="hearsay",instance="ns-2:9878",peer="ns-1"}
+        values: 1x61
+      - series: hearsay_gossip_peer_connected{job="hearsay",instance="ns-2:9878",peer="ns-3"}
+        values: 1 0x60
+      - series: hearsay_gossip_peer_connected{job="hearsay",instance="ns-3:9878",peer="ns-1"}
+        values: 1 0x60
+      - series: hearsay_gossip_peer_connected{job="hearsay",instance="ns-3:9878",peer="ns-2"}
+        values: 1 0x60
+      - series: hearsay_gossip_state{job="hearsay",instance="ns-3:9878",state="isolated"}
+        values: 0x4 1x56
+      - series: hearsay_ready{job="hearsay",instance="ns-3:9878"}
+        values: 1x4 0x56
+      - series: hearsay_spared_brokers{job="hearsay",instance="ns-3:9878"}
+        values: 0x2 60x9 0x48
+      - series: hearsay_evictions_total{job="hearsay",instance="ns-3:9878",cause="expired"}
+        values: 0x12 60x48
+      - series: hearsay_lost_brokers{job="hearsay",instance="ns-3:9878"}
+        values: 0x12 60x48
+      - series: hearsay_aside_brokers{job="hearsay",instance="ns-3:9878"}
+        values: 0x61
+      - series: hearsay_masterless_groups{job="hearsay",instance="ns-3:9878"}
+        values: 0x61
+      - series: rocketmq_namesrv_active_brokers{job="hearsay",instance="ns-3:9878"}
+        values: 60x12 0x48
+      - series: rocketmq_namesrv_active_brokers{job="hearsay",instance="ns-1:9878"}
+        values: 60x61
+    promql_expr_test:
+      - expr: count without (alertstate, job, state) (ALERTS{alertstate="firing"})
+        eval_time: 40s
+        exp_samples: []
+      - expr: count without (alertstate, job, state) (ALERTS{alertstate="firing"})
+        eval_time: 90s
+        exp_samples:
+          - {labels: '{alertname="HearsayIsolated", severity="critical", instance="ns-3:9878"}', value: 1}
+      - expr: count without (alertstate, job, state) (ALERTS{alertstate="firing"})
+        eval_time: 200s
+        exp_samples:
+          - {labels: '{alertname="HearsayIsolated", severity="critical", instance="ns-3:9878"}', value: 1}
+      - expr: count without (alertstate, job, state) (ALERTS{alertstate="firing"})
+        eval_time: 590s
+        exp_samples:
+          - {labels: '{alertname="HearsayIsolated", severity="critical", instance="ns-3:9878"}', value: 1}
+  - name: a node loses only its gossip connections
+    interval: 10s
+    input_series:
+      - series: hearsay_gossip_peer_connected{job="hearsay",instance="ns-1:9878",peer="ns-2"}
+        values: 1x61
+      - series: hearsay_gossip_peer_connected{job="hearsay",instance="ns-1:9878",peer="ns-3"}
+        values: 1 0x60
+      - series: hearsay_gossip_peer_connected{job="hearsay",instance="ns-2:9878",peer="ns-1"}
+        values: 1x61
+      - series: hearsay_gossip_peer_connected{job="hearsay",instance="ns-2:9878",peer="ns-3"}
+        values: 1 0x60
+      - series: hearsay_gossip_peer_connected{job="hearsay",instance="ns-3:9878",peer="ns-1"}
+        values: 1 0x60
+      - series: hearsay_gossip_peer_connected{job="hearsay",instance="ns-3:9878",peer="ns-2"}
+        values: 1 0x60
+    promql_expr_test:
+      - expr: count without (alertstate, job, state) (ALERTS{alertstate="firing"})
+        eval_time: 40s
+        exp_samples: []
+      - expr: count without (alertstate, job, state) (ALERTS{alertstate="firing"})
+        eval_time: 200s
+        exp_samples:
+          - {labels: '{alertname="HearsayPeerUnreachable", severity="warning", instance="ns-3:9878"}', value: 1}

@@ -18,14 +18,14 @@ groups:
             Prometheus cannot scrape the node. Clients and brokers use the other nodes. Check the process, its log and the
             network from Prometheus to the node.
       - alert: HearsayNotReady
-        expr: hearsay_ready == 0
+        expr: hearsay_ready == 0 unless on (job, instance) hearsay_gossip_state{state="isolated"} == 1
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: "NameServer {{ $labels.instance }} is not ready"
           description: >-
-            The node is warming up, isolated, shutting down or without brokers. Read the reason at
+            The node is warming up, shutting down or without brokers. Read the reason at
             http://{{ $labels.instance }}/readyz.
       - alert: HearsayLoopLag
         expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(hearsay_loop_lag_seconds_bucket[5m]))) > 0.1
@@ -78,9 +78,19 @@ groups:
   # The order matters in this group: later rules read the ALERTS series of earlier ones, to ignore their consequences.
   - name: hearsay-brokers
     rules:
+      - alert: HearsayIsolated
+        expr: hearsay_gossip_state{state="isolated"} == 1
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "NameServer {{ $labels.instance }} is isolated"
+          description: >-
+            The node reaches no peer and receives no heartbeats from any broker, so its routes are out of date. Check its
+            network, and keep clients away from it.
       # A late broker proves the partition, so there is no `for`. The alert continues after the node has removed the brokers.
       - alert: HearsayLinkCut
-        expr: max by (job, instance) (sum by (job, instance, peer) (hearsay_divergences{kind=~"lateHere|missingHere"})) > 0 and on (job, instance) (hearsay_divergences{kind="lateHere"} > 0 or max_over_time(ALERTS{alertname="HearsayLinkCut"}[1m]))
+        expr: max by (job, instance) (sum by (job, instance, peer) (hearsay_divergences{kind=~"lateHere|missingHere"})) > 0 and on (job, instance) (hearsay_divergences{kind="lateHere"} > 0 or max_over_time(ALERTS{alertname="HearsayLinkCut"}[1m])) unless on (job, instance) ALERTS{alertname="HearsayIsolated"}
         labels:
           severity: critical
         annotations:
@@ -92,7 +102,7 @@ groups:
             {{ range $index, $series := printf "hearsay_broker_problem{problem='cut',job=%q,instance=%q}" $labels.job $labels.instance
             | query | sortByLabel "broker" }}{{ if $index }}, {{ end }}{{ $series.Labels.broker }}:{{ $series.Labels.id }}{{ end }}
       - alert: HearsayDivergence
-        expr: (max by (job, instance, kind) (hearsay_divergences{kind="missingHere"}) > 0 unless on (job, instance) ALERTS{alertname="HearsayLinkCut"}) or max by (job, kind) (hearsay_divergences{kind=~"content|permission|keyValue"}) > 0
+        expr: (max by (job, instance, kind) (hearsay_divergences{kind="missingHere"}) > 0 unless on (job, instance) ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated"}) or max by (job, kind) (hearsay_divergences{kind=~"content|permission|keyValue"}) > 0
         for: 2m
         labels:
           severity: warning
@@ -101,7 +111,7 @@ groups:
           description: >-
             Clients get different answers from different nodes. Run hearsay diff to see what differs and how to fix it.
       - alert: HearsayGroupWithoutMaster
-        expr: (max by (job, broker, id) (hearsay_broker_problem{problem="masterless"} and on (job, instance) hearsay_masterless_groups <= 5 unless on (job, instance) ALERTS{alertname="HearsayLinkCut"})) or on (job) max by (job) (hearsay_masterless_groups unless on (job, instance) ALERTS{alertname="HearsayLinkCut"}) > 0
+        expr: (max by (job, broker, id) (hearsay_broker_problem{problem="masterless"} and on (job, instance) hearsay_masterless_groups <= 5 unless on (job, instance) ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated"})) or on (job) max by (job) (hearsay_masterless_groups unless on (job, instance) ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated"}) > 0
         for: 1m
         labels:
           severity: critical
@@ -111,7 +121,7 @@ groups:
             Producers cannot send to a group without a master. Start the broker with id 0, or promote a slave. hearsay status
             lists the groups.
       - alert: HearsayMassEviction
-        expr: max by (job) (sum by (job, instance) (increase(hearsay_evictions_total{cause=~"expired|connectionClosed"}[5m])) unless on (job, instance) max_over_time(ALERTS{alertname="HearsayLinkCut"}[5m])) > 5
+        expr: max by (job) (sum by (job, instance) (increase(hearsay_evictions_total{cause=~"expired|connectionClosed"}[5m])) unless on (job, instance) max_over_time(ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated"}[5m])) > 5
         labels:
           severity: critical
         annotations:
@@ -121,7 +131,7 @@ groups:
             affected.
       # A lost master whose slaves still run is reported by HearsayGroupWithoutMaster.
       - alert: HearsayBrokerLost
-        expr: ((max by (job, broker, id) (hearsay_broker_problem{problem=~"lost|excluded"} and on (job, instance) hearsay_lost_brokers + hearsay_aside_brokers <= 5 unless on (job, instance) ALERTS{alertname="HearsayLinkCut"}) unless on (job, broker, id) hearsay_broker_problem{problem="masterless"}) or on (job) max by (job) (hearsay_lost_brokers + hearsay_aside_brokers - hearsay_masterless_groups unless on (job, instance) ALERTS{alertname="HearsayLinkCut"}) > 0) unless on (job) ALERTS{alertname="HearsayMassEviction"}
+        expr: ((max by (job, broker, id) (hearsay_broker_problem{problem=~"lost|excluded"} and on (job, instance) hearsay_lost_brokers + hearsay_aside_brokers <= 5 unless on (job, instance) ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated"}) unless on (job, broker, id) hearsay_broker_problem{problem="masterless"}) or on (job) max by (job) (hearsay_lost_brokers + hearsay_aside_brokers - hearsay_masterless_groups unless on (job, instance) ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated"}) > 0) unless on (job) ALERTS{alertname="HearsayMassEviction"}
         for: 2m
         labels:
           severity: critical
@@ -131,7 +141,7 @@ groups:
             The broker crashed or cannot be reached. Check its process, its log and the network. If it was removed on purpose,
             the alert ends after one hour; stop brokers with SIGTERM, so that they unregister.
       - alert: HearsayBrokersProtected
-        expr: hearsay_protected_brokers > 0 unless on (job, instance) ALERTS{alertname="HearsayLinkCut"}
+        expr: hearsay_protected_brokers > 0 unless on (job, instance) ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated"}
         for: 5m
         labels:
           severity: warning
@@ -140,7 +150,7 @@ groups:
           description: "Only other nodes receive their heartbeats. Fix the network from these brokers to this node."
       # Clients already avoid these brokers. If one stays away, HearsayGroupWithoutMaster or HearsayBrokerLost follows.
       - alert: HearsayBrokersAside
-        expr: (max by (job, broker, id) (hearsay_broker_problem{problem="excluded"} and on (job, instance) hearsay_aside_brokers <= 5)) or on (job) max by (job) (hearsay_aside_brokers) > 0
+        expr: (max by (job, broker, id) (hearsay_broker_problem{problem="excluded"} and on (job, instance) hearsay_aside_brokers <= 5 unless on (job, instance) ALERTS{alertname="HearsayIsolated"})) or on (job) max by (job) (hearsay_aside_brokers unless on (job, instance) ALERTS{alertname="HearsayIsolated"}) > 0
         labels:
           severity: warning
         annotations:
@@ -149,7 +159,7 @@ groups:
             The broker is excluded from routes until it answers again. Check whether its host is down or its process hangs.
             hearsay explain BROKER shows what each node observed.
       - alert: HearsayMassSilence
-        expr: max by (job) (hearsay_spared_brokers) > 0
+        expr: max by (job) (hearsay_spared_brokers unless on (job, instance) ALERTS{alertname="HearsayIsolated"} unless on (job, instance) (max by (job, instance) (hearsay_gossip_peer_connected) == 0 and on (job) hearsay_gossip_peer_connected == 1)) > 0
         labels:
           severity: critical
         annotations:
@@ -176,7 +186,7 @@ groups:
           description: >-
             A limit is exceeded, or two brokers use the same id. Run hearsay events to see the broker and the reason.
       - alert: HearsayBrokerCountsDiffer
-        expr: max by (job) (rocketmq_namesrv_active_brokers) - min by (job) (rocketmq_namesrv_active_brokers) > 0 unless on (job) ALERTS{alertname=~"HearsayLinkCut|HearsayDivergence"}
+        expr: max by (job) (rocketmq_namesrv_active_brokers) - min by (job) (rocketmq_namesrv_active_brokers) > 0 unless on (job) ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated|HearsayDivergence"}
         for: 5m
         labels:
           severity: warning
@@ -187,27 +197,17 @@ groups:
             broker, then check its namesrvAddr and the network.
   - name: hearsay-gossip
     rules:
-      # While a node is down, HearsayNodeDown reports it.
+      # A node that is down or isolated has its own alert. A node that alone has lost all its peers gets one alert.
       - alert: HearsayPeerUnreachable
-        expr: hearsay_gossip_peer_connected == 0 unless on (job) up == 0
+        expr: ((max by (job, instance) (hearsay_gossip_peer_connected) == 0 and on (job) hearsay_gossip_peer_connected == 1) or on (job) hearsay_gossip_peer_connected == 0) unless on (job) up == 0 unless on (job) hearsay_gossip_state{state="isolated"} == 1
         for: 2m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has no gossip connection to {{ $labels.peer }}"
+          summary: "{{ $labels.instance }} has no gossip connection to {{ if $labels.peer }}{{ $labels.peer }}{{ else }}any peer{{ end }}"
           description: >-
             The two nodes neither compare their tables nor protect each other's brokers. Run hearsay status to see the reason,
             and check the network between their gossip ports.
-      - alert: HearsayIsolated
-        expr: hearsay_gossip_state{state="isolated"} == 1
-        for: 30s
-        labels:
-          severity: critical
-        annotations:
-          summary: "NameServer {{ $labels.instance }} is isolated"
-          description: >-
-            The node reaches no peer and receives no heartbeats from any broker, so its routes are out of date. Check its
-            network, and keep clients away from it.
       - alert: HearsayDuplicateNode
         expr: max by (job, kind, peer) (hearsay_divergences{kind="duplicateID"}) > 0
         labels:
