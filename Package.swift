@@ -102,6 +102,7 @@ let package = Package(
 
         // Protocol: values, and RocketMQ's bytes.
         module("Protocol/Basics"),
+        module("Protocol/ProblemCatalogue", ["Basics"]),
         module("Protocol/Remoting", ["Basics", "CDeflate", "CUniversalHash"]),
 
         // Machine: IO without decisions.
@@ -116,13 +117,14 @@ let package = Package(
         module("Node/ClusterSettings", ["Basics"]),
         module("Node/FailureDetector", ["Basics"]),
         module("Node/Serving", ["Basics"]),
-        module("Node/NameServerCore", ["Basics", "Remoting", "FailureDetector", "Serving"]),
-        module("Node/GossipCore", ["Basics", "Serving"]),
+        module("Node/NameServerCore", ["Basics", "ProblemCatalogue", "Remoting", "FailureDetector", "Serving"]),
+        module("Node/GossipCore", ["Basics", "ProblemCatalogue", "Serving"]),
         module("Node/AccessControl", ["Basics", "Remoting", "COpenSSL"]),
         module(
             "Node/NameServerNode",
             [
-                "Basics", "Platform", "Remoting", "RemotingTransport", "SecureTransport", "HTTPServer",
+                "Basics", "ProblemCatalogue", "Platform", "Remoting", "RemotingTransport", "SecureTransport",
+                "HTTPServer",
                 "FailureDetector", "Serving", "NameServerCore", "GossipCore", "AccessControl", "ClusterSettings",
             ]),
 
@@ -134,10 +136,15 @@ let package = Package(
         module("Tools/Arguments", ["Basics", "CCommandLine"]),
         module("Tools/ClusterConfiguration", ["Basics", "AccessControl", "ClusterSettings", "CYAML"]),
         module("Tools/TerminalText"),
-        module("Tools/ClusterView", ["Basics", "Platform", "Remoting", "RemotingTransport", "TerminalText"]),
+        module(
+            "Tools/ClusterView",
+            ["Basics", "ProblemCatalogue", "Platform", "Remoting", "RemotingTransport", "TerminalText"]),
         module(
             "Tools/ClusterPage",
-            ["Basics", "Platform", "Remoting", "RemotingTransport", "HTTPServer", "NameServerNode", "ClusterView"],
+            [
+                "Basics", "ProblemCatalogue", "Platform", "Remoting", "RemotingTransport", "HTTPServer",
+                "NameServerCore", "NameServerNode", "ClusterView",
+            ],
             resources: [
                 "page.html", "page.css", "en.json", "zh-CN.json", "kinds.zh-CN.json", "charts.js", "clients.js",
                 "details.js", "events.js", "keyvalues.js", "kinds.js", "language.js", "matrix.js", "members.js",
@@ -225,6 +232,7 @@ let package = Package(
             path: "Tests/TestSupport",
             swiftSettings: strict + optimisation("TestSupport")),
         tests("Protocol/BasicsTests", ["Basics"]),
+        tests("Protocol/ProblemCatalogueTests", ["ProblemCatalogue", "TestSupport"], exclude: ["sentences.txt"]),
         tests("Tools/ArgumentsTests", ["Arguments", "TestSupport", "hearsay", "hearsay-lab"]),
         tests("Protocol/RemotingTests", ["Basics", "Remoting", "CUniversalHash", "TestSupport"]),
         tests("Machine/EventLoopTests", ["Basics", "Platform", "EventLoop", "TestSupport"]),
@@ -242,7 +250,10 @@ let package = Package(
         tests("Machine/HTTPServerTests", ["Basics", "Platform", "EventLoop", "HTTPServer", "TestSupport"]),
         tests(
             "Tools/ClusterPageTests",
-            ["Basics", "Platform", "EventLoop", "HTTPServer", "ClusterView", "ClusterPage", "TestSupport", "hearsay"]),
+            [
+                "Basics", "ProblemCatalogue", "Platform", "EventLoop", "HTTPServer", "ClusterView", "ClusterPage",
+                "TestSupport", "hearsay",
+            ]),
         tests(
             "Bench/LoadTests",
             ["Basics", "Remoting", "Load", "TestSupport", "hearsay", "hearsay-bench", "limit-server"]),
@@ -263,7 +274,10 @@ let package = Package(
         tests("Machine/RemotingTransportTests", ["Basics", "Platform", "Remoting", "RemotingTransport", "EventLoop"]),
         tests(
             "Tools/ClusterViewTests",
-            ["Basics", "Platform", "Remoting", "RemotingTransport", "EventLoop", "TerminalText", "ClusterView"]),
+            [
+                "Basics", "ProblemCatalogue", "Platform", "Remoting", "RemotingTransport", "EventLoop", "TerminalText",
+                "ClusterView",
+            ]),
         tests(
             "Tools/MigrationTests",
             [

@@ -132,7 +132,8 @@ import Testing
         #expect((eviction == nil) == outcome.keeps, "\(node.name): \(node.log)")
         if let alarm {
             let line = node.log[alarm]
-            #expect(line.contains(" warning ") && line.contains("this node has received no heartbeat from"), "\(line)")
+            #expect(
+                line.contains(" warning ") && line.contains("\(node.name) has received no heartbeat from"), "\(line)")
             #expect(line.contains("but ns-1 received one") && line.contains("Check the network from"), "\(line)")
             if let eviction { #expect(alarm < eviction, "\(node.log)") }
         }

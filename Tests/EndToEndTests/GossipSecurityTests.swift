@@ -166,7 +166,7 @@ import Testing
         let uptime = try third.view().uptime
         try cluster.wait("a timeout passes") { try third.view().uptime > uptime + 3_500 }
         for watch in watches { #expect(watch.answers == [.brokers(["broker-a"])], "\(third.log)") }
-        for node in cluster.nodes { #expect(node.logCount("now uses key") == 1, "\(node.log)") }
+        for node in cluster.nodes { #expect(node.logCount("\(node.name) now uses ") == 1, "\(node.log)") }
 
         // A node that starts with the new key alone fits in.
         cluster.link("broker-a:0", "ns-3").heal()

@@ -243,7 +243,7 @@ struct PageViewTests {
         let later = try open()
         #expect(try later.text("document.documentElement.lang") == "zh-CN")
         try later.wait(for: "2 个 Broker", in: "#differences .open .what")
-        #expect(try later.texts("#differences .open > .hint").first?.contains("2 brokers") == true)
+        #expect(try later.texts("#differences .open").allSatisfy { !$0.contains("heartbeats") })
         let unknown = "{ kind: 'new', headline: 'English', advice: 'advice', count: 1, nodes: [], there: [] }"
         for part in ["problem", "difference", "event"] {
             #expect(

@@ -264,6 +264,12 @@ package struct ServingState {
         package let text: String
         /// Whether `hearsay status` lists it as a problem.
         package let isProblem: Bool
+        /// Whether lookups of unknown topics are refused.
+        package var refuses = false
+        /// The groups whose masters the node waits for, sorted.
+        package var awaited: [String] = []
+        /// The longest time that the wait for them, or for `needWaitForService`, can still take.
+        package var rest = Duration.zero
     }
 
     /// Why the node is not ready; empty if it is.
@@ -273,7 +279,7 @@ package struct ServingState {
         let delay = serviceDelay(of: serviceWait, now: now).map {
             Obstacle(
                 reason: .waitForService, text: "needWaitForService delays route lookups for another \(seconds($0))",
-                isProblem: true)
+                isProblem: true, rest: $0)
         }
         return [isStopping ? obstacle(in: .stopping, now) : nil, delay, obstacle(in: stage, now)].compactMap { $0 }
     }
@@ -298,7 +304,7 @@ package struct ServingState {
             let refuses = phase == stage && phase != .copying && isGated
             return Obstacle(
                 reason: reason, text: text + (refuses ? ". Lookups of unknown topics and of TBW102 are refused" : ""),
-                isProblem: phase == stage && (isLasting || phase == .warming && isGated))
+                isProblem: phase == stage && (isLasting || phase == .warming && isGated), refuses: refuses)
         }
         switch phase {
         case .serving: return nil
@@ -309,9 +315,12 @@ package struct ServingState {
             return because(.warming, "this node has just started, and copies the routes of \(list(sources))")
         case .asking: return because(.warming, "this node has just started, and asks the other nodes for their brokers")
         case .awaiting:
-            let rest = seconds(expected.lastDue - (now - startedAt))
-            return because(
-                .warming, "this node waits up to \(rest) for the master of \(list(expected.missing)) to register")
+            let rest = expected.lastDue - (now - startedAt)
+            var obstacle = because(
+                .warming,
+                "this node waits up to \(seconds(rest)) for the master of \(list(expected.missing)) to register")
+            (obstacle.awaited, obstacle.rest) = (expected.missing.sorted(), rest)
+            return obstacle
         case .warming: return because(.warming, "this node has just started, and brokers may still be registering")
         case .empty:
             return because(

@@ -1,5 +1,7 @@
 import Basics
 import ClusterView
+import NameServerCore
+import ProblemCatalogue
 import Remoting
 
 /// Writes problems, differences and events that are grouped by cause. The page builds its Chinese texts from these fields.
@@ -14,6 +16,7 @@ enum LineEncoder {
             json.member("severity", line.severity.rawValue)
             json.member("since", line.sinceMillis.map { now - $0 })
             json.member("advice", line.advice)
+            add(line.statement, to: &json)
             add(line.headline, line.subject, line.members, to: &json)
         }
     }
@@ -27,6 +30,7 @@ enum LineEncoder {
             json.member("there", line.there)
             json.member("since", line.sinceMillis.map { now - $0 })
             json.member("advice", line.advice)
+            add(line.statement, to: &json)
             add(line.headline, line.subject, line.members, to: &json)
         }
     }
@@ -43,6 +47,24 @@ enum LineEncoder {
             json.member("nodes", line.nodes)
             add(headline, line.subject, line.members, to: &json)
         }
+    }
+
+    /// The catalogue's Chinese templates for kinds.js: `{problem: {one: [sentence, advice], several: [sentence, advice]}}`.
+    static let chineseTemplates = JSONWriter.object { json in
+        for problem in Problem.allCases {
+            json.key(problem.rawValue)
+            json.object { json in
+                json.member("one", [problem.one.sentence.chinese, problem.one.advice.chinese])
+                if let several = problem.several {
+                    json.member("several", [several.sentence.chinese, several.advice.chinese])
+                }
+            }
+        }
+    }
+
+    private static func add(_ statement: Statement, to json: inout JSONWriter) {
+        json.member("rank", statement.problem.rank)
+        statement.encode(to: &json)
     }
 
     private static func add(_ headline: String, _ subject: String?, _ members: [String], to json: inout JSONWriter) {

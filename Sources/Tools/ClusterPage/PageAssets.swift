@@ -6,6 +6,7 @@ enum PageAssets {
 
     /// The texts of each language, as JSON. They are served as JavaScript modules, so that they load with the scripts.
     static let texts = [
+        "problems.zh-CN": LineEncoder.chineseTemplates,
         "en": PackageResources.en_json, "zh-CN": PackageResources.zh_CN_json,
         "kinds.zh-CN": PackageResources.kinds_zh_CN_json,
     ]

@@ -197,7 +197,7 @@ public struct BrokerExplanation: Sendable, Encodable {
         if let obstacle = ProbeWords.obstacle(broker?.probe) { clauses.append("not probed: \(obstacle)") }
         let rest =
             age < timeout ? "expires in \(DurationText.short(timeout - age))" : "expires at the next scan"
-        let isLate = age > Lateness.limit(timeout: timeout)
+        let isLate = age > broker?.lateAfter ?? .max
         clauses.append("\(isLate ? "late: " : "")\(rest) without another heartbeat")
         return clauses.joined(separator: "; ")
     }

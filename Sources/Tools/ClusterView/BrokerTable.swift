@@ -49,19 +49,17 @@ struct BrokerTable {
                 [
                     row.name, "\(row.id)", row.id == 0 ? "master" : "slave", row.address,
                     row.topics.map { "\($0)" } ?? "-",
-                ] + row.sights.map(cell))
+                ] + row.sights.indices.map { cell(row.sights[$0], isLate: row.isLate(at: $0)) })
         }
         return width == .max ? table : table.fitted(to: width, dropping: ["TOPICS", "ROLE", "ADDRESS"])
     }
 
-    private func cell(_ sight: ReplicaSight) -> String {
+    private func cell(_ sight: ReplicaSight, isLate: Bool) -> String {
         switch sight {
         case .unknown: return "?"
         case .missing: return palette.paint("missing", .red)
         case .listed: return "listed"
-        case .heard(let age, let timeout):
-            return palette.paint(
-                DurationText.short(age), age <= Lateness.limit(timeout: timeout) ? .green : .yellow)
+        case .heard(let age, _): return palette.paint(DurationText.short(age), isLate ? .yellow : .green)
         case .protected(let age, _, _): return palette.paint("\(DurationText.short(age)) p", .yellow)
         case .aside(let age, _): return palette.paint("\(DurationText.short(age)) x", .red)
         case .learned(let age, _, _):
@@ -73,10 +71,10 @@ struct BrokerTable {
 extension ClusterModel.BrokerRow {
     /// Whether a node lacks it, is late, or has it from a peer.
     fileprivate var needsAttention: Bool {
-        sights.contains { sight in
-            switch sight {
+        sights.indices.contains { node in
+            switch sights[node] {
             case .missing, .protected, .aside, .learned: true
-            case .heard(let age, let timeout): age > Lateness.limit(timeout: timeout)
+            case .heard: isLate(at: node)
             case .unknown, .listed: false
             }
         }

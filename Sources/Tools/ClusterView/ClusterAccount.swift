@@ -81,7 +81,7 @@ struct ClusterAccount: Sendable {
         return { node, broker in
             if received[node] == nil {
                 let replicas = readings.first { $0.name == node }?.replicas ?? [:]
-                received[node] = Set(replicas.filter(\.value.sight.isInTime).keys.map(\.description))
+                received[node] = Set(replicas.filter(\.value.isInTime).keys.map(\.description))
             }
             return received[node]?.contains(broker) == true
         }

@@ -10,6 +10,7 @@
 //   all of them ──▶ merged by kind and subject
 
 import Basics
+import ProblemCatalogue
 import Remoting
 import TerminalText
 
@@ -24,7 +25,7 @@ public enum ClusterComparison {
         let direct =
             unreachable(readings) + links(readings) + replicas(readings) + keyValues(readings) + routing(readings)
             + (topics?.differences(readings) ?? [])
-        return merged(direct, with: reported(readings), order: readings.map(\.name)).map { difference in
+        return merged(direct, with: reported(readings), readings).map { difference in
             // The nodes advise to run `hearsay diff`. If their report is still here, it has found no details.
             guard difference.isReportedByNodes, difference.broker == nil else { return difference }
             var difference = difference
@@ -44,7 +45,7 @@ public enum ClusterComparison {
     public static func brokerDifferences(_ readings: [NodeReading]) -> [ClusterDifference] {
         merged(
             links(readings) + replicas(readings) + routing(readings), with: reported(readings),
-            order: readings.map(\.name))
+            readings)
     }
 
     /// Those of `later` that were there in `earlier` too: what changes from one reading to the next is under way.
@@ -67,9 +68,8 @@ public enum ClusterComparison {
         readings.compactMap { node in
             guard let error = node.error else { return nil }
             return ClusterDifference(
-                kind: .unreachable, subject: node.name, here: readings.filter(\.isUp).map(\.name), there: [node.name],
-                text: "\(node.place) does not answer: \(error)",
-                advice: "start it, or check the network from here to \(node.address)")
+                .unreachable, node.name, here: readings.filter(\.isUp).map(\.name), there: [node.name],
+                Statement(.nodeDown, node.place, [.detail: error, .address: "\(node.address)"]))
         }
     }
 
@@ -108,7 +108,8 @@ public enum ClusterComparison {
         guard let freshest = heard.compactMap({ $0.sight.firstHand?.age }).min() else { return [] }
         func isLate(_ view: ReplicaView) -> Bool {
             guard let (age, timeout) = view.sight.firstHand else { return false }
-            return age > Lateness.limit(timeout: timeout) && age - freshest > Lateness.margin(timeout: timeout)
+            // Another node must have a clearly newer heartbeat. Otherwise the broker is silent, and not the link.
+            return view.isLate && age - freshest > timeout / 16 * 3
         }
         let there = heard.filter(isLate)
         guard !there.isEmpty else { return [] }
@@ -130,12 +131,9 @@ public enum ClusterComparison {
         let addresses = Set(told.flatMap(\.1.addresses)).sorted()
         return [
             ClusterDifference(
-                kind: .duplicateID, subject: "\(key)", broker: key.name, there: told.map(\.0),
-                sinceMillis: told.map(\.1.sinceMillis).max(),
-                text:
-                    "\(addresses.count) brokers register as \(key), from \(enumeration(addresses)), and the routes alternate between them",
-                advice: "give each broker its own brokerName or brokerId in its broker.conf, then restart it",
-                isReportedByNodes: true)
+                .duplicateID, "\(key)", broker: key.name, there: told.map(\.0), since: told.map(\.1.sinceMillis).max(),
+                isReported: true,
+                Statement(.contested, "\(key)", [.number: "\(addresses.count)", .addresses: addresses.listed]))
         ]
     }
 
@@ -143,13 +141,12 @@ public enum ClusterComparison {
     private static func moved(_ key: ReplicaKey, _ views: [ReplicaView]) -> [ClusterDifference] {
         let sides = sides(views) { $0.replica?.address }
         guard sides.count > 1 else { return [] }
-        let text = sides.map { "\($0.value) at \(enumeration($0.members.map(\.node.name)))" }.joined(separator: "; ")
+        let others = sides.dropFirst()
         return [
             ClusterDifference(
-                kind: .duplicateID, subject: "\(key)", broker: key.name, here: sides[0].members.map(\.node.name),
-                there: sides.dropFirst().flatMap(\.members).map(\.node.name), text: "the address of \(key) is \(text)",
-                advice: "if it moved, the old address is removed after its timeout; if both are running, "
-                    + "give one of them another brokerName or brokerId")
+                .duplicateID, "\(key)", broker: key.name, here: sides[0].members.map(\.node.name),
+                there: others.flatMap(\.members).map(\.node.name),
+                Statement(.duplicateID, "\(key)", [.address: sides[0].value, .addresses: others.map(\.value).listed]))
         ]
     }
 
@@ -189,7 +186,7 @@ public enum ClusterComparison {
 
     /// One row per kind and subject, nodes in the order of the cluster.
     private static func merged(
-        _ direct: [ClusterDifference], with reported: [ClusterDifference], order: [String]
+        _ direct: [ClusterDifference], with reported: [ClusterDifference], _ readings: [NodeReading]
     ) -> [ClusterDifference] {
         var rows: [ClusterDifference.Key: ClusterDifference] = [:]
         for difference in direct {
@@ -211,8 +208,9 @@ public enum ClusterComparison {
             row.isReportedByNodes = true
             rows[difference.key] = row
         }
+        let order = readings.map(\.name)
         func place(_ name: String) -> (Int, String) { (order.firstIndex(of: name) ?? order.count, name) }
-        return rows.sorted { $0.key < $1.key }.map { _, row in
+        return MissedElection.explain(rows.values.sorted { $0.key < $1.key }, readings).map { row in
             var row = row
             row.here.sort { place($0) < place($1) }
             row.there.sort { place($0) < place($1) }
@@ -250,6 +248,7 @@ struct ReplicaView {
     var replica: NodeReading.Replica?
 
     var sight: ReplicaSight { replica?.sight ?? .missing }
+    var isLate: Bool { replica?.isLate == true }
 }
 
 extension ClusterDifference.Kind {

@@ -1,3 +1,5 @@
+import ProblemCatalogue
+
 /// One thing in which nodes of a cluster differ, with what to do about it.
 public struct ClusterDifference: Hashable, Sendable, Encodable {
     /// Of which kind it is, the gravest first.
@@ -95,12 +97,70 @@ public struct ClusterDifference: Hashable, Sendable, Encodable {
     public var isReportedByNodes = false
     /// The cause of a `missing` or `late` broker; nil for other kinds.
     public var cause: Cause?
+    /// Its entry in the catalogue; nil if `kind` or `cause` selects that.
+    var statement: Statement?
+
+    private enum CodingKeys: CodingKey {
+        case kind, subject, broker, here, there, sinceMillis, text, advice, topics, isReportedByNodes, cause
+    }
 
     /// Whether it is about the nodes' configuration or gossip connection, and therefore also a finding.
     var isMisfit: Bool { broker == nil && [.configuration, .link, .duplicateID].contains(kind) }
 
     /// See `Key`.
     public var key: Key { Key(kind: kind, subject: subject) }
+}
+
+extension ClusterDifference {
+    /// A difference that the catalogue words. The two sides become the parameters `others` and `nodes`.
+    init(
+        _ kind: Kind, _ subject: String, broker: String? = nil, here: [String] = [], there: [String],
+        since: Int64? = nil, isReported: Bool = false, _ statement: Statement
+    ) {
+        var statement = statement
+        statement.values.merge([.nodes: there.listed, .others: here.listed]) { $1 }
+        self.init(
+            kind: kind, subject: subject, broker: broker, here: here, there: there, sinceMillis: since,
+            text: statement.sentence, advice: statement.advice, isReportedByNodes: isReported, statement: statement)
+    }
+
+    var problem: Problem { statement?.problem ?? cause?.problem ?? kind.problem }
+}
+
+extension ClusterDifference.Kind {
+    var problem: Problem {
+        switch self {
+        case .unreachable: .nodeDown
+        case .missing, .late: .missing
+        case .link: .noLink
+        case .topic, .residue: .topic
+        case .configuration: .nodeMisfit
+        case .duplicateID: .duplicateID
+        case .content: .content
+        case .permission: .permission
+        case .keyValue: .keyValue
+        case .versionOnly: .versionOnly
+        case .clock: .clock
+        case .other: .other
+        }
+    }
+}
+
+extension ClusterDifference.Cause {
+    var problem: Problem {
+        switch self {
+        case .noHeartbeats: .noHeartbeats
+        case .justStarted: .justStarted
+        case .unregistered: .unregistered
+        case .refused: .refused
+        case .brokerSilent: .brokerSilent
+        }
+    }
+
+    /// - Parameter brokers: `broker-a:0`, or `60 brokers`.
+    func headline(nodes: [String], brokers: String) -> String {
+        Statement(problem, brokers, [.nodes: nodes.listed]).sentence
+    }
 }
 
 /// What `hearsay diff` has found.

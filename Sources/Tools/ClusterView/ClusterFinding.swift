@@ -1,6 +1,8 @@
+import ProblemCatalogue
+
 /// One thing that is wrong with a cluster and needs somebody's hands, or nearly so.
 public struct ClusterFinding: Hashable, Sendable, Encodable {
-    /// Of which kind it is, the gravest first.
+    /// Of which kind it is.
     public enum Kind: String, Hashable, Sendable, Comparable, CaseIterable, Encodable {
         /// A node cannot be reached.
         case nodeDown
@@ -42,9 +44,32 @@ public struct ClusterFinding: Hashable, Sendable, Encodable {
         case missingTopic
 
         /// Whether the first is the graver one.
-        public static func < (left: Kind, right: Kind) -> Bool { left.rank < right.rank }
+        public static func < (left: Kind, right: Kind) -> Bool { left.problem < right.problem }
 
-        private var rank: Int { Self.allCases.firstIndex(of: self) ?? 0 }
+        /// Its entry in the catalogue.
+        package var problem: Problem {
+            switch self {
+            case .nodeDown: .nodeDown
+            case .nodeHung: .nodeHung
+            case .nodeMisfit: .nodeMisfit
+            case .storage: .storage
+            case .noBrokers: .noBrokers
+            case .notReady: .notReady
+            case .oldNodeList: .oldNodeList
+            case .masterless: .masterless
+            case .silentBroker: .silentBroker
+            case .lostBroker: .lostBroker
+            case .addressClash: .addressClash
+            case .changedBrokerID: .changedBrokerID
+            case .unmappedBroker: .unmappedBroker
+            case .orderedTopic: .orderedTopic
+            case .actingMaster: .actingMaster
+            case .drained: .drained
+            case .autoDrained: .autoDrained
+            case .wiped: .wiped
+            case .missingTopic: .missingTopic
+            }
+        }
     }
 
     /// Whether somebody must do something.
@@ -73,6 +98,26 @@ public struct ClusterFinding: Hashable, Sendable, Encodable {
     /// ordered topic lacks, or the two nodes without a gossip connection. Otherwise nil.
     public var members: [String]?
 
-    /// Whether `hearsay diff` tells the same as a difference between nodes.
-    var isDifference: Bool { kind <= .nodeMisfit }
+    var statement: Statement
+    var problem: Problem { statement.problem }
+
+    /// Whether `hearsay diff` reports the same as a difference between nodes.
+    var isDifference: Bool { [.nodeDown, .nodeHung, .nodeMisfit].contains(kind) }
+
+    private enum CodingKeys: CodingKey { case kind, severity, subject, sinceMillis, text, advice, cluster, members }
+
+    /// - Parameter noun: `view` or `topic`, which `subject` has before the name.
+    init(
+        _ statement: Statement, noun: String? = nil, since: Int64? = nil, cluster: String? = nil,
+        members: [String]? = nil
+    ) {
+        let general = statement.problem.kind
+        guard let kind = Kind.allCases.first(where: { $0.problem == general }) else {
+            preconditionFailure("\(general) needs a ClusterFinding.Kind")
+        }
+        (self.kind, self.statement, self.cluster, self.members) = (kind, statement, cluster, members)
+        severity = statement.problem.severity == .notice ? .notice : .critical
+        subject = [noun, statement.values[.subject]].compactMap { $0 }.joined(separator: " ")
+        (sinceMillis, text, advice) = (since, statement.sentence, statement.advice)
+    }
 }

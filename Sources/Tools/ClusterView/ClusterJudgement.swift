@@ -4,6 +4,7 @@
 //   groups that nobody can write to, brokers that nobody hears, that are gone (all nodes' tables together)
 
 import Basics
+import ProblemCatalogue
 import Remoting
 import TerminalText
 
@@ -12,10 +13,6 @@ struct ClusterJudgement {
     /// A broker or node this young may simply not have brought everybody along yet: one and a half of RocketMQ's registration
     /// periods.
     static let settledAfter = ReplicaWords.settledUptime
-
-    /// Of its timeout, how long a broker may be silent before somebody should look. It may be told to register every 60 s only
-    /// (registerNameServerPeriod), which is half of it.
-    static let silenceEighths: Int64 = 5
 
     private let model: ClusterModel
     private let readings: [NodeReading]
@@ -27,51 +24,47 @@ struct ClusterJudgement {
 
     /// The gravest first, then by subject.
     var findings: [ClusterFinding] {
-        (readings.flatMap(node) + misfits + oldLists + brokers + Self.routing(readings)).sorted {
-            ($0.kind, $0.subject, $0.cluster ?? "") < ($1.kind, $1.subject, $1.cluster ?? "")
+        (readings.flatMap(node) + misfits + unseenPeers + oldLists + brokers + Self.routing(readings)).sorted {
+            ($0.problem, $0.subject, $0.cluster ?? "") < ($1.problem, $1.subject, $1.cluster ?? "")
         }
     }
 
     // MARK: Nodes
 
     private func node(_ reading: NodeReading) -> [ClusterFinding] {
-        if reading.isHung {
-            return [
-                ClusterFinding(
-                    kind: .nodeHung, subject: reading.name,
-                    text: "\(reading.name) accepts connections but does not answer",
-                    advice:
-                        "check whether its process on \(reading.address.host) is stopped, short of CPU or waiting for a "
-                        + "disk; restart it if it does not recover")
-            ]
-        }
+        let (name, address) = (reading.name, reading.address)
+        if reading.isHung { return [ClusterFinding(Statement(.nodeHung, name, [.host: address.host]))] }
         if let error = reading.error {
-            return [
-                ClusterFinding(
-                    kind: .nodeDown, subject: reading.name, text: "\(reading.name) does not answer: \(error)",
-                    advice: "start it, or check the network from here to \(reading.address)")
-            ]
+            return [ClusterFinding(Statement(.nodeDown, name, [.detail: error, .address: "\(address)"]))]
         }
-        return (reading.status?.warnings ?? []).compactMap {
-            switch $0.reason {
-            case "storage":
-                ClusterFinding(
-                    kind: .storage, subject: reading.name, text: $0.text,
-                    advice: "free disk space, or make its data directory writable; the node recovers by itself")
-            case "noBrokers":
-                ClusterFinding(
-                    kind: .noBrokers, subject: reading.name, text: "\(reading.name) is not ready: \($0.text)",
-                    advice:
-                        "add \(reading.address) to namesrvAddr of every broker, or fix the network from the brokers to it"
-                )
-            case "notReady":
-                ClusterFinding(
-                    kind: .notReady, subject: reading.name, text: "\(reading.name) is not ready: \($0.text)",
-                    advice: reading.gossip?.state == "isolated"
-                        ? "check the network of \(reading.address.host), and keep clients away from it"
-                        : "the wait ends by itself; restart no other node until then")
-            default: nil
+        return (reading.status?.warnings ?? []).compactMap { warning in
+            // `misfits` gives the reason why a node is shut out.
+            guard let problem = warning.problem, problem != .shutOut else { return nil }
+            let isIsolated = problem == .notReady && reading.gossip?.state == "isolated"
+            var statement = Statement(isIsolated ? .isolated : problem, name, [.detail: warning.text])
+            if let reported = Statement(parameters: warning.parameters ?? [:]), reported.problem.kind == problem {
+                statement = reported
             }
+            statement.values[.subject] = name
+            statement.values[.address] = "\(address)"
+            return ClusterFinding(statement)
+        }
+    }
+
+    /// Peers that were not asked, and to which an asked node has no connection. They may well be running.
+    private var unseenPeers: [ClusterFinding] {
+        // A node that does not answer may be such a peer, under its address.
+        guard readings.allSatisfy(\.isUp) else { return [] }
+        let known = readings.names.union(model.differences.filter(\.isMisfit).map(\.subject))
+        return readings.compactMap { reading in
+            let peers = (reading.gossip?.peers ?? []).filter {
+                !$0.isConnected && !known.contains($0.name) && $0.downMillis ?? 0 >= ClusterComparison.linkPatience
+            }
+            if peers.isEmpty { return nil }
+            let names = peers.map { $0.name.isEmpty ? $0.address : $0.name }
+            return ClusterFinding(
+                Statement(.unseenPeer, reading.name, [.nodes: names.listed]),
+                since: peers.compactMap(\.downMillis).max())
         }
     }
 
@@ -86,13 +79,10 @@ struct ClusterJudgement {
         return readings.compactMap { reading in
             guard let list = reading.gossip?.nodeList, !list.isEmpty, Set(list) != Set(asked) else { return nil }
             let (lacking, extra) = (asked.filter { !list.contains($0) }, list.filter { !asked.contains($0) })
-            let clauses =
-                (lacking.isEmpty ? [] : ["lacks \(enumeration(lacking))"])
-                + (extra.isEmpty ? [] : ["still has \(enumeration(extra))"])
-            return ClusterFinding(
-                kind: .oldNodeList, severity: isInUse ? .critical : .notice, subject: reading.name,
-                text: "the node list of \(reading.name) \(clauses.joined(separator: " and "))",
-                advice: "give it the new list and reload it (SIGHUP); a list in a variable or a flag needs a restart")
+            var finding = ClusterFinding(
+                Statement(.oldNodeList, reading.name, [.nodes: lacking.listed, .others: extra.listed]))
+            if !isInUse { finding.severity = .notice }
+            return finding
         }
     }
 
@@ -105,9 +95,12 @@ struct ClusterJudgement {
             return !all.contains { parties.contains($0.subject) && $0.here.count + $0.there.count > parties.count }
         }
         return odd.map {
-            ClusterFinding(
-                kind: .nodeMisfit, subject: $0.subject, sinceMillis: $0.sinceMillis, text: $0.text, advice: $0.advice,
-                members: $0.kind == .link ? $0.here + $0.there : nil)
+            let statement = $0.statement ?? Statement(.nodeMisfit, $0.subject, [.detail: $0.text])
+            var finding = ClusterFinding(
+                statement, since: $0.sinceMillis, members: $0.kind == .link ? $0.here + $0.there : nil)
+            (finding.subject, finding.advice) = ($0.subject, $0.advice)
+            if $0.statement == nil { finding.text = "\($0.subject), as its peers report: \($0.text)" }
+            return finding
         }
     }
 
@@ -121,7 +114,24 @@ struct ClusterJudgement {
     private var brokers: [ClusterFinding] {
         let rows = model.brokers
         let groups = Dictionary(grouping: rows) { Group(cluster: $0.cluster, name: $0.name) }
-        return groups.compactMap { masterless($0.key, $0.value) } + rows.compactMap(silent) + lost(rows)
+        let found = groups.compactMap { masterless($0.key, $0.value) } + rows.compactMap(silent) + lost(rows)
+        // A broker is running if a node that was not asked receives its heartbeats.
+        let asked = readings.names
+        let running = Set(
+            model.differences.filter { $0.cause == .noHeartbeats && !asked.isSuperset(of: $0.here) }.map(\.subject))
+        // Nodes that have missed an election still have the group's former entries.
+        var former: Set<String> = []
+        for election in model.differences where election.problem == .missedElection {
+            for row in rows where row.name == election.broker {
+                let isCurrent = zip(readings, row.sights).contains {
+                    $0.isUp && $1 != .missing && !election.there.contains($0.name)
+                }
+                if !isCurrent { former.insert("\(row.name):\(row.id)") }
+            }
+        }
+        return found.filter {
+            !running.contains($0.kind == .masterless ? "\($0.subject):0" : $0.subject) && !former.contains($0.subject)
+        }
     }
 
     private func masterless(_ group: Group, _ rows: [ClusterModel.BrokerRow]) -> ClusterFinding? {
@@ -135,26 +145,18 @@ struct ClusterJudgement {
             reasons.contains("acting") || readings.contains { $0.groups?[group.name]?.enableActingMaster == true }
         if isActing {
             return ClusterFinding(
-                kind: .actingMaster, severity: .notice, subject: group.name, sinceMillis: masterGone(group),
-                text: "a slave acts as master in broker group \(group.name)",
-                advice:
-                    "start \(group.name):0; until then, consumers read from the slave and producers use other groups",
-                cluster: group.cluster)
+                Statement(.actingMaster, group.name), since: masterGone(group), cluster: group.cluster)
         }
         let since = masterGone(group)
         if since == nil, served.allSatisfy(isNew) { return nil }
-        return ClusterFinding(
-            kind: .masterless, subject: group.name, sinceMillis: since,
-            text: "broker group \(group.name) has no master, so producers cannot send to it",
-            advice: "start \(group.name):0, or promote a slave; if the group is meant to be read-only, set "
-                + "brokerPermission=4 in its broker.conf", cluster: group.cluster)
+        return ClusterFinding(Statement(.masterless, group.name), since: since, cluster: group.cluster)
     }
 
     /// How long ago the group's master left; nil when no node remembers one.
     private func masterGone(_ group: Group) -> Int64? {
         let key = ReplicaKey(name: group.name, id: 0)
         return readings.compactMap { reading in
-            reading.status?.lost?.first { $0.name == key.name && $0.id == 0 }?.sinceMillis
+            reading.lost(key)?.duration
                 ?? reading.lastEvent(of: key, ReplicaWords.departures.union(["putAside"]))?.ago
         }.min()
     }
@@ -173,7 +175,7 @@ struct ClusterJudgement {
     private func silent(_ row: ClusterModel.BrokerRow) -> ClusterFinding? {
         let isHeard = row.sights.contains { sight in
             switch sight {
-            case .heard(let age, let timeout): age <= timeout / 8 * Self.silenceEighths
+            case .heard(let age, let timeout): age <= Lateness.certain(timeout: timeout)
             // Kept because a peer hears it, which need not be among those asked.
             case .listed, .protected, .learned: true
             case .aside, .missing, .unknown: false
@@ -183,34 +185,30 @@ struct ClusterJudgement {
         guard !isHeard, let age = ages.min() else { return nil }
         let isAside = row.sights.contains { $0.isServed == false && $0 != .missing }
         return ClusterFinding(
-            kind: .silentBroker, subject: "\(row.name):\(row.id)", sinceMillis: age,
-            text: isAside
-                ? "\(row.name):\(row.id) answers no node, and is excluded from routes"
-                : "no node receives heartbeats from \(row.name):\(row.id)",
-            advice: "check its process and its log on \(host(of: row.address)), and the network from that host",
-            cluster: row.cluster)
+            Statement(
+                isAside ? .excludedBroker : .silentBroker, "\(row.name):\(row.id)", [.host: "\(host(of: row.address))"]),
+            since: age, cluster: row.cluster)
     }
 
     private func lost(_ rows: [ClusterModel.BrokerRow]) -> [ClusterFinding] {
         var lost: [ReplicaKey: NodeStatus.Lost] = [:]
         for one in readings.flatMap({ $0.status?.lost ?? [] }) {
             let key = ReplicaKey(name: one.name, id: one.id)
-            if lost[key].map({ $0.sinceMillis < one.sinceMillis }) ?? true { lost[key] = one }
+            if lost[key].map({ $0.duration < one.duration }) ?? true { lost[key] = one }
         }
         if lost.isEmpty { return [] }
         for row in rows { lost[ReplicaKey(name: row.name, id: row.id)] = nil }
         return lost.compactMap { key, one in
+            // It runs under another id.
+            if rows.contains(where: { $0.name == one.name && $0.address == one.address }) { return nil }
             // Whoever heard its goodbye knows better than those who did not.
             if readings.contains(where: { $0.lastEvent(of: key, ReplicaWords.departures)?.event.kind == "unregistered" }
             ) {
                 return nil
             }
             return ClusterFinding(
-                kind: .lostBroker, subject: "\(key)", sinceMillis: one.sinceMillis,
-                text: "\(key) disappeared without unregistering",
-                advice:
-                    "check its process and its log on \(host(of: one.address)); if it was removed on purpose, this line "
-                    + "goes away after an hour", cluster: one.cluster)
+                Statement(.lostBroker, "\(key)", [.host: "\(host(of: one.address))"]), since: one.duration,
+                cluster: one.cluster)
         }
     }
 }

@@ -1,4 +1,5 @@
 import Basics
+import ProblemCatalogue
 import TerminalText
 
 /// What is known of a whole cluster at one moment, put together from each node's own answer.
@@ -49,6 +50,10 @@ public struct ClusterModel: Sendable {
         public var topics: Int?
         /// What each node knows of it, in the order of `nodes`.
         public var sights: [ReplicaSight]
+        /// By index in `sights`, the age in milliseconds above which that node counts it as late.
+        package var lateAfter: [Int: Int64] = [:]
+
+        func isLate(at node: Int) -> Bool { (sights[node].firstHand?.age ?? 0) > (lateAfter[node] ?? .max) }
     }
 
     /// Something that happened, from a node or seen from here.
@@ -102,16 +107,18 @@ public struct ClusterModel: Sendable {
         guard problems.contains(where: { $0.kind == .noBrokers }) else { return problems }
         let differences = DifferenceGroup.all(otherDifferences)
         return problems.map { problem in
-            guard let cause = differences.first(where: { $0.explains(problem) }) else { return problem }
+            guard problem.kind == .noBrokers, let cause = differences.first(where: { $0.explains(problem) }) else {
+                return problem
+            }
             var problem = problem
-            problem.headline = "\(cause.headline), and is not ready"
+            problem.refine(to: .allBrokersCut, number: cause.members.count)
             (problem.members, problem.sinceMillis) = (cause.members, cause.sinceMillis)
             return problem
         }
     }
     /// What the nodes differ in, one line per cause, the most severe first. Differences that `problemGroups` reports are left out.
     public var differenceGroups: [DifferenceGroup] {
-        let problems = ProblemGroup.all(findings.filter { $0.kind == .noBrokers })
+        let problems = ProblemGroup.all(findings.filter { $0.kind == .noBrokers || $0.problem == .isolated })
         return DifferenceGroup.all(otherDifferences).filter { !problems.contains(where: $0.explains) }
     }
     /// What has happened since polling began, one line per cause, the oldest first. Each call merges up to 2,000 events.
@@ -194,6 +201,7 @@ public struct ClusterModel: Sendable {
                         sights: nodes.map { $0.reading.isUp ? .missing : .unknown })
                 if let topics = seen.topics { row.topics = max(row.topics ?? 0, topics) }
                 row.sights[index] = seen.sight
+                row.lateAfter[index] = seen.lateAfter
                 rows[key] = row
             }
         }

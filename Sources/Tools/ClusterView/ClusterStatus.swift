@@ -1,4 +1,5 @@
 import Basics
+import ProblemCatalogue
 import TerminalText
 
 /// A whole cluster at one moment, for `hearsay status`.
@@ -105,10 +106,8 @@ public struct ClusterStatus: Sendable, Encodable {
 
     /// 0 = all nodes answer and agree, 1 = some does not, 2 = none answers.
     public var exitStatus: Int32 { nodes.contains(where: \.isUp) ? (isHealthy ? 0 : 1) : 2 }
-    /// As `exitStatus`, but 1 also when there is a finding that somebody must do something about.
-    public var strictExitStatus: Int32 {
-        exitStatus == 0 && findings.contains { $0.severity == .critical } ? 1 : exitStatus
-    }
+    /// As `exitStatus`, but 1 whenever the verdict is `NOT OK`.
+    public var strictExitStatus: Int32 { exitStatus == 0 && !causes.isEmpty ? 1 : exitStatus }
     /// Whether nodes differ in what may be on its way from a broker to one of them.
     public var mayBeUnderWay: Bool {
         !model.disagreements.isEmpty || model.differences.contains { !$0.isReportedByNodes }
@@ -131,7 +130,7 @@ public struct ClusterStatus: Sendable, Encodable {
         let probes = model.nodes.map(\.reading.probes)
         brokers = model.brokers.map { row in
             let sights = model.nodes.indices.map { node in
-                var sight = Self.sight(row.sights[node])
+                var sight = Self.sight(row.sights[node], isLate: row.isLate(at: node))
                 sight.probe = probes[node][ReplicaKey(name: row.name, id: row.id)]
                 return (model.nodes[node].name, sight)
             }
@@ -146,16 +145,28 @@ public struct ClusterStatus: Sendable, Encodable {
         verdict = verdict(within: .max)
     }
 
+    /// The reasons for `NOT OK`, in the order of their harm to clients.
+    private var causes: [String] {
+        let problems = problemGroups.filter { $0.severity == .critical }.map { ($0.statement.problem, $0.headline) }
+        let lines = problems + differenceGroups.map { ($0.statement.problem, $0.headline) }
+        if lines.isEmpty, !isHealthy { return ["the nodes report different tables; run hearsay diff"] }
+        return lines.sorted { $0.0 < $1.0 }.map(\.1)
+    }
+
+    /// The peers of the asked nodes that were not asked themselves.
+    var unaskedPeers: Set<String> {
+        Set(nodes.flatMap(\.peers).map(\.name)).subtracting(model.nodes.map(\.reading).names)
+    }
+
     /// The verdict in at most `width` columns. The count of further problems is never cut off.
     func verdict(within width: Int) -> String {
         guard exitStatus != 2 else { return "NOT OK: no node answers" }
-        var causes =
-            problemGroups.filter { $0.severity == .critical }.map(\.headline) + differenceGroups.map(\.headline)
-        if causes.isEmpty, !isHealthy { causes = ["the nodes report different tables; run hearsay diff"] }
+        let causes = causes
         guard var cause = causes.first else {
             let state = nodes.count == 1 ? "1 node is up" : "\(nodes.count) nodes are up and agree"
             let notices = problemGroups.isEmpty ? "" : ", \(counted(problemGroups.count, "notice"))"
-            return "OK: \(state); \(counted(brokers.count, "broker"))\(notices)"
+            let rest = unaskedPeers.isEmpty ? "" : " (\(counted(unaskedPeers.count, "peer")) not asked)"
+            return "OK: \(state)\(rest); \(counted(brokers.count, "broker"))\(notices)"
         }
         let more = causes.count > 1 ? " (and \(causes.count - 1) more)" : ""
         let room = max(20, width - "NOT OK: ".count - more.count)
@@ -219,18 +230,17 @@ public struct ClusterStatus: Sendable, Encodable {
         return node
     }
 
-    private static func sight(_ sight: ReplicaSight) -> Sight {
-        func late(_ age: Int64, _ timeout: Int64) -> Bool { age > Lateness.limit(timeout: timeout) }
+    private static func sight(_ sight: ReplicaSight, isLate: Bool) -> Sight {
         switch sight {
         case .unknown: return Sight(kind: "unknown")
         case .missing: return Sight(kind: "missing")
         case .listed: return Sight(kind: "listed")
         case .heard(let age, let timeout):
-            return Sight(kind: "heard", ageMillis: age, timeoutMillis: timeout, isLate: late(age, timeout))
+            return Sight(kind: "heard", ageMillis: age, timeoutMillis: timeout, isLate: isLate)
         case .protected(let age, let timeout, _):
-            return Sight(kind: "protected", ageMillis: age, timeoutMillis: timeout, isLate: late(age, timeout))
+            return Sight(kind: "protected", ageMillis: age, timeoutMillis: timeout, isLate: isLate)
         case .aside(let age, let timeout):
-            return Sight(kind: "aside", ageMillis: age, timeoutMillis: timeout, isLate: late(age, timeout))
+            return Sight(kind: "aside", ageMillis: age, timeoutMillis: timeout, isLate: isLate)
         case .learned(let age, let origin, _): return Sight(kind: "learned", ageMillis: age, origin: origin)
         }
     }

@@ -1,4 +1,4 @@
-import TerminalText
+import ProblemCatalogue
 
 /// Differences that have one cause, as one line: "ns-2 receives no heartbeats from 60 brokers".
 public struct DifferenceGroup: Hashable, Sendable, Encodable {
@@ -20,33 +20,40 @@ public struct DifferenceGroup: Hashable, Sendable, Encodable {
     public var advice: String
     /// The list behind the line, never empty: the subjects of the differences.
     public var members: [String]
+    /// The line's entry in the catalogue, with its parameters.
+    package var statement: Statement
+
+    private enum CodingKeys: CodingKey {
+        case kind, cause, subject, here, there, sinceMillis, headline, advice, members
+    }
 
     /// Up to so many differences in topics or key-values keep their own lines, because each has its own command to fix it.
     private static let separateLimit = 3
 
     private struct Key: Hashable {
         var kind: ClusterDifference.Kind?
-        var cause: ClusterDifference.Cause?
+        var problem: Problem?
         var there: [String] = []
     }
 
-    /// Groups differences by cause and affected nodes, and keeps their order.
+    /// Groups differences by cause and affected nodes. Those that harm clients most come first.
     public static func all(_ differences: [ClusterDifference]) -> [DifferenceGroup] {
-        partition(differences).map(DifferenceGroup.init)
+        partition(differences).map(DifferenceGroup.init).sorted { $0.statement.problem < $1.statement.problem }
     }
 
-    /// Whether the problem is a node that has no brokers because it receives none of these heartbeats.
+    /// Whether the problem is a node that is isolated or has no brokers, and so receives none of these heartbeats.
     func explains(_ problem: ProblemGroup) -> Bool {
-        problem.kind == .noBrokers && cause == .noHeartbeats && there == [problem.subject ?? ""]
+        (problem.kind == .noBrokers || problem.statement.problem == .isolated) && cause == .noHeartbeats
+            && there == [problem.subject ?? ""]
     }
 
     /// The differences of each line.
     static func partition(_ differences: [ClusterDifference]) -> [[ClusterDifference]] {
         let groups = grouped(differences) { difference -> Key? in
-            if let cause = difference.cause { return Key(cause: cause, there: difference.there) }
+            if let cause = difference.cause { return Key(problem: cause.problem, there: difference.there) }
             if difference.kind == .link { return Key(kind: .link) }
             let isAboutData = difference.broker != nil || difference.kind == .keyValue
-            return isAboutData ? Key(kind: difference.kind, there: difference.there) : nil
+            return isAboutData ? Key(kind: difference.kind, problem: difference.problem, there: difference.there) : nil
         }
         return groups.flatMap { group in
             group[0].cause != nil || group[0].kind == .link || group.count > separateLimit
@@ -64,58 +71,16 @@ public struct DifferenceGroup: Hashable, Sendable, Encodable {
         there = distinct(differences.flatMap(\.there))
         sinceMillis = differences.compactMap(\.sinceMillis).max()
         members = distinct(differences.map(\.subject))
-        (headline, advice) = (naming(first.subject, in: first.text), first.advice)
-        if let cause {
-            headline = cause.headline(nodes: there, brokers: subject ?? "\(members.count) brokers")
-            if !isSingle { advice = cause.advice(nodes: enumeration(there)) }
-        } else if kind == .link, !isSingle {
-            headline = linkHeadline(differences.map { $0.here + $0.there })
-        } else if !isSingle {
-            headline =
-                kind == .duplicateID
-                ? "\(members.count) broker ids are registered from more than one address"
-                : "\(enumeration(there)) \(there.count == 1 ? "differs" : "differ") from \(enumeration(here)) in "
-                    + kind.what(count: members.count)
-            advice = "hearsay diff --all shows each difference and how to fix it"
-        }
-    }
-}
-
-extension ClusterDifference.Cause {
-    /// - Parameter brokers: `broker-a:0`, or `60 brokers`.
-    func headline(nodes: [String], brokers: String) -> String {
-        let (names, isOne) = (enumeration(nodes), nodes.count == 1)
-        return switch self {
-        case .noHeartbeats: "\(names) \(isOne ? "receives" : "receive") no heartbeats from \(brokers)"
-        case .justStarted:
-            "\(names) \(isOne ? "has just started and waits" : "have just started and wait") for \(brokers)"
-        case .unregistered: "\(brokers) unregistered at \(names) only"
-        case .refused: "\(names) refused the registration of \(brokers)"
-        case .brokerSilent: "\(brokers) stopped sending heartbeats, and only \(names) removed the registration"
-        }
-    }
-
-    fileprivate func advice(nodes: String) -> String {
-        switch self {
-        case .noHeartbeats:
-            "check the network from these brokers to \(nodes), and that their namesrvAddr lists \(nodes)"
-        case .justStarted: "wait for their next registration (30 s)"
-        case .unregistered: "if they were stopped on purpose, the other nodes remove them after their timeout"
-        case .refused: "the log of \(nodes) gives the reason"
-        case .brokerSilent: "check that these brokers are running; the other nodes remove them after their timeout"
-        }
-    }
-}
-
-extension ClusterDifference.Kind {
-    /// What several differences of this kind are about.
-    fileprivate func what(count: Int) -> String {
-        switch self {
-        case .keyValue: "\(count) key-values"
-        case .permission: "\(count) permissions"
-        case .topic, .residue: "\(count) sets of topics"
-        default: "\(count) registrations"
-        }
+        let isWhole = [ClusterComparison.wholeStore, ClusterComparison.allPermissions].contains(first.subject)
+        statement = Statement(
+            first.problem, isWhole ? nil : subject,
+            [.nodes: there.listed, .others: here.listed, .count: isSingle ? nil : "\(members.count)"])
+        if isSingle, let own = first.statement { statement = own }
+        if !isSingle, kind == .link { statement = linkStatement(differences.map { $0.here + $0.there }) }
+        // A single comparison has details that the catalogue lacks: the values, and the command that fixes them.
+        let hasDetails = isSingle && cause == nil && first.statement == nil && kind != .versionOnly && !isWhole
+        headline = hasDetails ? naming(first.subject, in: first.text) : statement.sentence
+        advice = isSingle ? first.advice : statement.advice
     }
 }
 

@@ -58,7 +58,10 @@ public struct DifferenceTable: Sendable {
                 + "; no difference between \(nodes) in \(what)"
         }
         if report.differences.isEmpty { return palette.paint("\(nodes) agree", .green) + ": \(what)" }
-        return palette.paint(counted(rows, "difference"), .red) + " between \(nodes): \(what)"
+        let absent = report.nodes.filter { $0.error != nil }.map(\.name)
+        let count = palette.paint(counted(rows, "difference"), .red)
+        if !absent.isEmpty { return "\(count) (no answer from \(enumeration(absent))); compared \(what)" }
+        return up == 1 ? "\(count) reported by \(report.nodes[0].name): \(what)" : "\(count) between \(nodes): \(what)"
     }
 
     private func table(_ differences: [ClusterDifference]) -> [String] {

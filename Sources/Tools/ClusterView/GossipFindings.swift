@@ -1,6 +1,8 @@
 // What the nodes' gossip says differs. Each difference is told from up to two sides, by each pair of nodes that has it;
 // here it becomes one row with the nodes on either side.
 
+import ProblemCatalogue
+
 extension ClusterComparison {
     /// The subjects of differences that the nodes find by comparing digests, without knowing the keys or brokers.
     static let wholeStore = "KV store"
@@ -11,7 +13,12 @@ extension ClusterComparison {
         var findings: [ClusterDifference.Key: Finding] = [:]
         let talking = readings.filter { $0.isUp && $0.gossip?.isOn == true }
         for reading in talking {
-            for divergence in reading.gossip?.divergences ?? [] where divergence.isReported {
+            for var divergence in reading.gossip?.divergences ?? [] where divergence.isReported {
+                if divergence.side == .teller, let name = divergence.broker,
+                    let lost = reading.lost(ReplicaKey(name: name, id: divergence.id ?? 0))
+                {
+                    divergence.sinceMillis = lost.duration
+                }
                 let key = ClusterDifference.Key(kind: divergence.commonKind, subject: divergence.subject)
                 findings[key, default: Finding(divergence)].add(divergence, from: reading.name)
             }
@@ -22,7 +29,8 @@ extension ClusterComparison {
                 kind: key.kind, subject: key.subject, broker: finding.divergence.broker, here: here, there: there,
                 sinceMillis: finding.since,
                 text: finding.divergence.text, advice: finding.divergence.advice, isReportedByNodes: true,
-                cause: key.kind == .missing || key.kind == .late ? .noHeartbeats : nil)
+                cause: key.kind == .missing || key.kind == .late ? .noHeartbeats : nil,
+                statement: finding.divergence.statement)
         }
     }
 }
@@ -85,7 +93,17 @@ extension GossipStatus.Divergence {
         }
     }
 
-    fileprivate var commonKind: ClusterDifference.Kind {
+    /// Whether `id` and `address` are those of the peer's entry.
+    var namesPeersEntry: Bool { commonKind == .content || commonKind == .missing && side == .teller }
+
+    /// The statement that the node has sent, if it fits the kind.
+    fileprivate var statement: Statement? {
+        Statement(parameters: parameters).flatMap {
+            $0.problem.kind == (commonKind == .clock ? .clock : .nodeMisfit) ? $0 : nil
+        }
+    }
+
+    var commonKind: ClusterDifference.Kind {
         switch kind {
         case "missingHere", "missingThere": .missing
         case "lateHere", "lateThere": .late

@@ -56,6 +56,8 @@ public struct GossipStatus: Decodable, Hashable, Sendable {
         public var text = ""
         /// What to do.
         public var advice = ""
+        /// See `Statement.parameters`; empty from earlier releases.
+        var parameters: [String: String] = [:]
     }
 
     /// What a peer said of a broker.
@@ -224,6 +226,7 @@ extension GossipStatus.Divergence {
         members.read("reported", into: &isReported)
         members.read("text", into: &text)
         members.read("advice", into: &advice)
+        members.read("parameters", into: &parameters)
     }
 }
 

@@ -1,3 +1,4 @@
+import ProblemCatalogue
 import TerminalText
 
 /// Writes grouped problems and differences for a terminal: the headline, the list behind it, and what to do.
@@ -21,9 +22,10 @@ struct GroupText {
         func items(_ severity: ClusterFinding.Severity) -> [Item] {
             problems.filter { $0.severity == severity }.map {
                 // Other headlines with a subject name their members.
-                let isList = $0.subject == nil || $0.kind == .noBrokers && $0.members.count > 1
+                let isList = $0.statement.values[.count] != nil || $0.kind == .noBrokers && $0.members.count > 1
+                let members = $0.statement.problem == .noLink ? $0.members.map { "(\($0))" } : $0.members
                 return Item(
-                    headline: $0.headline, sinceMillis: $0.sinceMillis, members: isList ? $0.members : [],
+                    headline: $0.headline, sinceMillis: $0.sinceMillis, members: isList ? members : [],
                     advice: $0.advice)
             }
         }
@@ -32,8 +34,12 @@ struct GroupText {
                 headline: $0.headline, sinceMillis: $0.sinceMillis, members: $0.subject == nil ? $0.members : [],
                 advice: $0.advice)
         }
-        return section("PROBLEMS", items(.critical), .red, more: "hearsay status")
-            + section("DIVERGENCE", differing, .red, more: "hearsay diff")
+        let critical = section("PROBLEMS", items(.critical), .red, more: "hearsay status")
+        let divergence = section("DIVERGENCE", differing, .red, more: "hearsay diff")
+        let isDivergenceWorse = differences.first.map { worst in
+            problems.allSatisfy { worst.statement.problem < $0.statement.problem }
+        }
+        return (isDivergenceWorse == true ? divergence + critical : critical + divergence)
             + section("NOTICES", items(.notice), .yellow, more: "hearsay status")
     }
 

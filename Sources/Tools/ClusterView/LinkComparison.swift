@@ -1,4 +1,5 @@
 import Basics
+import ProblemCatalogue
 
 // Nodes that answer whoever asks and yet do not compare with each other: neither of the two can tell that from a peer that is down.
 
@@ -18,13 +19,11 @@ extension ClusterComparison {
                     !other.explains(node),
                     let down = [node.down(other), other.down(node)].compactMap({ $0 }).min(), down >= linkPatience
                 else { continue }
-                let problem = sides.compactMap(\.problem).first.map { ": \($0)" } ?? ""
+                let problem = sides.compactMap(\.problem).first
                 differences.append(
                     ClusterDifference(
-                        kind: .link, subject: "\(node.name) and \(other.name)", here: [node.name], there: [other.name],
-                        sinceMillis: down,
-                        text: "\(node.name) and \(other.name) are up, but have no gossip connection\(problem)",
-                        advice: "check the network between their gossip ports, and the gossip settings of both"))
+                        .link, "\(node.name) and \(other.name)", here: [node.name], there: [other.name], since: down,
+                        Statement(.noLink, node.name, [.detail: problem])))
             }
         }
         return differences
@@ -48,7 +47,7 @@ extension NodeReading {
     /// Whether the node itself reports why it does not compare with the other.
     fileprivate func explains(_ other: NodeReading) -> Bool {
         gossip?.divergences.contains {
-            $0.isReported && $0.peer == other.ownName && ["configuration", "duplicateID"].contains($0.kind)
+            $0.isReported && $0.peer == other.ownName && [.configuration, .duplicateID].contains($0.commonKind)
         } ?? false
     }
 }

@@ -1,4 +1,5 @@
 import Basics
+import ProblemCatalogue
 import Remoting
 
 /// One node's answers at one moment.
@@ -13,6 +14,12 @@ public struct NodeReading: Sendable {
         public var topics: Int?
         /// What the node knows of it.
         public var sight: ReplicaSight
+        /// The age in milliseconds above which the node counts it as late; nil unless it is first-hand.
+        var lateAfter: Int64?
+
+        var isLate: Bool { (sight.firstHand?.age ?? 0) > (lateAfter ?? .max) }
+        /// Whether the node receives the broker's heartbeats itself, and on time.
+        var isInTime: Bool { !sight.isNotFirstHand && !isLate }
     }
 
     /// What the node is called.
@@ -82,7 +89,8 @@ public struct NodeReading: Sendable {
                 cluster: broker.cluster, address: broker.address, topics: broker.topics,
                 sight: broker.aside == nil
                     ? .heard(milliseconds: broker.ageMillis, timeout: broker.timeoutMillis)
-                    : .aside(milliseconds: broker.ageMillis, timeout: broker.timeoutMillis))
+                    : .aside(milliseconds: broker.ageMillis, timeout: broker.timeoutMillis), lateAfter: broker.lateAfter
+            )
         }
         for broker in gossip?.brokers ?? [] { apply(broker, to: &replicas) }
         return replicas
@@ -120,6 +128,8 @@ public struct NodeReading: Sendable {
         return max(0, status.wallMillis - event.wallMillis)
     }
 
+    func lost(_ key: ReplicaKey) -> NodeStatus.Lost? { status?.lost?.last { $0.name == key.name && $0.id == key.id } }
+
     /// Who claims the replica's name and id, if the node hears several that do.
     func contest(over key: ReplicaKey) -> NodeStatus.Contest? {
         status?.contested?.first { $0.name == key.name && $0.id == key.id }
@@ -134,9 +144,14 @@ public struct NodeReading: Sendable {
 
     /// The gossip state, or `unready` if the node is not ready for a reason that this state does not show.
     package var state: String? {
-        let isUnready = status?.warnings?.contains { $0.reason == "noBrokers" || $0.reason == "notReady" } == true
+        let isUnready = status?.warnings?.contains { $0.problem == .noBrokers || $0.problem == .notReady } == true
         return isUnready && gossip?.state ?? "ready" == "ready" ? "unready" : gossip?.state
     }
+}
+
+extension [NodeReading] {
+    /// All names by which peers may know these nodes.
+    var names: Set<String> { Set(flatMap { [$0.name, $0.status?.node ?? $0.name, $0.gossip?.node ?? $0.name] }) }
 }
 
 /// The software of a NameServer that only says its protocol version (protocol.md 1.7): `RocketMQ 5.3.3`.

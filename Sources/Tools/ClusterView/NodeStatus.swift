@@ -1,3 +1,5 @@
+import ProblemCatalogue
+
 /// A node's own account of itself: the answer to GET_NODE_STATUS (29001), a request only Hearsay's nodes serve.
 public struct NodeStatus: Codable, Hashable, Sendable {
     /// Sizes of the tables.
@@ -50,6 +52,10 @@ public struct NodeStatus: Codable, Hashable, Sendable {
         public var aside: String?
         /// `probed`, or why the node cannot probe it; nil where the node does not probe regularly or does not say.
         public var probe: String?
+        /// The age above which the node counts it as late; nil from earlier releases.
+        var lateAfterMillis: Int64?
+
+        var lateAfter: Int64 { lateAfterMillis ?? Lateness.assumed(timeout: timeoutMillis) }
     }
 
     /// A broker name and id that several brokers claim.
@@ -86,6 +92,11 @@ public struct NodeStatus: Codable, Hashable, Sendable {
         public var address: String
         /// Since when it is gone.
         public var sinceMillis: Int64
+        /// How long it had been silent before; nil if it was on time, and from earlier releases.
+        var silenceMillis: Int64?
+
+        /// How long it has been a problem.
+        var duration: Int64 { sinceMillis + (silenceMillis ?? 0) }
     }
 
     /// A problem of the node itself.
@@ -94,6 +105,10 @@ public struct NodeStatus: Codable, Hashable, Sendable {
         public var reason: String
         /// For people.
         public var text: String
+        /// See `Statement.parameters`; nil from earlier releases.
+        var parameters: [String: String]?
+
+        var problem: Problem? { WarningReason(rawValue: reason)?.problem }
     }
 
     /// A broker that is marked as drained.

@@ -55,9 +55,6 @@ public enum ReplicaSight: Hashable, Sendable {
         }
     }
 
-    /// Whether the node receives the broker's heartbeats itself, and the last one is not overdue.
-    var isInTime: Bool { self == .listed || firstHand.map { $0.age <= Lateness.limit(timeout: $0.timeout) } == true }
-
     /// Whether the node heard the broker from nobody but a peer, or not at all.
     var isNotFirstHand: Bool {
         switch self {
@@ -65,13 +62,4 @@ public enum ReplicaSight: Hashable, Sendable {
         case .unknown, .listed, .heard, .protected, .aside: false
         }
     }
-}
-
-/// When a broker is late: gossip.md 2.3, for brokers whose heartbeat interval is not known but is a quarter of their
-/// timeout (30 s of 120 s, RocketMQ's defaults).
-enum Lateness {
-    /// The age in milliseconds above which a broker is late.
-    static func limit(timeout: Int64) -> Int64 { timeout / 16 * 5 }
-    /// How much fresher another node's hearing must be for the silence to be the link's and not the broker's.
-    static func margin(timeout: Int64) -> Int64 { timeout / 16 * 3 }
 }

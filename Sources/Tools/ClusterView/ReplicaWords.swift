@@ -35,6 +35,7 @@ struct ReplicaWords {
     /// Since when it is missing: the longest of what the lacking nodes say.
     var missingSince: Int64? {
         let told = there.compactMap { view -> Int64? in
+            if let lost = view.node.lost(key) { return lost.duration }
             if let departure = view.node.lastEvent(of: key, Self.departures) { return departure.ago }
             guard let status = view.node.status else { return nil }
             // Never heard there: since it started, or since others heard the broker first.
@@ -45,7 +46,7 @@ struct ReplicaWords {
     }
 
     var missingCause: ClusterDifference.Cause {
-        if let freshest, freshest.age > Lateness.limit(timeout: freshest.timeout) { return .brokerSilent }
+        if let freshest, freshest.view.isLate { return .brokerSilent }
         switch departure?.event.kind {
         case "refused", "conflict": return .refused
         case "unregistered": return .unregistered
@@ -87,7 +88,7 @@ struct ReplicaWords {
     }
 
     var missingAdvice: String {
-        if let freshest, freshest.age > Lateness.limit(timeout: freshest.timeout) {
+        if let freshest, freshest.view.isLate {
             let rest = DurationText.short(freshest.timeout - freshest.age)
             return "check that it is running on \(host): no node receives its heartbeats, "
                 + "and \(freshest.view.node.name) removes it in \(rest)"

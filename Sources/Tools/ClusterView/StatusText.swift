@@ -70,11 +70,14 @@ extension ClusterStatus {
             .left("NODE"), .left("PEER"), .left("SESSION"), .right("ROUND TRIP"), .right("LAST EXCHANGE"),
             .left("GOSSIP"), .left("STATE"), .left("AGREES"),
         ])
+        let unasked = unaskedPeers
         for node in nodes {
             for peer in node.peers {
                 table.add([
                     node.name, peer.name,
-                    peer.isConnected ? palette.paint("up", .green) : palette.paint("down", .red),
+                    peer.isConnected
+                        ? palette.paint("up", .green)
+                        : palette.paint(unasked.contains(peer.name) ? "none" : "down", .red),
                     peer.roundTripMicros.map(milliseconds) ?? "-",
                     peer.lastExchangeMillis.map { "\(DurationText.short($0)) ago" } ?? "-", peer.mode ?? "-",
                     peer.state ?? "-", peer.agrees.map { $0 ? "yes" : palette.paint("no", .red) } ?? "-",

@@ -99,7 +99,7 @@ struct TopicWords {
     /// counts fewer topics than another one has missed some.
     private func hasHeardWholeRegistration(_ node: NodeReading) -> Bool {
         let heard = node.status?.brokers.filter {
-            $0.name == broker && $0.registrationAgeMillis < Lateness.limit(timeout: $0.timeoutMillis)
+            $0.name == broker && $0.registrationAgeMillis < $0.lateAfter
         }
         let known = having.flatMap(\.nodes).flatMap { $0.status?.brokers ?? [] }
         return heard?.contains { replica in

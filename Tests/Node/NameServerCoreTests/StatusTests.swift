@@ -23,6 +23,7 @@ import Testing
                 "unregistrations":0,"lightHeartbeats":0,"unknownRequests":0},\
                 "brokers":[{"cluster":"C","name":"broker-a","id":0,"address":"10.0.0.1:10911",\
                 "haAddress":"10.0.0.1:10912","ageMillis":400,"registrationAgeMillis":400,"timeoutMillis":120000,\
+                "lateAfterMillis":37500,\
                 "topics":2,"dataVersion":{"counter":1,"stateVersion":0,"timestamp":1700000000000},"connected":true}],\
                 "events":[{"sequence":1,"wallMillis":1800000000000,"kind":"registered","broker":"broker-a","id":0,\
                 "cluster":"C","address":"10.0.0.1:10911","text":"broker-a:0 at 10.0.0.1:10911 registered, 2 topics"}],\

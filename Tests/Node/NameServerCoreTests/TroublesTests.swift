@@ -60,6 +60,7 @@ import Testing
         node.pass(.seconds(121))
         node.scan()
         #expect(lost() == 1)
+        #expect(told(node, "lost")?.hasSuffix(#""sinceMillis":0,"silenceMillis":121000}"#) == true)
         node.register(.slave(1, "10.0.0.9:10911"), from: 4)
         #expect(lost() == 0)
         // Nobody waits for ever.

@@ -32,7 +32,7 @@ extension HTTPSimulatedTests {
             divergences:number
         brokers= brokers:list contested:list
         brokers.brokers= cluster:text name:text id:number address:text haAddress:text ageMillis:number
-            registrationAgeMillis:number timeoutMillis:number topics:number dataVersion:object
+            registrationAgeMillis:number timeoutMillis:number lateAfterMillis:number topics:number dataVersion:object
             connected:flag held:number state:text probe:text
         brokers.brokers.dataVersion= counter:number stateVersion:number timestamp:number
         brokers.contested= name:text id:number sinceMillis:number addresses:list

@@ -49,13 +49,9 @@ import Testing
 
     @Test func everyKindHasAChineseText() throws {
         let kinds = try texts("kinds.zh-CN")
-        let cards =
-            ClusterFinding.Kind.allCases.map { "problem.\($0.rawValue)" }
-            + ClusterDifference.Kind.allCases.map { "difference.\($0.rawValue)" }
-            + ClusterDifference.Cause.allCases.map { "cause.\($0.rawValue)" }
         let events =
             TableEvent.Kind.allCases.map(\.rawValue) + GossipEvent.Kind.allCases.map(\.rawValue) + Self.otherEvents
-        let keys = cards + cards.map { "\($0).advice" } + events.map { "event.\($0)" }
+        let keys = events.map { "event.\($0)" }
         #expect(keys.filter { !isChinese(kinds[$0]) } == [])
         #expect(Set(kinds.keys).subtracting(keys).filter { !$0.hasPrefix("members.") } == [])
         let fields: Set = ["count", "subject", "nodes", "others", "brokers", "peer", "problem"]

@@ -39,18 +39,18 @@ import Testing
                 "NODE  PEER           SESSION  ROUND TRIP  LAST EXCHANGE  GOSSIP   STATE  AGREES",
                 "ns-1  ns-2           up          0.21 ms      0.8 s ago  observe  ready  no",
                 "ns-1  ns-3           up          0.21 ms      0.8 s ago  observe  ready  yes",
-                "ns-2  10.0.1.1:9877  down              -              -  -        -      -",
+                "ns-2  10.0.1.1:9877  none              -              -  -        -      -",
                 "  ns-2 to 10.0.1.1:9877: another label",
                 "",
                 "BROKER  ID  ROLE    ADDRESS          TOPICS   ns-1     ns-2   ns-3    ns-4  ns-5",
                 "a        0  master  127.0.0.1:10911       3  0.4 s  missing  0.4 s  listed     ?",
                 "  listed: this NameServer does not report heartbeat times",
                 "",
-                "PROBLEMS", "  ns-5 does not answer: no answer in time",
-                "    to do: start it, or check the network from here to 10.0.1.5:9876", "",
                 "DIVERGENCE", "  ns-2 receives no heartbeats from a:0",
                 "    to do: check the network from 127.0.0.1 to ns-2 (10.0.1.2:9876), and that its namesrvAddr lists 10.0.1.2:9876",
-                "", "NOT OK: ns-5 does not answer: no answer in time (and 1 more)",
+                "", "PROBLEMS", "  ns-5 does not answer: no answer in time",
+                "    to do: start it, or check the network from here to 10.0.1.5:9876", "",
+                "NOT OK: ns-2 receives no heartbeats from a:0 (and 1 more)",
             ])
         #expect(status.exitStatus == 1)
     }

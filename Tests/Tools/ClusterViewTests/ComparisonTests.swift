@@ -137,7 +137,7 @@ struct Scene: Sendable, CustomTestStringConvertible {
                 apache(3, [("a", 0, "10.0.0.6:10911", "C")]),
             ],
             rows: ["duplicateID a:0 ns-2,ns-3|ns-1 -"],
-            words: ["the address of a:0 is 10.0.0.6:10911 at ns-2 and ns-3; 10.0.0.5:10911 at ns-1"]),
+            words: ["the address of a:0 is 10.0.0.6:10911 at ns-2 and ns-3, but 10.0.0.5:10911 at ns-1"]),
         Scene(
             name: "two brokers in turns",
             nodes: [oursTorn(1, sinceMillis: 60_000), ours(2, [broker("a", 0, age: 1, address: "h:1")]), silent(3)],

@@ -67,7 +67,7 @@ extension DifferenceTracker {
 
     @Test(arguments: [
         (2, 2, false, "2 nodes agree: 4 brokers, 1 topic", Int32(0)),
-        (1, 2, true, "1 difference between 1 of 2 nodes: 4", 1),
+        (1, 2, true, "1 difference (no answer from ns-2); compared 4", 1),
         (0, 2, true, "no node answers", 2),
     ])
     func summaryAndStatus(_ up: Int, _ nodes: Int, _ differs: Bool, _ summary: String, _ status: Int32) {

@@ -53,7 +53,7 @@ import Testing
         ]
         #expect(
             ClusterModel(cluster: "c", readings: nodes).differenceGroups.map(\.headline) == [
-                "ns-2 refused the registration of a:0", "ns-2 receives no heartbeats from 2 brokers",
+                "ns-2 receives no heartbeats from 2 brokers", "ns-2 refused the registration of a:0",
                 "ns-3 has just started and waits for d:0",
             ])
     }
@@ -104,7 +104,9 @@ import Testing
         var down = silent(3)
         down.error = String(repeating: "connection refused ", count: 9)
         #expect(
-            ClusterStatus(cluster: "c", [ours(1, fine), ours(2, []), down]).lines(colour: false, width: 80).last
+            ClusterStatus(cluster: "c", [ours(1, fine), ours(2, [], uptime: 5_000), down]).lines(
+                colour: false, width: 80
+            ).last
                 == "NOT OK: ns-3 does not answer (and 1 more)")
     }
 }

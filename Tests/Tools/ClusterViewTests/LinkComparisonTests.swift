@@ -25,7 +25,7 @@ import Testing
         ]
         let found = ClusterComparison.differences(nodes)
         #expect(found.map(\.row) == ["link ns-1 and ns-2 ns-1|ns-2 390000", "link ns-2 and ns-3 ns-2|ns-3 390000"])
-        #expect(found[0].text.hasSuffix("have no gossip connection: no connection within 3000 ms"))
+        #expect(found[0].text.hasSuffix("ns-1 has no gossip connection to ns-2: no connection within 3000 ms"))
         let status = ClusterStatus(cluster: "demo", nodes)
         #expect(status.problemGroups.map(\.headline) == ["ns-2 has no gossip connection to ns-1 and ns-3"])
         #expect(status.exitStatus == 1 && status.nodes.map(\.differsFrom) == [["ns-2"], ["ns-1", "ns-3"], ["ns-2"]])

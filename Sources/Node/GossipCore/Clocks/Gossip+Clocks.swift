@@ -1,4 +1,5 @@
 import Basics
+import ProblemCatalogue
 
 // Clocks that stood still: found by comparing offsets, made up for by making ages older, never younger (rule R3).
 
@@ -33,12 +34,7 @@ extension Gossip {
         peers[peer].clock.untold += loss
         if !planted(.ignorePeerStalls) { evidence.age(by: loss, from: peer) }
         learned.age(by: loss, from: peer)
-        let text = "the clock of \(peers[peer].name) paused for up to \(loss.wholeMilliseconds) ms, or runs slow"
-        note(
-            .clock, peer: peer, text: text,
-            advice: "Check for a paused virtual machine or a suspended host. The heartbeat ages from that node are "
-                + "corrected by this amount",
-            now: now)
+        note(.clock, peer: peer, Statement(.clock, peers[peer].name, [.seconds: loss.inSeconds]), now: now)
         reconsiderAll(now: now)
     }
 

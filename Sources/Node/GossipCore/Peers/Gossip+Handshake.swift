@@ -1,4 +1,5 @@
 import Basics
+import ProblemCatalogue
 
 // Links come and go; peers stay. Who dials, who is let in, and what happens when two links or two nodes claim one name.
 
@@ -207,11 +208,12 @@ extension Gossip {
         }
         counters.refusedLinks += 1
         refusedAt = now
-        let (text, advice) = explanation(of: refusal, hello)
+        let statement = explanation(of: refusal, hello)
+        let (text, advice) = (statement.sentence, statement.adviceForLog)
         // A peer that takes part fits: then this is somebody else under its name, or its next life, which will come again.
         if let peer = member(named: hello.node), peers[peer].link == nil {
             peers[peer].problem = text
-            note(.configuration, peer: peer, text: text, advice: advice, now: now)
+            note(.configuration, peer: peer, statement, now: now)
         } else {
             log(.refused, .warning, peer: hello.node, "gossip with \(hello.node) refused: \(text). \(advice)")
         }
@@ -220,35 +222,17 @@ extension Gossip {
         linkClosed(link, problem: text, now: now)
     }
 
-    private func explanation(of refusal: HelloRefusal, _ hello: GossipMessage.Hello) -> (text: String, advice: String) {
-        switch refusal {
-        case .label:
-            (
-                "its gossip label is '\(hello.label)', but this node's is '\(settings.label)'",
-                "Give both nodes the same gossip.label, or remove the other cluster's address from the list of nodes"
-            )
-        case .key:
-            (
-                "it uses a different gossip key than this node",
-                "Give both nodes the same gossip.preSharedKeys, and reload both"
-            )
-        case .unknownNode:
-            (
-                "it is named '\(hello.node)', and one of the two nodes does not list the other",
-                "Give both nodes the same list of nodes, and reload both (SIGHUP). Release 0.1.0 needs a restart instead"
-            )
+    private func explanation(of refusal: HelloRefusal, _ hello: GossipMessage.Hello) -> Statement {
+        let (peer, node) = (hello.node, settings.node)
+        let versions = "\(hello.protocols.lowerBound)-\(hello.protocols.upperBound)"
+        return switch refusal {
+        case .label: Statement(.otherLabel, peer, [.node: node, .theirs: hello.label, .ours: settings.label])
+        case .key: Statement(.otherKey, peer, [.node: node])
+        case .unknownNode: Statement(.unlistedNode, peer, [.node: node])
         case .version:
-            (
-                "it supports versions \(hello.protocols.lowerBound) to \(hello.protocols.upperBound) of the "
-                    + "gossip protocol, but this node uses version \(GossipFrame.version)",
-                "Upgrade the older node; until then the two cannot gossip"
-            )
-        case .duplicate:
-            (
-                "two nodes are named '\(hello.node)'",
-                "Give each node a unique name (--node), and check for a second process with this name"
-            )
-        case .busy: ("it prefers another connection", "The connection is retried automatically")
+            Statement(.otherProtocol, peer, [.node: node, .theirs: versions, .ours: "\(GossipFrame.version)"])
+        case .duplicate: Statement(.duplicateNode, peer)
+        case .busy: Statement(.nodeMisfit, peer, [.node: node, .detail: "it prefers another connection"])
         }
     }
 
@@ -323,32 +307,29 @@ extension Gossip {
         if planted(.trustDuplicates) { return }
         peers[peer].duplicateUntil = now + settings.duplicateMemory
         evidence.distrust(peer)
-        let (text, advice) = (
-            "two running nodes are named '\(peers[peer].name)'; the heartbeat reports of both are ignored",
-            "Give each node a unique name (--node)"
-        )
-        note(.duplicateID, peer: peer, text: text, advice: advice, now: now)
+        let statement = Statement(.duplicateNode, peers[peer].name)
+        note(.duplicateID, peer: peer, statement, now: now)
         reconsiderAll(now: now)
-        drop(link, text, now: now)
+        drop(link, statement.sentence, now: now)
     }
 
     private mutating func compareTimings(_ hello: GossipMessage.Hello, _ peer: Int, now: Instant) {
         let (theirs, ours) = (hello.timings, timings)
-        var differences: [String] = []
-        for (name, mine, other) in [
+        let differences = [
             ("heartbeat", ours.heartbeat, theirs.heartbeat), ("scan", ours.scan, theirs.scan),
             ("expiry", ours.expiry, theirs.expiry), ("gossip.period", ours.period, theirs.period),
-        ] where mine != other {
-            differences.append("\(name) is \(mine.wholeMilliseconds) ms here and \(other.wholeMilliseconds) ms there")
-        }
-        let pair = "\(settings.node) and \(peers[peer].name)"
+        ].filter { $0.1 != $0.2 }
         if differences.isEmpty || planted(.timingsUntold) {
             clear(.configuration, peer: peer, now: now)
         } else {
-            note(
-                .configuration, peer: peer, text: differences.joined(separator: "; "),
-                advice: "Give \(pair) the same timings in cluster.yaml; otherwise they apply different timeouts to "
-                    + "the same broker", now: now)
+            func setting(_ name: String, _ value: Duration) -> String {
+                let time = value.wholeMilliseconds
+                return time % 1_000 == 0 ? "\(name)=\(time / 1_000)s" : "\(name)=\(time)ms"
+            }
+            let (here, there) = (differences.map { setting($0.0, $0.1) }, differences.map { setting($0.0, $0.2) })
+            let statement = Statement(
+                .otherTimings, peers[peer].name, [.node: settings.node, .ours: here.listed, .theirs: there.listed])
+            note(.configuration, peer: peer, statement, now: now)
         }
     }
 

@@ -87,7 +87,9 @@ extension Gossip {
         administrationDigest = tables.administrationDigest(hash: settings.hash)
 
         let place = settings.keys.firstIndex(of: next.key).map { $0 + 1 } ?? 1
-        log(.state, .info, "this node now uses key \(place) of its \(settings.keys.count) gossip keys")
+        let key =
+            settings.keys.count > 1 ? "key \(place) of its \(settings.keys.count) gossip keys" : "its only gossip key"
+        log(.state, .info, "\(settings.node) now uses \(key)")
         if let (hello, link) = next.handshake, links[link] != nil { received(hello, on: link, now: now) }
     }
 

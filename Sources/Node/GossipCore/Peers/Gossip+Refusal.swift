@@ -1,4 +1,5 @@
 import Basics
+import ProblemCatalogue
 
 // Nodes that are up and do not take part with each other: another key or label, a certificate that has expired.
 
@@ -11,8 +12,8 @@ extension Gossip {
             return
         }
         note(
-            .configuration, peer: peer, text: "\(name) is running but cannot gossip with this node: \(problem)",
-            advice: "Check the gossip settings of both nodes, and the key or certificate files", now: now)
+            .configuration, peer: peer, Statement(.nodeMisfit, name, [.node: settings.node, .detail: problem]), now: now
+        )
     }
 
     /// Whether this node is on its own though others are up, for so long that nothing they ever said counts any more.

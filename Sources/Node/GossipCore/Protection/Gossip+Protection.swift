@@ -1,4 +1,5 @@
 import Basics
+import ProblemCatalogue
 
 // The heartbeats that peers received of a replica that is late here. The failure detector gets the newest one that can be trusted:
 // from a ready peer, after our first contact with its clock, and not covered by an unregistration.
@@ -32,15 +33,15 @@ extension Gossip {
         if divergences.isReported(key) == true { return }
         guard let identity = tables.summary(of: entry.token)?.identity else { return }
         let (name, node) = (peers[peer].name, settings.node)
-        let silence = (now - hearing.lastHeard).wholeMilliseconds
-        let there = known.evidence.life.ageHi(at: now).wholeMilliseconds
+        let silence = (now - hearing.lastHeard).inSeconds
+        let there = known.evidence.life.ageHi(at: now).inSeconds
         note(
             .lateHere, peer: peer, subject: entry.hash, identity,
-            text: "this node has received no heartbeat from \(identity.label) for \(silence) ms, but \(name) "
-                + "received one \(there) ms ago",
+            text: "\(node) has received no heartbeat from \(identity.label) for \(silence) s, but \(name) "
+                + "received one \(there) s ago",
             advice:
                 "Check the network from \(identity.address) to \(node): the broker is running, but its "
-                + "heartbeats do not reach this node",
+                + "heartbeats do not reach \(node)",
             now: now)
     }
 

@@ -1,4 +1,5 @@
 import Basics
+import ProblemCatalogue
 
 /// How what two nodes heard themselves differs.
 public enum DivergenceKind: UInt8, Hashable, Comparable, Sendable, CaseIterable {
@@ -57,6 +58,8 @@ public struct Divergence: Hashable, Sendable {
     public var text: String
     /// What to do about it.
     public var advice: String
+    /// The problem with its parameters, if kind, peer and replica do not describe it fully.
+    package var statement: Statement?
 }
 
 /// All divergences of a node, and when each is worth a line of log.
@@ -121,7 +124,7 @@ struct DivergenceTable {
     /// One exchange showed the difference.
     mutating func saw(
         _ key: Key, _ replica: ReplicaIdentity?, peer: String, at now: Instant, text: @autoclosure () -> String,
-        advice: @autoclosure () -> String
+        advice: @autoclosure () -> String, statement: Statement? = nil
     ) -> Change? {
         if entries[key] == nil {
             guard entries.count < GossipLimits.divergences else {
@@ -130,7 +133,7 @@ struct DivergenceTable {
             }
             let divergence = Divergence(
                 kind: key.kind, peer: peer, replica: replica, since: now, isReported: false, text: text(),
-                advice: advice())
+                advice: advice(), statement: statement)
             entries[key] = Entry(divergence)
             counts[key.group, default: 0] += 1
         }

@@ -1,4 +1,5 @@
 import Basics
+import ProblemCatalogue
 
 // What the differences mean, said so that an operator knows what to do.
 
@@ -11,6 +12,14 @@ extension Gossip {
         let key = DivergenceTable.Key(peer: peer, kind: kind, subject: subject)
         let change = divergences.saw(
             key, replica, peer: peers[peer].name, at: now, text: text(), advice: advice())
+        if let change { tell(change) }
+    }
+
+    /// Notes a problem of a peer.
+    mutating func note(_ kind: DivergenceKind, peer: Int, _ statement: Statement, now: Instant) {
+        let change = divergences.saw(
+            DivergenceTable.Key(peer: peer, kind: kind, subject: 0), nil, peer: peers[peer].name, at: now,
+            text: statement.sentence, advice: statement.adviceForLog, statement: statement)
         if let change { tell(change) }
     }
 
@@ -131,7 +140,7 @@ extension Gossip {
             note(
                 .lateThere, peer: peer, subject: hash, identity,
                 text: "\(name) receives no heartbeats from \(identity.label), but \(node) received one "
-                    + "\((now - hearing.lastHeard).wholeMilliseconds) ms ago",
+                    + "\((now - hearing.lastHeard).inSeconds) s ago",
                 advice: "Check the network from \(identity.address) to \(name)", now: now)
         }
     }
@@ -243,4 +252,9 @@ extension Gossip {
                 "Check that the broker's namesrvAddr lists \(name), and the network from \(identity?.address ?? "it") to \(name)",
             now: now)
     }
+}
+
+extension Statement {
+    /// The advice as a sentence of its own.
+    var adviceForLog: String { advice.prefix(1).uppercased() + advice.dropFirst() }
 }

@@ -24,6 +24,9 @@ extension NameServer {
     /// The broker groups that are marked as drained, sorted.
     public var drainedBrokers: [String] { keyValues.drains.keys.sorted() }
 
+    /// Whether the broker group is drained with `--force`.
+    package func isDrainForced(_ name: String) -> Bool { keyValues.drains[name]?.isForced == true }
+
     /// The ordered topics whose `orderTopicConf` lists broker groups that their routes lack, sorted. RocketMQ's proxy fails for
     /// the whole topic then, and other producers fail for the queues of those groups.
     public var brokenOrders: [(topic: String, missing: [String])] {

@@ -22,6 +22,8 @@ struct BrokerRegistry: ~Copyable {
     var lapsed = LapsedBrokers()
     var removals = TopicRemovals()
     var events = EventLog()
+    /// How long each lost broker had been silent at its removal, so that the duration of its problem continues.
+    var finalSilences: [ReplicaIdentity: Duration] = [:]
     /// Counts only what brokers do. `NameServer.counters` adds the rest.
     var counters = Counters()
 

@@ -2,6 +2,7 @@
 
 import Basics
 import FailureDetector
+import ProblemCatalogue
 import Remoting
 
 extension BrokerRegistry {
@@ -29,6 +30,7 @@ extension BrokerRegistry {
             json.member("ageMillis", now.milliseconds(since: entry.lastHeard))
             json.member("registrationAgeMillis", now.milliseconds(since: entry.registeredAt))
             json.member("timeoutMillis", planted(.usualTimeoutShown) ? 120_000 : entry.timeout / 1_000_000)
+            json.member("lateAfterMillis", entry.tolerance / 1_000_000)
             json.member("topics", entry.topics.count)
             json.name("dataVersion")
             entry.dataVersion.write(to: &json)
@@ -100,18 +102,29 @@ extension BrokerRegistry {
         }
     }
 
-    /// The first-hand brokers whose last heartbeat is older than 5/8 of their timeout, as `hearsay status` defines silence.
+    /// The first-hand brokers whose last heartbeat is older than `Lateness.certain`.
     func silentBrokers(now: Instant) -> [(broker: ReplicaIdentity, silence: Duration)] {
         var silent: [(broker: ReplicaIdentity, silence: Duration)] = []
         for index in tables.live.indices where tables.live[index].isInUse {
             let silence = now - tables.live[index].lastHeard
-            guard silence.wholeNanoseconds > tables.live[index].timeout / 8 * 5 else { continue }
+            guard silence.wholeNanoseconds > Lateness.certain(timeout: tables.live[index].timeout) else { continue }
             // The old address of a broker that has moved is silent too, but clients are not sent there.
             let (group, address) = (tables.live[index].group, tables.live[index].address)
             guard tables.groups[group.index].slots.contains(where: { $0.address == address }) else { continue }
             silent.append((tables.identity(of: LiveID(number: UInt32(index))), silence))
         }
         return silent
+    }
+
+    /// Updates `finalSilences` for a broker that is about to be removed.
+    mutating func noteFinalSilence(of id: LiveID, _ broker: ReplicaIdentity, _ arrival: Arrival) {
+        if finalSilences.count >= 2 * LostReplicas.limit {
+            let lost = Set(events.lost.missed(at: arrival.wallTime).map(\.replica))
+            finalSilences = finalSilences.filter { lost.contains($0.key) }
+        }
+        let silence = arrival.now - tables.live[id.index].lastHeard
+        let isLate = silence.wholeNanoseconds > tables.live[id.index].tolerance
+        finalSilences[broker] = isLate || detector.report(.firstHand(id))?.excludedAt != nil ? silence : nil
     }
 
     /// The brokers that are excluded from routes.

@@ -117,6 +117,7 @@ extension BrokerRegistry {
     ) {
         let broker = tables.identity(of: id)
         let entry = tables.live[id.index]
+        noteFinalSilence(of: id, broker, arrival)
         tables.addressNames.retain(entry.address)
         tables.clusterNames.retain(entry.cluster)
         tables.groupNames.retain(entry.group)

@@ -35,6 +35,7 @@ enum StatusReport {
                 json.object { json in
                     json.member("reason", warning.reason)
                     json.member("text", warning.text)
+                    warning.statement?.encode(to: &json)
                 }
             }
         }
@@ -57,6 +58,7 @@ enum StatusReport {
                 json.member("id", entry.replica.id)
                 json.member("address", entry.replica.address)
                 json.member("sinceMillis", max(0, wallTime.milliseconds - entry.at.milliseconds))
+                json.member("silenceMillis", node.registry.finalSilences[entry.replica]?.wholeMilliseconds)
             }
         }
     }

@@ -1,6 +1,7 @@
 // Values for monitoring: the warnings of a node, and the reasons why a group has no master. They do not affect routes.
 
 import Basics
+import ProblemCatalogue
 import Remoting
 
 /// A problem that the shell has found. It needs an operator's attention, although routes are not affected.
@@ -9,9 +10,27 @@ public struct NodeWarning: Hashable, Sendable {
     public var reason: String
     /// The message for operators.
     public var text: String
+    /// The problem with its parameters; nil if a library user has made the warning.
+    package var statement: Statement?
 
     /// Creates a warning.
     public init(reason: String, text: String) { (self.reason, self.text) = (reason, text) }
+
+    package init(_ reason: WarningReason, _ statement: Statement) {
+        (self.reason, text, self.statement) = (reason.rawValue, statement.sentence, statement)
+    }
+}
+
+extension Statement {
+    /// Adds the member `parameters`.
+    package func encode(to json: inout JSONWriter) {
+        json.member("parameters") { json in
+            for (name, value) in parameters.sorted(by: { $0.key < $1.key }) {
+                json.key(name)
+                json.add(value)
+            }
+        }
+    }
 }
 
 /// Why a served broker group has no master.

@@ -89,6 +89,7 @@ extension GossipShell {
             json.member("reported", divergence.isReported)
             json.member("text", divergence.text)
             json.member("advice", divergence.advice)
+            divergence.statement?.encode(to: &json)
         }
     }
 

@@ -8,6 +8,7 @@ import GossipCore
 import HTTPServer
 import NameServerCore
 import Platform
+import ProblemCatalogue
 import Remoting
 
 extension HTTPShell {
@@ -165,12 +166,12 @@ extension HTTPShell {
         let wallTime = node.platform.wallTime
         func named(_ brokers: [ReplicaIdentity]) -> [Broker] { brokers.map { ($0.name, $0.id) } }
         let masterless = node.inspectTables { $0.masterlessGroups }.filter { $0.why == .lost }
-        let problems: [(String, [Broker])] = [
-            ("masterless", masterless.map { ($0.name, 0) }),
-            ("lost", named(node.inspectTables { $0.lostBrokers(at: wallTime) })),
-            ("excluded", named(node.inspectTables { $0.excludedBrokers })),
-            ("contested", node.inspectTables { $0.contestedBrokers }),
-            ("cut", named(node.inspectGossip { $0.cutOffBrokers } ?? [])),
+        let problems: [(Problem, [Broker])] = [
+            (.masterless, masterless.map { ($0.name, 0) }),
+            (.lostBroker, named(node.inspectTables { $0.lostBrokers(at: wallTime) })),
+            (.excludedBroker, named(node.inspectTables { $0.excludedBrokers })),
+            (.contested, node.inspectTables { $0.contestedBrokers }),
+            (.noHeartbeats, named(node.inspectGossip { $0.cutOffBrokers } ?? [])),
         ]
         text.family(
             "hearsay_broker_problem", .gauge,
@@ -181,7 +182,7 @@ extension HTTPShell {
             for broker in brokers.sorted(by: <) where shown.count < Self.namedBrokerLimit {
                 if let last = shown.last, last == broker { continue }
                 shown.append(broker)
-                text.sample(1, ["problem": problem, "broker": broker.name, "id": "\(broker.id)"])
+                text.sample(1, ["problem": problem.metricLabel, "broker": broker.name, "id": "\(broker.id)"])
             }
         }
     }

@@ -2,11 +2,13 @@ import Basics
 import GossipCore
 import NameServerCore
 import Platform
+import ProblemCatalogue
 import Remoting
 import Serving
 
 /// The content of `/readyz`: the decision of `ServingState`, and the node's problems that do not affect it.
 struct ReadinessReport {
+    private let name: String
     private let obstacles: [ServingState.Obstacle]
     /// The reasons are `shutOut` and `storage`.
     private(set) var warnings: [NodeWarning] = []
@@ -14,31 +16,42 @@ struct ReadinessReport {
     var isReady: Bool { obstacles.isEmpty }
 
     /// The problems for the node's status.
-    var problems: [NodeWarning] {
-        warnings
-            + obstacles.filter(\.isProblem).map {
-                NodeWarning(reason: $0.reason == .noBrokers ? "noBrokers" : "notReady", text: $0.text)
-            }
-    }
+    var problems: [NodeWarning] { warnings + obstacles.filter(\.isProblem).map(warning) }
 
     init(_ node: NameServerNode) {
         let now = node.platform.now
+        name = node.options.name
         obstacles = node.inspectTables { $0.obstacles(now: now) }
         if node.inspectGossip({ $0.isShutOut(at: now) }) == true {
-            warnings.append(
-                NodeWarning(
-                    reason: "shutOut",
-                    text: "other nodes are up, but none gossips with this node; hearsay status shows the reason"))
+            warnings.append(NodeWarning(.shutOut, Statement(.shutOut, name)))
         }
         if let trouble = node.keyValues?.trouble {
             let count = node.keyValues?.unsavedCount ?? 0
-            let unsaved = count == 0 ? "" : ", and \(count) changes of other nodes wait in memory"
-            let text = "key-values cannot be written to disk, so changes are refused\(unsaved): \(trouble)"
-            warnings.append(NodeWarning(reason: "storage", text: text))
+            let statement = Statement(
+                .unsavedKeyValues, name, [.number: count == 0 ? nil : "\(count)", .detail: "\(trouble)"])
+            warnings.append(NodeWarning(.storage, statement))
         } else if let trouble = node.history?.trouble, node.history?.isDiskFailing == true {
-            warnings.append(
-                NodeWarning(reason: "storage", text: "the event history cannot be written to disk: \(trouble)"))
+            warnings.append(NodeWarning(.storage, Statement(.unsavedHistory, name, [.detail: "\(trouble)"])))
         }
+    }
+
+    private func warning(for obstacle: ServingState.Obstacle) -> NodeWarning {
+        let problem: Problem =
+            switch obstacle.reason {
+            case .noBrokers: .noBrokers
+            case .isolated: .isolated
+            case .waitForService: .delaysService
+            case .warming, .draining: obstacle.awaited.isEmpty ? .notReady : .awaitsMasters
+            }
+        var statement = Statement(problem, name, [.refuses: obstacle.refuses ? "true" : nil])
+        if problem == .awaitsMasters { statement.values[.brokers] = obstacle.awaited.listed }
+        if problem == .awaitsMasters || problem == .delaysService {
+            statement.values[.seconds] = obstacle.rest.inSeconds
+        }
+        var warning = NodeWarning(problem == .noBrokers ? .noBrokers : .notReady, statement)
+        // Commands of earlier releases put "NODE is not ready: " before the text.
+        warning.text = obstacle.text
+        return warning
     }
 
     /// Adds the members `ready` and `reasons`, and `warnings` if there are any.

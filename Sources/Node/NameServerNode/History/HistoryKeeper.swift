@@ -166,7 +166,7 @@ final class HistoryKeeper {
         if delay > Self.pauseLimit {
             // The brokers seem silent until the sockets have been read, so they are checked the next time.
             let start = WallTime(milliseconds: node.platform.wallTime.milliseconds - delay.wholeMilliseconds)
-            let pause = NodeProblem.nodeHung.entry("this node is paused, and answers no requests")
+            let pause = NodeProblem.pause(of: node)
             add(pause, at: start)
             let text = "this node runs again after a pause of \(delay.wholeMilliseconds / 1_000) s"
             add(HistoryEntry(kind: NodeProblem.ended, topic: pause.topic, text: text))

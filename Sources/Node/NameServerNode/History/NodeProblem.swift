@@ -2,17 +2,14 @@ import Basics
 import GossipCore
 import NameServerCore
 import Platform
+import ProblemCatalogue
 
-/// A problem that one node can observe. The raw values are those of the findings of `hearsay status`.
+/// Finds the problems that one node can observe, as events for its history.
 ///
 /// Other findings are covered by other events: a node that is down by `stopped`, `crashed` and `started`, and nodes that do not
 /// match by `diverged`, `healed`, `peerDown`, `peerUp` and `configured`. An automatic drain has `autoDrained` and
 /// `autoUndrained`, and a node that is not ready has `state`.
-enum NodeProblem: String {
-    case nodeHung, nodeMisfit, storage, noBrokers
-    case masterless, silentBroker, lostBroker, addressClash, changedBrokerID, unmappedBroker, orderedTopic
-    case actingMaster, drained, wiped, missingTopic
-
+enum NodeProblem {
     static let began = "problemBegan"
     static let ended = "problemEnded"
     /// The problem is no longer reported, although it was not fixed.
@@ -21,84 +18,73 @@ enum NodeProblem: String {
     /// Clients choose the names of missing topics, so only so many are recorded at a time.
     private static let missingTopicLimit = 100
 
-    /// The event for the beginning of this problem.
-    func entry(_ text: String, broker: String = "", id: Int64? = nil, subject: String = "") -> HistoryEntry {
-        HistoryEntry(
-            kind: Self.began, topic: .init(cause: rawValue, broker: broker, id: id, subject: subject), text: text)
+    /// The event for the beginning of a problem. `broker`, `id` and `subject` distinguish it from others of its kind.
+    static func entry(_ statement: Statement, broker: String = "", id: Int64? = nil, subject: String = "")
+        -> HistoryEntry
+    {
+        let topic = HistoryEntry.Topic(cause: statement.problem.kind.rawValue, broker: broker, id: id, subject: subject)
+        return HistoryEntry(kind: began, topic: topic, text: statement.sentence)
     }
+
+    /// The event for the beginning of a pause of the node's process.
+    static func pause(of node: NameServerNode) -> HistoryEntry { entry(Statement(.nodeHung, node.options.name)) }
 
     /// The current problems of the node itself.
     static func ofNode(_ node: NameServerNode) -> [HistoryEntry] {
-        let kinds: [String: NodeProblem] = ["storage": .storage, "noBrokers": .noBrokers, "shutOut": .nodeMisfit]
-        return ReadinessReport(node).problems.compactMap { kinds[$0.reason]?.entry($0.text) }
+        ReadinessReport(node).problems.compactMap(\.statement).filter { $0.problem.kind != .notReady }.map { entry($0) }
     }
 
-    /// The peers that this node has never exchanged with, for no known reason. `peerDown` covers only those that were connected.
-    static func ofPeers(_ peers: [GossipFigures.Peer]) -> [HistoryEntry] {
+    /// The peers that a node has never exchanged with, for no known reason. `peerDown` covers only those that were connected.
+    static func ofPeers(_ peers: [GossipFigures.Peer], of node: String) -> [HistoryEntry] {
         peers.filter { !$0.isConnected && $0.exchanges == 0 && $0.divergences.isEmpty }.map {
-            nodeMisfit.entry("this node cannot open a gossip connection to \($0.name)", subject: $0.name)
+            entry(Statement(.noLink, node, [.nodes: $0.name]), subject: $0.name)
         }
     }
 
     /// The current problems of brokers, and the missing topics.
     static func ofBrokers(_ tables: borrowing NameServer, now: Instant, wallTime: WallTime) -> [HistoryEntry] {
-        var found: [HistoryEntry] = []
-        for (name, why) in tables.masterlessGroups where why != .readOnly {
+        var found = tables.masterlessGroups.filter { $0.why != .readOnly }.map {
+            entry(Statement($0.why == .lost ? .masterless : .actingMaster, $0.name), broker: $0.name)
+        }
+        found += tables.silentBrokers(now: now).map {
+            entry(Statement(.silentAtNode, $0.label, [.seconds: $1.inSeconds]), broker: $0.name, id: $0.id)
+        }
+        found += tables.lostBrokers(at: wallTime).map {
+            entry(Statement(.lostBroker, $0.label), broker: $0.name, id: $0.id)
+        }
+        for name in tables.drainedBrokers {
             found.append(
-                why == .lost
-                    ? masterless.entry("broker group \(name) has no master", broker: name)
-                    : actingMaster.entry("a slave acts as master in broker group \(name)", broker: name))
+                entry(Statement(.drained, name, [.unforced: tables.isDrainForced(name) ? nil : "true"]), broker: name))
         }
-        for (broker, silence) in tables.silentBrokers(now: now) {
-            let text = "no heartbeat from \(broker.label) for \(silence.wholeMilliseconds / 1_000) s"
-            found.append(silentBroker.entry(text, broker: broker.name, id: broker.id))
-        }
-        for broker in tables.lostBrokers(at: wallTime) {
-            found.append(
-                lostBroker.entry(
-                    "\(broker.label) disappeared without unregistering", broker: broker.name, id: broker.id))
-        }
-        found += tables.drainedBrokers.map { drained.entry("\($0) is drained", broker: $0) }
         found += tables.missingTopicNames(now: now).prefix(missingTopicLimit).map {
-            missingTopic.entry("clients keep requesting topic \($0), which has no route", subject: $0)
+            entry(Statement(.missingTopic, $0), subject: $0)
         }
         return found
     }
 
     /// The current problems of routes. They are expensive to find, and change only with the tables or the views.
     static func ofRoutes(_ tables: borrowing NameServer) -> [HistoryEntry] {
-        func list(_ names: [String]) -> String {
-            names.prefix(5).joined(separator: ", ") + (names.count > 5 ? " and \(names.count - 5) more" : "")
+        var found = tables.wipedBrokers.map { entry(Statement(.wiped, $0), broker: $0) }
+        func add(_ problem: Problem, _ subject: String, _ name: Statement.Parameter, _ value: String) {
+            if !value.isEmpty { found.append(entry(Statement(problem, subject, [name: value]), subject: subject)) }
         }
-        var found = tables.wipedBrokers.map { wiped.entry("the write permission of \($0) is wiped", broker: $0) }
         for (view, unmapped, clashes) in tables.viewFaults {
-            if !unmapped.isEmpty {
-                let text = "view \(view.name) has no outer address for \(list(unmapped))"
-                found.append(unmappedBroker.entry(text, subject: view.name))
-            }
-            if !clashes.isEmpty {
-                found.append(addressClash.entry("in view \(view.name), \(list(clashes))", subject: view.name))
-            }
+            add(.unmappedBroker, view.name, .brokers, unmapped.listed)
+            add(.addressClash, view.name, .detail, clashes.prefix(5).joined(separator: "; "))
         }
-        for (view, groups) in tables.viewsWithChangedIDs where !groups.isEmpty {
-            let text = "view \(view) maps \(list(groups)) by broker id, but the ids have changed"
-            found.append(changedBrokerID.entry(text, subject: view))
-        }
-        for (topic, missing) in tables.brokenOrders {
-            let text = "the order of topic \(topic) lists \(list(missing)), which its route lacks"
-            found.append(orderedTopic.entry(text, subject: topic))
-        }
+        for (view, groups) in tables.viewsWithChangedIDs { add(.changedBrokerID, view, .brokers, groups.listed) }
+        for (topic, missing) in tables.brokenOrders { add(.orderedTopic, topic, .brokers, missing.listed) }
         return found
     }
 
     /// The event for a problem that is no longer found. `isInherited` means that it was last found before the node restarted.
-    func end(
+    static func end(
         of topic: HistoryEntry.Topic, isInherited: Bool, _ tables: borrowing NameServer, peers: [GossipFigures.Peer]
     ) -> HistoryEntry {
         let (name, id, subject) = (topic.broker, topic.id ?? 0, topic.subject)
         func ended(_ text: String) -> HistoryEntry { HistoryEntry(kind: Self.ended, topic: topic, text: text) }
         func closed(_ text: String) -> HistoryEntry { HistoryEntry(kind: Self.closed, topic: topic, text: text) }
-        switch self {
+        switch topic.problem {
         case .nodeHung: return ended("this node runs again")
         case .nodeMisfit where !subject.isEmpty:
             if peers.contains(where: { $0.name == subject && $0.isConnected }) {
@@ -132,6 +118,14 @@ enum NodeProblem: String {
         case .missingTopic:
             if tables.hasRoute(subject) { return ended("topic \(subject) has a route now") }
             return closed("clients no longer keep requesting topic \(subject), which still has no route")
+        default:
+            return ended(
+                "\([name, subject].first { !$0.isEmpty } ?? "this node") no longer has the problem \(topic.cause)")
         }
     }
+}
+
+extension HistoryEntry.Topic {
+    /// The kind of problem; nil if a later release has recorded it.
+    var problem: Problem? { Problem(rawValue: cause) }
 }

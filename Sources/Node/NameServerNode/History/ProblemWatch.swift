@@ -2,6 +2,7 @@ import Basics
 import GossipCore
 import NameServerCore
 import Platform
+import ProblemCatalogue
 
 /// Compares a node's current problems with those that its history has recorded, and returns the events for the changes.
 struct ProblemWatch {
@@ -58,18 +59,19 @@ struct ProblemWatch {
     mutating func changes(at node: NameServerNode) -> [HistoryEntry] {
         let now = node.platform.now
         let peers = node.inspectGossip { $0.figures(now: now).peers } ?? []
-        let current = NodeProblem.ofPeers(peers) + problems(at: node)
+        let current = NodeProblem.ofPeers(peers, of: node.options.name) + problems(at: node)
         var changes = settingChanges(at: node)
         let found = Set(current.map(\.topic))
         inherited.subtract(found)
         for topic in open.subtracting(found).sorted() {
             // The tables are empty after a restart, which does not mean that the problems of brokers have ended.
-            let isAboutTables = topic.cause != NodeProblem.storage.rawValue
+            let isAboutTables = topic.problem != .storage
             if inherited.contains(topic), isAboutTables, now - startedAt < Self.settling { continue }
             open.remove(topic)
             let isInherited = inherited.remove(topic) != nil
-            guard let problem = NodeProblem(rawValue: topic.cause) else { continue }
-            changes.append(node.inspectTables { problem.end(of: topic, isInherited: isInherited, $0, peers: peers) })
+            guard topic.problem != nil else { continue }
+            changes.append(
+                node.inspectTables { NodeProblem.end(of: topic, isInherited: isInherited, $0, peers: peers) })
         }
         young = young.filter { found.contains($0.key) }
         for entry in current where !open.contains(entry.topic) {
@@ -87,7 +89,7 @@ struct ProblemWatch {
 
     /// How long a problem must last to be one. A slave may register before its master, and peers need time to connect.
     private func delay(of topic: HistoryEntry.Topic) -> Duration {
-        switch NodeProblem(rawValue: topic.cause) {
+        switch topic.problem {
         case .masterless where !leftByMaster.contains(topic.broker): Self.settling
         case .nodeMisfit where !topic.subject.isEmpty: Self.connecting
         default: .zero

@@ -16,16 +16,14 @@ const state = { findings: [], problemGroups: [], problemGroupCount: 0, differenc
 let resolved = [];
 
 const makeCard = () => make("li", {},
-  make("p", { class: "what" }, make("span"), make("span", { class: "since" })), make("p", { class: "advice" }),
-  make("p", { class: "hint", lang: "en" }), makeMembers());
+  make("p", { class: "what" }, make("span"), make("span", { class: "since" })), make("p", { class: "advice" }), makeMembers());
 
 const showCard = (element, card) => {
-  const [title, advice, detail, members] = element.children;
+  const [title, advice, members] = element.children;
   mark(element, "class", card.look);
   say(title.firstChild, card.look ? `${signs[card.look]} ${card.headline}` : card.headline);
   say(title.lastChild, card.time ?? "");
   say(advice, card.advice ? `→ ${card.advice}` : "");
-  say(detail, card.detail ?? "");
   showMembers(members, card);
 };
 
@@ -66,8 +64,15 @@ export const take = (round) => {
     .filter((line) => round.t - line.at < resolvedLife).slice(0, resolvedLimit);
   const problems = state.problemGroups.map((line) => ({ ...line, ...kinds.problem(line), look: line.severity, time: duration(line) }));
   const differences = state.differenceGroups.map((line) => ({ ...line, ...kinds.difference(line), look: "open", time: duration(line) }));
-  showCards("findings", problems, state.problemGroupCount - problems.length, "problems.moreFindings");
-  showCards("differences", [...differences, ...resolved.map(resolvedCard)], state.differenceGroupCount - differences.length, "problems.moreDifferences");
+  // The list with the most harmful card comes first, and notices never stand above a difference.
+  const [critical, notices] = ["critical", "notice"].map((severity) => problems.filter((card) => card.severity === severity));
+  const isDifferenceFirst = differences.length > 0 && critical.every((card) => differences[0].rank < card.rank);
+  const isSplit = differences.length > 0 && !isDifferenceFirst;
+  showCards("findings", isSplit ? critical : [...critical, ...notices], state.problemGroupCount - problems.length, "problems.moreFindings");
+  showCards("differences", [...differences, ...isSplit ? notices : [], ...resolved.map(resolvedCard)],
+    state.differenceGroupCount - differences.length, "problems.moreDifferences");
+  const [first, second] = (isDifferenceFirst ? ["differences", "findings"] : ["findings", "differences"]).map((id) => find(id));
+  if (first.nextElementSibling !== second) first.after(second);
   find("problems").hidden = !(problems.length + differences.length + resolved.length);
   return { findings: state.findings, problems, differences };
 };

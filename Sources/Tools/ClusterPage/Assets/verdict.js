@@ -15,14 +15,15 @@ const withMore = (first, count) => count > 0 ? t("verdict.more", { first, count 
 
 const names = (nodes) => listed(nodes.map((node) => node.name));
 
-/// Shows the most severe of: nodes that are down, problems, differences, nodes that are not ready, and late heartbeats.
+/// Shows the problem or difference that harms clients most; without one, nodes that are not ready, then late heartbeats.
 export const judge = (nodes, { problems, differences }, counts) => {
   const down = nodes.filter((node) => !node.up);
-  const critical = problems.filter((card) => card.severity === "critical" && !["nodeDown", "nodeHung"].includes(card.kind));
-  const cards = [...critical, ...differences];
+  const critical = problems.filter((card) => card.severity === "critical");
+  const cards = [...critical, ...differences].sort((one, other) => one.rank - other.rank);
+  const others = cards.filter((card) => !["nodeDown", "nodeHung"].includes(card.kind));
   if (down.length === nodes.length) return show("bad", "✕", t("verdict.allDown"));
-  if (down.length)
-    return show("bad", "✕", withMore(t("verdict.down", { count: down.length, total: nodes.length, nodes: names(down) }), cards.length));
+  if (down.length && !others.includes(cards[0]))
+    return show("bad", "✕", withMore(t("verdict.down", { count: down.length, total: nodes.length, nodes: names(down) }), others.length));
   if (cards.length) return show(...critical.length ? ["bad", "✕"] : ["warn", "▲"], withMore(cards[0].headline, cards.length - 1));
   const waiting = nodes.filter((node) => !isReady(node));
   const key = waiting.every((node) => node.state === "warming") ? "verdict.warming" : "verdict.notReady";

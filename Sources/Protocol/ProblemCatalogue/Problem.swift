@@ -1,0 +1,523 @@
+/// Everything that can be wrong with a cluster, in the order of its harm to clients.
+///
+/// `status`, `diff`, the history, the metrics, the console and docs/troubleshooting.md read this list. Nodes send and store the
+/// raw values, so they must not change. `Template` describes the placeholders.
+package enum Problem: String, CaseIterable, Sendable {
+    // Clients cannot send, or get wrong routes.
+    case isolated, masterless, masterLost, masterSilent, contested, silentBroker, silentAtNode, excludedBroker
+    case autoDrained, missedElection, lostBroker, noBrokers, allBrokersCut, noHeartbeats, refused, missing
+    case addressClash, changedBrokerID, unmappedBroker, orderedTopic
+    // Clients must use another node.
+    case nodeHung, nodeDown, notReady, awaitsMasters, delaysService
+    // The answer depends on the node that a client asks.
+    case brokerSilent, unregistered, justStarted, duplicateID, topic, content, permission, keyValue, drainDiffers
+    case viewDiffers, other
+    // Routes are right, but the next failure does more harm.
+    case noLink, unseenPeer, shutOut, nodeMisfit, otherLabel, otherKey, unlistedNode, otherProtocol, duplicateNode
+    case otherTimings, storage, unsavedKeyValues, unsavedHistory, oldNodeList, clock, versionOnly
+    // Notices.
+    case actingMaster, drained, wiped, missingTopic
+
+    var entry: Entry {
+        switch self {
+        case .isolated:
+            Entry(
+                kind: .notReady, alert: "HearsayIsolated",
+                sentence: Text(
+                    "{subject} is isolated: no peer answers it, and it receives no heartbeats",
+                    "节点 {subject} 已被隔离：其他节点均无响应，也收不到任何心跳"),
+                advice: Text(
+                    "check the network of {subject}, and keep clients away from it", "请检查 {subject} 的网络，并避免客户端使用该节点。"))
+        case .masterless:
+            Entry(
+                alert: "HearsayGroupWithoutMaster", metricLabel: "masterless",
+                sentence: Text(
+                    "broker group {subject} has no master, so producers cannot send to it",
+                    "Broker 组 {subject} 没有 Master，生产者无法向其发送消息"),
+                advice: Text(
+                    "start {subject}:0, or promote a slave; if the group is meant to be read-only, set "
+                        + "brokerPermission=4 in its broker.conf",
+                    "请启动 {subject}:0，或把一个 Slave 切换为 Master。如果该组本应只读，请在 broker.conf 中设置 brokerPermission=4。"),
+                several: Text("{count} broker groups have no master", "{count} 个 Broker 组没有 Master"),
+                adviceForSeveral: Text(
+                    "producers cannot send to them; in each group, start the broker with id 0 or promote a slave",
+                    "生产者无法向其发送消息。请在每个组中启动 brokerId 为 0 的 Broker，或把一个 Slave 切换为 Master。"))
+        case .masterLost:
+            Entry(
+                kind: .masterless, alert: "HearsayGroupWithoutMaster",
+                sentence: Text(
+                    "broker group {subject} has no master: {subject}:0 disappeared without unregistering",
+                    "Broker 组 {subject} 没有 Master：{subject}:0 未注销就已下线"))
+        case .masterSilent:
+            Entry(
+                kind: .masterless, alert: "HearsayGroupWithoutMaster",
+                sentence: Text(
+                    "broker group {subject} has no master: {subject}:0 answers no node, and is excluded from routes",
+                    "Broker 组 {subject} 没有 Master：{subject}:0 对所有节点均无响应，已从路由中摘除"))
+        case .contested:
+            Entry(
+                kind: .duplicateID, alert: "HearsayBrokersContested", metricLabel: "contested",
+                sentence: Text(
+                    "{number} brokers register as {subject}, from {addresses*}, and the routes alternate between them",
+                    "{number} 个 Broker（{addresses*}）都以 {subject} 的身份注册，路由在它们之间来回切换"),
+                advice: Text(
+                    "give each broker its own brokerName or brokerId in its broker.conf, then restart it",
+                    "请在 broker.conf 中为每个 Broker 配置唯一的 brokerName 或 brokerId，然后重启。"))
+        case .silentBroker:
+            Entry(
+                sentence: Text("no node receives heartbeats from {subject}", "所有节点都收不到 {subject} 的心跳"),
+                advice: Text(
+                    "check its process and its log[ on {host}], and the network from that host",
+                    "请检查该 Broker [在 {host} 上]的进程和日志，以及该主机的网络。"),
+                several: Text("no node receives heartbeats from {count} brokers", "所有节点都收不到 {count} 个 Broker 的心跳"),
+                adviceForSeveral: .checkBrokers)
+        case .silentAtNode:
+            Entry(
+                kind: .silentBroker,
+                sentence: Text(
+                    "no heartbeat from {subject} has arrived for {seconds} s", "已有 {seconds} 秒未收到 {subject} 的心跳"))
+        case .excludedBroker:
+            Entry(
+                kind: .silentBroker, alert: "HearsayBrokersAside", metricLabel: "excluded",
+                sentence: Text("{subject} answers no node, and is excluded from routes", "{subject} 对所有节点均无响应，已从路由中摘除"))
+        case .autoDrained:
+            Entry(
+                sentence: Text(
+                    "{subject} is drained automatically[ at {nodes*} only]: its master does not answer",
+                    "Broker 组 {subject} 的 Master 无响应，已自动摘流[（仅在 {nodes*} 上）]"),
+                advice: Text(
+                    "check the master's process and network; the drain ends with its first answer",
+                    "请检查 Master 的进程和网络。Master 一旦响应，摘流会自动解除。"),
+                several: Text(
+                    "{count} broker groups are drained automatically: their masters do not answer",
+                    "{count} 个 Broker 组的 Master 无响应，已自动摘流"))
+        case .missedElection:
+            Entry(
+                kind: .duplicateID, alert: "HearsayDivergence",
+                sentence: Text(
+                    "{nodes*} {nodes|has|have} missed a change of roles: {subject} is now {address}",
+                    "{nodes*} 错过了一次主从切换：{subject} 现在是 {address}"),
+                advice: Text(
+                    "check the network from the brokers to {nodes*}; the next registration corrects the routes",
+                    "请检查 Broker 到 {nodes*} 的网络。下一次注册会更正路由。"),
+                several: Text(
+                    "{nodes*} {nodes|has|have} missed a change of roles in {count} broker groups",
+                    "{nodes*} 错过了 {count} 个 Broker 组的主从切换"))
+        case .lostBroker:
+            Entry(
+                alert: "HearsayBrokerLost", metricLabel: "lost",
+                sentence: Text("{subject} disappeared without unregistering", "{subject} 未注销就已下线"),
+                advice: Text(
+                    "check its process and its log[ on {host}]; if it was removed on purpose, this line goes away"
+                        + " after an hour", "请检查该 Broker [在 {host} 上]的进程和日志。如果是有意下线，此问题会在一小时后自动消失。"),
+                several: Text("{count} brokers disappeared without unregistering", "{count} 个 Broker 未注销就已下线"),
+                adviceForSeveral: .checkBrokers)
+        case .noBrokers:
+            Entry(
+                alert: "HearsayNotReady",
+                sentence: Text(
+                    "{subject} is not ready: brokers register with other nodes, but none with {subject}",
+                    "节点 {subject} 尚未就绪：Broker 只注册到了其他节点"),
+                advice: Text(
+                    "add {subject}[ ({address})] to namesrvAddr of every broker, or fix the network from the "
+                        + "brokers to it", "请把 {subject}[（{address}）] 加入每个 Broker 的 namesrvAddr，或修复 Broker 到该节点的网络。"))
+        case .allBrokersCut:
+            Entry(
+                kind: .noBrokers, alert: "HearsayLinkCut",
+                sentence: Text(
+                    "{subject} receives no heartbeats from {number} {number|broker|brokers}, and is not ready",
+                    "节点 {subject} 收不到 {number} 个 Broker 的心跳，尚未就绪"))
+        case .noHeartbeats:
+            Entry(
+                kind: .missing, alert: "HearsayLinkCut", metricLabel: "cut",
+                sentence: Text(
+                    "{nodes*} {nodes|receives|receive} no heartbeats from {subject}", "{nodes*} 收不到 {subject} 的心跳"),
+                advice: Text(
+                    "check the network from {subject} to {nodes*}, and that its namesrvAddr lists {nodes*}",
+                    "请检查 {subject} 到 {nodes*} 的网络，并确认其 namesrvAddr 包含 {nodes*}。"),
+                several: Text(
+                    "{nodes*} {nodes|receives|receive} no heartbeats from {count} brokers",
+                    "{nodes*} 收不到 {count} 个 Broker 的心跳"),
+                adviceForSeveral: Text(
+                    "check the network from these brokers to {nodes*}, and that their namesrvAddr lists {nodes*}",
+                    "请检查这些 Broker 到 {nodes*} 的网络，并确认其 namesrvAddr 包含 {nodes*}。"))
+        case .refused:
+            Entry(
+                kind: .missing, alert: "HearsayRegistrationsRefused",
+                sentence: Text("{nodes*} refused the registration of {subject}", "{nodes*} 拒绝了 {subject} 的注册"),
+                advice: Text("the log of {nodes*} gives the reason", "请在 {nodes*} 的日志中查看原因。"),
+                several: Text(
+                    "{nodes*} refused the registration of {count} brokers", "{nodes*} 拒绝了 {count} 个 Broker 的注册"))
+        case .missing:
+            Entry(
+                alert: "HearsayDivergence",
+                sentence: Text("{nodes*} {nodes|lacks|lack} {subject}", "{nodes*} 上缺少 {subject}"),
+                advice: .runDiff,
+                several: Text("{nodes*} {nodes|lacks|lack} {count} brokers", "{nodes*} 上缺少 {count} 个 Broker"))
+        case .addressClash:
+            Entry(
+                sentence: Text(
+                    "outer addresses of view {subject} clash[: {detail}]", "地址视图 {subject} 中的外部地址有冲突[：{detail}]"),
+                advice: Text(
+                    "give each broker its own outer address; on one host, no two ports may be exactly 2 apart",
+                    "请为每个 Broker 分配独立的外部地址。同一主机上的两个端口不能相差 2。"))
+        case .changedBrokerID:
+            Entry(
+                sentence: Text(
+                    "view {subject} maps {brokers*} by broker id, but the ids have changed",
+                    "地址视图 {subject} 按 brokerId 映射 {brokers*}，但其 brokerId 已变化"),
+                advice: Text(
+                    "let each of these brokers advertise a stable DNS name (brokerIP1), map it by that host:port "
+                        + "instead of its id, and reload the nodes; until then, the view's producers may be sent to a "
+                        + "slave", "请让这些 Broker 注册固定的域名（brokerIP1），在视图中改按该域名和端口映射，然后重新加载各节点的配置。在此之前，该视图的生产者可能会连到 Slave。"
+                ))
+        case .unmappedBroker:
+            Entry(
+                sentence: Text(
+                    "view {subject} has no outer address for {brokers*}", "地址视图 {subject} 缺少 {brokers*} 的外部地址"),
+                advice: Text(
+                    "add the addresses to the view, or give it a default, and reload the nodes; until then, the "
+                        + "view's routes leave these brokers out",
+                    "请在该视图中补充地址或设置默认规则，然后重新加载各节点的配置。在此之前，该视图的路由不包含这些 Broker。"))
+        case .orderedTopic:
+            Entry(
+                sentence: Text(
+                    "the order of topic {subject} lists {brokers*}, which its route lacks",
+                    "顺序 Topic {subject} 的配置包含不在路由中的 {brokers*}"),
+                advice: Text(
+                    "start the missing brokers, or remove them from the key {subject} in ORDER_TOPIC_CONFIG; "
+                        + "until then, sends to their queues fail, and RocketMQ's proxy fails for the whole topic",
+                    "请启动缺失的 Broker，或将其从 ORDER_TOPIC_CONFIG 的 {subject} 中移除。在此之前，发往其队列的消息会失败，经 Proxy 访问时整个 Topic 不可用。"),
+                several: Text(
+                    "{count} ordered topics list broker groups that are not in their routes",
+                    "{count} 个顺序 Topic 的配置包含不在路由中的 Broker 组"),
+                adviceForSeveral: Text(
+                    "start the missing brokers, or remove them from ORDER_TOPIC_CONFIG; hearsay route TOPIC shows"
+                        + " both lists", "请启动缺失的 Broker，或将其从 ORDER_TOPIC_CONFIG 中移除。运行 hearsay route 可对比两份列表。"))
+        case .nodeHung:
+            Entry(
+                alert: "HearsayNodeDown",
+                sentence: Text("{subject} accepts connections but does not answer", "节点 {subject} 接受连接，但不响应请求"),
+                advice: Text(
+                    "check whether its process[ on {host}] is stopped, short of CPU or waiting for a disk; "
+                        + "restart it if it does not recover",
+                    "请检查[ {host} 上的]进程是否被暂停、CPU 是否不足、是否在等待磁盘。如果不能自行恢复，请重启该节点。"))
+        case .nodeDown:
+            Entry(
+                alert: "HearsayNodeDown",
+                sentence: Text("{subject} does not answer[: {detail}]", "节点 {subject} 无响应[：{detail}]"),
+                advice: Text("start it, or check the network[ from here to {address}]", "请启动该节点，或检查[到 {address} 的]网络。"))
+        case .notReady:
+            Entry(
+                alert: "HearsayNotReady",
+                sentence: Text(
+                    "{subject} is not ready[{refuses?}, and refuses lookups of unknown topics and of TBW102][: "
+                        + "{detail}]", "节点 {subject} 尚未就绪[{refuses?}，会拒绝对未知 Topic 和 TBW102 的查询][：{detail}]"),
+                advice: Text("the wait ends by itself; restart no other node until then", "等待会自行结束，在此之前请勿重启其他节点。"))
+        case .awaitsMasters:
+            Entry(
+                kind: .notReady, alert: "HearsayNotReady",
+                sentence: Text(
+                    "{subject} is not ready: it waits up to {seconds} s for the master of {brokers*} to "
+                        + "register[{refuses?}, and refuses lookups of unknown topics and of TBW102]",
+                    "节点 {subject} 尚未就绪：正在等待 {brokers*} 的 Master 注册，最多还需 {seconds} 秒[{refuses?}，期间会拒绝对未知 Topic 和 TBW102 的查询]"
+                ))
+        case .delaysService:
+            Entry(
+                kind: .notReady, alert: "HearsayNotReady",
+                sentence: Text(
+                    "{subject} is not ready: needWaitForService delays route lookups for another {seconds} s",
+                    "节点 {subject} 尚未就绪：因 needWaitForService，{seconds} 秒后才提供路由查询"))
+        case .brokerSilent:
+            Entry(
+                kind: .missing,
+                sentence: Text(
+                    "{subject} stopped sending heartbeats, and only {nodes*} removed the registration",
+                    "{subject} 已停止发送心跳，目前只有 {nodes*} 将其移除"),
+                advice: Text(
+                    "check that each broker is running; the other nodes remove it after its timeout",
+                    "请确认 Broker 是否仍在运行。其他节点会在心跳超时后将其移除。"),
+                several: Text(
+                    "{count} brokers stopped sending heartbeats, and only {nodes*} removed the registrations",
+                    "{count} 个 Broker 已停止发送心跳，目前只有 {nodes*} 将其移除"))
+        case .unregistered:
+            Entry(
+                kind: .missing,
+                sentence: Text("{subject} unregistered at {nodes*} only", "{subject} 只在 {nodes*} 上注销"),
+                advice: Text(
+                    "if a broker was stopped on purpose, the other nodes remove it after its timeout",
+                    "如果 Broker 是有意停止的，其他节点会在心跳超时后将其移除。"),
+                several: Text("{count} brokers unregistered at {nodes*} only", "{count} 个 Broker 只在 {nodes*} 上注销"))
+        case .justStarted:
+            Entry(
+                kind: .missing,
+                sentence: Text(
+                    "{nodes*} {nodes|has just started and waits|have just started and wait} for {subject}",
+                    "{nodes*} 刚刚启动，正在等待 {subject} 注册"),
+                advice: Text("wait for the next registration (30 s)", "请等待 Broker 的下一次注册（默认每 30 秒一次）。"),
+                several: Text(
+                    "{nodes*} {nodes|has just started and waits|have just started and wait} for {count} brokers",
+                    "{nodes*} 刚刚启动，正在等待 {count} 个 Broker 注册"))
+        case .duplicateID:
+            Entry(
+                alert: "HearsayDivergence",
+                sentence: Text(
+                    "the address of {subject} is {address} at {others*}, but {addresses*} at {nodes*}",
+                    "{subject} 的地址在 {others*} 上是 {address}，在 {nodes*} 上却是 {addresses*}"),
+                advice: Text(
+                    "if it moved, the old address is removed after its timeout; if both are running, give one of "
+                        + "them another brokerName or brokerId",
+                    "如果 Broker 已迁移，旧地址会在心跳超时后移除；如果两者都在运行，请修改其中一个的 brokerName 或 brokerId。"),
+                several: Text(
+                    "{count} broker ids are registered from more than one address", "{count} 个 brokerId 从多个地址注册"),
+                adviceForSeveral: .runDiff)
+        case .topic:
+            Entry(
+                alert: "HearsayDivergence",
+                sentence: Text(
+                    "{nodes*} {nodes|differs|differ} from {others*} in the topics of {subject}",
+                    "{nodes*} 上 {subject} 的 Topic 与 {others*} 不一致"),
+                advice: .runDiff,
+                several: Text(
+                    "{nodes*} {nodes|differs|differ} from {others*} in {count} sets of topics",
+                    "{nodes*} 上有 {count} 组 Topic 与 {others*} 不一致"))
+        case .content:
+            Entry(
+                alert: "HearsayDivergence",
+                sentence: Text(
+                    "{nodes*} {nodes|differs|differ} from {others*} in the registration of {subject}",
+                    "{nodes*} 上 {subject} 的注册信息与 {others*} 不一致"),
+                advice: .runDiff,
+                several: Text(
+                    "{nodes*} {nodes|differs|differ} from {others*} in {count} registrations",
+                    "{nodes*} 上有 {count} 项注册信息与 {others*} 不一致"))
+        case .permission:
+            Entry(
+                alert: "HearsayDivergence",
+                sentence: Text(
+                    "{nodes*} {nodes|differs|differ} from {others*} in write permissions or topics[ of {subject}]",
+                    "{nodes*} 上[ {subject} ]的写权限或 Topic 与 {others*} 不一致"),
+                advice: .runDiff,
+                several: Text(
+                    "{nodes*} {nodes|differs|differ} from {others*} in {count} permissions",
+                    "{nodes*} 上有 {count} 项权限与 {others*} 不一致"))
+        case .keyValue:
+            Entry(
+                alert: "HearsayDivergence",
+                sentence: Text(
+                    "{nodes*} {nodes|differs|differ} from {others*} in key-values[: {subject}]",
+                    "{nodes*} 上的 KV 配置与 {others*} 不一致[：{subject}]"),
+                advice: .runDiff,
+                several: Text(
+                    "{nodes*} {nodes|differs|differ} from {others*} in {count} key-values",
+                    "{nodes*} 上有 {count} 项 KV 配置与 {others*} 不一致"))
+        case .drainDiffers:
+            Entry(
+                kind: .keyValue, alert: "HearsayDivergence",
+                sentence: Text(
+                    "{nodes*} {nodes|differs|differ} from {others*} in the drain of {subject}",
+                    "{nodes*} 上 {subject} 的摘流状态与 {others*} 不一致"),
+                advice: Text(
+                    "repeat hearsay drain {argument}, or hearsay undrain {argument}, while all nodes run",
+                    "请在所有节点都运行时重新执行 hearsay drain {argument} 或 hearsay undrain {argument}。"))
+        case .viewDiffers:
+            Entry(
+                kind: .nodeMisfit,
+                sentence: Text(
+                    "{nodes*} {nodes|differs|differ} from {others*} in the rules of view {subject}",
+                    "{nodes*} 上地址视图 {subject} 的规则与 {others*} 不一致"),
+                advice: Text("give every node the same views, and reload", "请为所有节点配置相同的地址视图，然后重新加载。"))
+        case .other:
+            Entry(
+                sentence: Text(
+                    "{nodes*} {nodes|differs|differ} from {others*} in {subject}",
+                    "{nodes*} 上的 {subject} 与 {others*} 不一致"),
+                advice: Text(
+                    "a node of a later release reports this; run hearsay diff of that release",
+                    "此差异由较新版本的节点报告，请运行该版本的 hearsay diff。"),
+                several: Text(
+                    "{nodes*} {nodes|differs|differ} from {others*} in {count} items",
+                    "{nodes*} 上有 {count} 项内容与 {others*} 不一致"))
+        case .noLink:
+            Entry(
+                kind: .nodeMisfit, alert: "HearsayPeerUnreachable",
+                sentence: Text(
+                    "{subject} has no gossip connection to {nodes*}[: {detail}]",
+                    "节点 {subject} 与 {nodes*} 之间没有 Gossip 连接[：{detail}]"),
+                advice: Text(
+                    "check the network between their gossip ports, and the gossip settings of both",
+                    "请检查节点 Gossip 端口之间的网络，以及双方的 gossip 配置。"),
+                several: Text("{count} pairs of nodes have no gossip connection", "{count} 对节点之间没有 Gossip 连接"))
+        case .unseenPeer:
+            Entry(
+                kind: .nodeMisfit, alert: "HearsayPeerUnreachable",
+                sentence: Text(
+                    "{subject} has no gossip connection to {nodes*}, which {nodes|was|were} not asked",
+                    "节点 {subject} 与 {nodes*} 之间没有 Gossip 连接，本次未查询后者"),
+                advice: Text(
+                    "run hearsay status for {nodes*}, and check the network between the gossip ports",
+                    "请对 {nodes*} 运行 hearsay status，并检查 Gossip 端口之间的网络。"))
+        case .shutOut:
+            Entry(
+                kind: .nodeMisfit, alert: "HearsayGossipMisfit",
+                sentence: Text(
+                    "other nodes are up, but none gossips with {subject}", "其他节点正在运行，但都不与 {subject} 进行 Gossip 通信"))
+        case .nodeMisfit:
+            Entry(
+                alert: "HearsayGossipMisfit",
+                sentence: Text(
+                    "{subject} is running but cannot gossip[ with {node}][: {detail}]",
+                    "节点 {subject} 正在运行，但无法[与 {node} ]进行 Gossip 通信[：{detail}]"),
+                advice: Text(
+                    "check the gossip settings of both nodes, and the key or certificate files",
+                    "请检查双方的 gossip 配置，以及密钥或证书文件。"))
+        case .otherLabel:
+            Entry(
+                kind: .nodeMisfit, alert: "HearsayGossipMisfit",
+                sentence: Text(
+                    "the gossip label of {subject} is '{theirs}', but that of {node} is '{ours}'",
+                    "节点 {subject} 的 Gossip 标签是“{theirs}”，而 {node} 的是“{ours}”"),
+                advice: Text(
+                    "give both nodes the same gossip.label, or remove the other cluster's address from the list "
+                        + "of nodes", "请为两个节点设置相同的 gossip.label，或从节点列表中移除其他集群的地址。"))
+        case .otherKey:
+            Entry(
+                kind: .nodeMisfit, alert: "HearsayGossipMisfit",
+                sentence: Text(
+                    "{subject} uses a different gossip key than {node}", "节点 {subject} 与 {node} 使用的 Gossip 密钥不同"),
+                advice: Text(
+                    "give both nodes the same gossip.preSharedKeys, and reload both",
+                    "请为两个节点设置相同的 gossip.preSharedKeys，然后重新加载。"))
+        case .unlistedNode:
+            Entry(
+                kind: .nodeMisfit, alert: "HearsayGossipMisfit",
+                sentence: Text(
+                    "{subject} and {node} cannot gossip: one of them does not list the other",
+                    "节点 {subject} 与 {node} 无法进行 Gossip 通信：其中一方的节点列表缺少另一方"),
+                advice: Text(
+                    "give both nodes the same list of nodes, and reload both (SIGHUP); release 0.1.0 needs a "
+                        + "restart instead", "请为两个节点设置相同的节点列表并重新加载（SIGHUP）。0.1.0 版本需要重启。"))
+        case .otherProtocol:
+            Entry(
+                kind: .nodeMisfit, alert: "HearsayGossipMisfit",
+                sentence: Text(
+                    "{subject} supports versions {theirs} of the gossip protocol, but {node} uses version {ours}",
+                    "节点 {subject} 支持的 Gossip 协议版本为 {theirs}，而 {node} 使用版本 {ours}"),
+                advice: Text(
+                    "upgrade the older node; until then the two cannot gossip", "请升级较旧的节点。在此之前，两者无法进行 Gossip 通信。"))
+        case .duplicateNode:
+            Entry(
+                kind: .nodeMisfit, alert: "HearsayDuplicateNode",
+                sentence: Text("two running nodes are named '{subject}'", "有两个运行中的节点都名为 {subject}"),
+                advice: Text(
+                    "give each node a unique name (--node), and check for a second process with this name; until "
+                        + "then, the heartbeat reports of both are ignored",
+                    "请为每个节点指定唯一的名称（--node），并检查是否有同名进程。在此之前，两者的心跳报告都会被忽略。"))
+        case .otherTimings:
+            Entry(
+                kind: .nodeMisfit, alert: "HearsayGossipMisfit",
+                sentence: Text(
+                    "{subject} and {node} have different timings: {subject} has {theirs*}, but {node} has {ours*}",
+                    "节点 {subject} 与 {node} 的时间参数不同：前者为 {theirs*}，后者为 {ours*}"),
+                advice: Text(
+                    "give both nodes the same timings in cluster.yaml; otherwise they apply different timeouts to"
+                        + " the same broker", "请在 cluster.yaml 中为两个节点设置相同的时间参数，否则它们会对同一个 Broker 使用不同的超时时间。"))
+        case .storage:
+            Entry(
+                alert: "HearsayStorageFailing",
+                sentence: Text("{subject} cannot write to its disk[: {detail}]", "节点 {subject} 无法写入磁盘[：{detail}]"),
+                advice: Text(
+                    "free disk space, or make its data directory writable; the node recovers by itself",
+                    "请释放磁盘空间，或使其数据目录可写。之后节点会自动恢复。"))
+        case .unsavedKeyValues:
+            Entry(
+                kind: .storage, alert: "HearsayStorageFailing",
+                sentence: Text(
+                    "{subject} cannot write key-values to disk, so changes are refused[, and {number} "
+                        + "{number|change of another node waits|changes of other nodes wait} in memory]: {detail}",
+                    "节点 {subject} 无法把 KV 配置写入磁盘，因此拒绝变更[，另有 {number} 项来自其他节点的变更暂存于内存]：{detail}"))
+        case .unsavedHistory:
+            Entry(
+                kind: .storage, alert: "HearsayStorageFailing",
+                sentence: Text(
+                    "{subject} cannot write its event history to disk: {detail}", "节点 {subject} 无法把事件历史写入磁盘：{detail}"))
+        case .oldNodeList:
+            Entry(
+                sentence: Text(
+                    "the node list of {subject}[ lacks {nodes*}][{nodes?}{others?} and][ still has {others*}]",
+                    "节点 {subject} 的节点列表已过期[，缺少 {nodes*}][，仍包含 {others*}]"),
+                advice: Text(
+                    "give it the new list and reload it (SIGHUP); a list in a variable or a flag needs a restart",
+                    "请更新它的节点列表并重新加载配置（SIGHUP）。通过环境变量或命令行参数指定的列表需要重启才能生效。"))
+        case .clock:
+            Entry(
+                alert: "HearsayGossipMisfit",
+                sentence: Text(
+                    "the clock of {subject} paused[ for up to {seconds} s], or runs slow",
+                    "节点 {subject} 的时钟曾停顿[（最多 {seconds} 秒）]或走得过慢"),
+                advice: Text(
+                    "check for a paused virtual machine or a suspended host; the heartbeat ages from that node "
+                        + "are corrected by this amount", "请检查虚拟机或主机是否曾被暂停。来自该节点的心跳时间已相应校正。"))
+        case .versionOnly:
+            Entry(
+                sentence: Text(
+                    "{nodes*} {nodes|differs|differ} from {others*} in DataVersions only",
+                    "{nodes*} 与 {others*} 仅 DataVersion 不同"),
+                advice: Text(
+                    "clients see no difference; if it lasts, one of the nodes misses registrations",
+                    "客户端不受影响。如果持续存在，说明有节点漏收了注册请求。"))
+        case .actingMaster:
+            Entry(
+                severity: .notice,
+                sentence: Text(
+                    "a slave acts as master in broker group {subject}", "Broker 组 {subject} 由 Slave 代理 Master"),
+                advice: Text(
+                    "start {subject}:0; until then, consumers read from the slave and producers use other groups",
+                    "请启动 {subject}:0。在此之前，消费者从 Slave 消费，生产者改用其他 Broker 组。"),
+                several: Text("a slave acts as master in {count} broker groups", "{count} 个 Broker 组由 Slave 代理 Master"),
+                adviceForSeveral: Text("start the broker with id 0 in each group", "请在每个组中启动 brokerId 为 0 的 Broker。"))
+        case .drained:
+            Entry(
+                severity: .notice,
+                sentence: Text(
+                    "{subject} is drained[ at {nodes*} only]: producers do not send to it[{unforced?}, unless it "
+                        + "is a topic's last writable broker]",
+                    "Broker 组 {subject} 已摘流[（仅在 {nodes*} 上）]：生产者不再向其发送消息[{unforced?}，除非它是某个 Topic 最后一个可写的 Broker]"),
+                advice: Text(
+                    "after the maintenance, run hearsay undrain[ {argument}]",
+                    "维护结束后，请运行 hearsay undrain[ {argument}] 恢复写入。"),
+                several: Text("{count} broker groups are drained", "{count} 个 Broker 组已摘流"))
+        case .wiped:
+            Entry(
+                severity: .notice,
+                sentence: Text(
+                    "the write permission of {subject} is wiped[ at {nodes*} only], until its topics next change",
+                    "Broker 组 {subject} 的写权限已被清除[（仅在 {nodes*} 上）]，其 Topic 下次变更时会恢复"),
+                advice: Text(
+                    "use hearsay drain to keep it read-only; to restore the permission, run hearsay admin perm "
+                        + "add[ {argument}]", "如需保持只读，请改用 hearsay drain。运行 hearsay admin perm add[ {argument}] 可恢复写权限。"),
+                several: Text("the write permission of {count} broker groups is wiped", "{count} 个 Broker 组的写权限已被清除"),
+                adviceForSeveral: Text(
+                    "to restore it, run hearsay admin perm add for each", "对每个组运行 hearsay admin perm add 可恢复写权限。"))
+        case .missingTopic:
+            Entry(
+                severity: .notice,
+                sentence: Text(
+                    "topic {subject} has no route, but is requested repeatedly[ by {addresses*}]",
+                    "客户端[ {addresses*} ]反复查询没有路由的 Topic {subject}"),
+                advice: Text(
+                    "to see the cause, run hearsay route[ {argument}]", "运行 hearsay route[ {argument}] 可查看原因。"),
+                several: Text(
+                    "clients keep requesting {count} topics that have no route", "客户端反复查询 {count} 个没有路由的 Topic"),
+                adviceForSeveral: Text("hearsay route TOPIC shows the cause", "运行 hearsay route 并指定 Topic，可查看原因。"))
+        }
+    }
+}
+
+extension Problem.Text {
+    fileprivate static let runDiff = Self(
+        "hearsay diff --all shows each difference and how to fix it", "运行 hearsay diff --all 可查看每项差异及处理方法。")
+    fileprivate static let checkBrokers = Self(
+        "check the network between these brokers and the nodes, then their processes and logs",
+        "请检查这些 Broker 到各节点的网络，以及它们的进程和日志。")
+}
