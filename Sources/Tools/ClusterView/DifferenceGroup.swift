@@ -78,7 +78,8 @@ public struct DifferenceGroup: Hashable, Sendable, Encodable {
         if isSingle, let own = first.statement { statement = own }
         if !isSingle, kind == .link { statement = linkStatement(differences.map { $0.here + $0.there }) }
         // A single comparison has details that the catalogue lacks: the values, and the command that fixes them.
-        let hasDetails = isSingle && cause == nil && first.statement == nil && kind != .versionOnly && !isWhole
+        let hasDetails =
+            isSingle && cause == nil && first.statement?.sentence != first.text && kind != .versionOnly && !isWhole
         headline = hasDetails ? naming(first.subject, in: first.text) : statement.sentence
         advice = isSingle ? first.advice : statement.advice
     }
