@@ -6,6 +6,7 @@
 
 import Basics
 import ClusterView
+import ProblemCatalogue
 import Remoting
 
 /// Makes the event `round` for those who know the last one, and for those who know nothing.
@@ -26,6 +27,8 @@ struct RoundEncoder: Sendable {
         /// Until when it is held.
         var heldUntil: Int64?
         var origin: String?
+        /// The age at which the node calls it late; nil if that is `Lateness.assumed`.
+        var lateAfter: Int64?
 
         func isLike(_ other: Cell) -> Bool {
             func near(_ one: Int64?, _ two: Int64?) -> Bool {
@@ -33,7 +36,7 @@ struct RoundEncoder: Sendable {
                 return abs(one - two) <= RoundEncoder.jitter
             }
             return kind == other.kind && timeout == other.timeout && origin == other.origin
-                && near(heardAt, other.heardAt) && near(heldUntil, other.heldUntil)
+                && near(heardAt, other.heardAt) && near(heldUntil, other.heldUntil) && near(lateAfter, other.lateAfter)
         }
     }
 
@@ -131,6 +134,10 @@ struct RoundEncoder: Sendable {
             var cells = zip(broker.sights, model.nodes).map {
                 isLost && $0 == .missing ? Cell(kind: "lost") : cell($0, $1.answeredAt ?? origin)
             }
+            for (node, limit) in broker.lateAfter
+            where cells[node].kind == "heard" && limit != cells[node].timeout.map(Lateness.assumed) {
+                cells[node].lateAfter = limit
+            }
             guard var row = left.removeValue(forKey: key) else {
                 let row = Row(
                     number: nextNumber, key: key, address: broker.address, topics: broker.topics, cells: cells)
@@ -212,16 +219,19 @@ struct RoundEncoder: Sendable {
         if !change.gone.isEmpty { json.member("gone", change.gone) { $0.add($1) } }
     }
 
-    /// `[kind, heard at, timeout, held until, origin]`, cut off behind the last that is known.
+    /// `[kind, heard at, timeout, held until, origin, late after]`, cut off behind the last that is known.
     private static func add(_ cell: Cell, to json: inout JSONWriter) {
         json.array { json in
             json.add(cell.kind)
             let numbers = [cell.heardAt, cell.timeout, cell.heldUntil]
-            let count = cell.origin == nil ? (numbers.lastIndex { $0 != nil } ?? -1) + 1 : numbers.count
+            let count =
+                cell.origin == nil && cell.lateAfter == nil
+                ? (numbers.lastIndex { $0 != nil } ?? -1) + 1 : numbers.count
             for number in numbers.prefix(count) {
                 if let number { json.add(number) } else { json.addNull() }
             }
-            if let origin = cell.origin { json.add(origin) }
+            if let origin = cell.origin { json.add(origin) } else if cell.lateAfter != nil { json.addNull() }
+            if let limit = cell.lateAfter { json.add(limit) }
         }
     }
 

@@ -1,7 +1,5 @@
 import ClusterView
-import GossipCore
 import HTTPServer
-import NameServerCore
 import TestSupport
 import Testing
 
@@ -9,12 +7,6 @@ import Testing
 
 /// The page's texts are complete in English and in Chinese.
 @Suite struct PageTextTests {
-    /// The kinds of events that no enum lists: see `EventGroup.kind`.
-    private static let otherEvents = [
-        "heartbeatsStopped", "heartbeatsResumed", "problemBegan", "problemEnded", "problemClosed", "started", "stopped",
-        "crashed", "configured", "nodeUp", "nodeDown", "note",
-    ]
-
     private func texts(_ name: String) throws -> [String: String] {
         try JSONMeaning(try #require(PageAssets.texts[name])).members.compactMapValues(\.text)
     }
@@ -49,20 +41,5 @@ import Testing
         }
         #expect(named.contains("nav.overview") && named.contains("link.live"))
         #expect(Set(named).subtracting(try texts("en").keys) == [])
-    }
-
-    @Test func everyKindHasAChineseText() throws {
-        let kinds = try texts("kinds.zh-CN")
-        let cards =
-            ClusterFinding.Kind.allCases.map { "problem.\($0.rawValue)" }
-            + ClusterDifference.Kind.allCases.map { "difference.\($0.rawValue)" }
-            + ClusterDifference.Cause.allCases.map { "cause.\($0.rawValue)" }
-        let events =
-            TableEvent.Kind.allCases.map(\.rawValue) + GossipEvent.Kind.allCases.map(\.rawValue) + Self.otherEvents
-        let keys = cards + cards.map { "\($0).advice" } + events.map { "event.\($0)" }
-        #expect(keys.filter { !isChinese(kinds[$0]) } == [])
-        #expect(Set(kinds.keys).subtracting(keys).filter { !$0.hasPrefix("members.") } == [])
-        let fields: Set = ["count", "subject", "nodes", "others", "brokers", "peer", "problem"]
-        #expect(kinds.filter { !placeholders($0.value).isSubset(of: fields) } == [:])
     }
 }

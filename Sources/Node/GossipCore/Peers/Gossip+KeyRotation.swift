@@ -87,9 +87,11 @@ extension Gossip {
         administrationDigest = tables.administrationDigest(hash: settings.hash)
 
         let place = settings.keys.firstIndex(of: next.key).map { $0 + 1 } ?? 1
+        let key =
+            settings.keys.count > 1 ? "key \(place) of its \(settings.keys.count) gossip keys" : "its only gossip key"
         log(
             .state, .info, facts: .gossipKey(position: place, count: settings.keys.count),
-            "this node now uses key \(place) of its \(settings.keys.count) gossip keys")
+            "\(settings.node) now uses \(key)")
         if let (hello, link) = next.handshake, links[link] != nil { received(hello, on: link, now: now) }
     }
 

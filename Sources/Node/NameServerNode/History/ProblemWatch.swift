@@ -2,6 +2,7 @@ import Basics
 import GossipCore
 import NameServerCore
 import Platform
+import ProblemCatalogue
 
 /// Compares a node's current problems with those that its history has recorded, and returns the events for the changes.
 struct ProblemWatch {
@@ -18,8 +19,8 @@ struct ProblemWatch {
     private static let routeInterval = Duration.seconds(2)
 
     private let startedAt: Instant
-    /// The problems that have begun and not ended.
-    private var open: Set<HistoryEntry.Topic> = []
+    /// The problems that have begun and not ended, with their parameters.
+    private var open: [HistoryEntry.Topic: [String: String]] = [:]
     /// Those of them that began before the restart, and have not been found since.
     private var inherited: Set<HistoryEntry.Topic> = []
     /// The text of the last `configured` event, by setting.
@@ -38,11 +39,11 @@ struct ProblemWatch {
         for entry in log.entries(ofKindsStartingWith: ["problem", Self.configured]) {
             switch entry.kind {
             case Self.configured: settings[entry.topic.subject] = entry.text
-            case NodeProblem.began: open.insert(entry.topic)
-            default: open.remove(entry.topic)
+            case NodeProblem.began: open[entry.topic] = entry.parameters
+            default: open[entry.topic] = nil
             }
         }
-        inherited = open
+        inherited = Set(open.keys)
     }
 
     /// Notes a change of the tables.
@@ -58,26 +59,28 @@ struct ProblemWatch {
     mutating func changes(at node: NameServerNode) -> [HistoryEntry] {
         let now = node.platform.now
         let peers = node.inspectGossip { $0.figures(now: now).peers } ?? []
-        let current = NodeProblem.ofPeers(peers) + problems(at: node)
+        let current = NodeProblem.ofPeers(peers, of: node.options.name) + problems(at: node)
         var changes = settingChanges(at: node)
         let found = Set(current.map(\.topic))
         inherited.subtract(found)
-        for topic in open.subtracting(found).sorted() {
+        for topic in Set(open.keys).subtracting(found).sorted() {
             // The tables are empty after a restart, which does not mean that the problems of brokers have ended.
-            let isAboutTables = topic.cause != NodeProblem.storage.rawValue
+            let isAboutTables = topic.problem != .storage
             if inherited.contains(topic), isAboutTables, now - startedAt < Self.settling { continue }
-            open.remove(topic)
+            let parameters = open.removeValue(forKey: topic) ?? [:]
             let isInherited = inherited.remove(topic) != nil
-            guard let problem = NodeProblem(rawValue: topic.cause) else { continue }
-            changes.append(node.inspectTables { problem.end(of: topic, isInherited: isInherited, $0, peers: peers) })
+            guard topic.problem != nil else { continue }
+            var end = node.inspectTables { NodeProblem.end(of: topic, isInherited: isInherited, $0, peers: peers) }
+            end.parameters = parameters
+            changes.append(end)
         }
         young = young.filter { found.contains($0.key) }
-        for entry in current where !open.contains(entry.topic) {
+        for entry in current where open[entry.topic] == nil {
             let since = young.removeValue(forKey: entry.topic) ?? now
             if now - since < delay(of: entry.topic) {
                 young[entry.topic] = since
             } else {
-                open.insert(entry.topic)
+                open[entry.topic] = entry.parameters
                 changes.append(entry)
             }
         }
@@ -87,7 +90,7 @@ struct ProblemWatch {
 
     /// How long a problem must last to be one. A slave may register before its master, and peers need time to connect.
     private func delay(of topic: HistoryEntry.Topic) -> Duration {
-        switch NodeProblem(rawValue: topic.cause) {
+        switch topic.problem {
         case .masterless where !leftByMaster.contains(topic.broker): Self.settling
         case .nodeMisfit where !topic.subject.isEmpty: Self.connecting
         default: .zero

@@ -31,13 +31,13 @@ let isCut = () => false;
 
 /// How a cell is told: in a word, a sign, a class for its colour, and what it means at length.
 export const reading = (cell, now) => {
-  const [kind, heardAt, timeout, heldUntil, origin] = cell;
+  const [kind, heardAt, timeout, heldUntil, origin, lateAfter] = cell;
   const age = heardAt == null ? undefined : Math.max(0, now - heardAt);
   switch (kind) {
     case "heard": {
       const share = age / timeout;
-      // As Lateness.limit in ClusterView: five sixteenths of the timeout.
-      if (age > Math.floor(timeout / 16) * 5)
+      // The stream leaves the limit out where it is `Lateness.assumed`.
+      if (age > (lateAfter ?? Math.floor(timeout / 16) * 5))
         return { look: share > 0.75 ? "late very" : "late", sign: "▲", text: short(age), word: "late", age, share };
       return { look: `a${share < 0.08 ? 0 : share < 0.17 ? 1 : 2}`, sign: "", text: short(age), word: "heard", age, share };
     }
