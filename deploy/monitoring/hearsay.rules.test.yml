@@ -226,6 +226,25 @@ tests:
               description: >-
                 The broker crashed or cannot be reached. Check its process, its log and the network. If it was removed on purpose,
                 the alert ends after one hour; stop brokers with SIGTERM, so that they unregister.
+  - name: ports do not answer
+    interval: 10s
+    input_series:
+      - series: hearsay_unprobed_brokers{job="hearsay",instance="ns-1:9878"}
+        values: 1x90
+      - series: hearsay_unprobed_brokers{job="hearsay",instance="ns-2:9878"}
+        values: 1x90
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-1:9878",problem="silentPort",broker="broker-a",id="0"}
+        values: 1x90
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-2:9878",problem="silentPort",broker="broker-a",id="0"}
+        values: 1x90
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-1:9878",problem="silentPort",broker="broker-b",id="0"}
+        values: 1x90
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 700s
+        exp_samples:
+          - {labels: '{alertname="HearsayBrokerPortSilent", severity="critical", broker="broker-a", id="0"}', value: 1}
+          - {labels: '{alertname="HearsayBrokersUnprobed", severity="warning"}', value: 1}
   - name: 60 brokers crash
     interval: 10s
     input_series:

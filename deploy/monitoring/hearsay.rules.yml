@@ -140,6 +140,25 @@ groups:
           description: >-
             The broker crashed or cannot be reached. Check its process, its log and the network. If it was removed on purpose,
             the alert ends after one hour; stop brokers with SIGTERM, so that they unregister.
+      - alert: HearsayBrokerPortSilent
+        expr: count by (job, broker, id) (hearsay_broker_problem{problem="silentPort"}) > on (job) group_left count by (job) (hearsay_unprobed_brokers) / 2
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.broker }}:{{ $labels.id }} still registers, but its port has stopped answering most nodes"
+          description: >-
+            Sends to it probably fail. Check its listen port and its firewall, or run hearsay drain.
+      - alert: HearsayBrokersUnprobed
+        expr: min by (job) (hearsay_unprobed_brokers) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} broker(s) have never answered a probe"
+          description: >-
+            A failure of their hosts is noticed only at their timeout. Let the nodes reach their listen ports; behind a NAT, set
+            probes.advertisedNetworks. hearsay status names them.
       - alert: HearsayBrokersProtected
         expr: hearsay_protected_brokers > 0 unless on (job, instance) ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated"}
         for: 5m

@@ -43,6 +43,11 @@ public struct BrokerReport: Hashable, Sendable {
     package var target: ProbeTarget?
     /// The last answer of its port at any node, if only the port has stopped answering here.
     package var portLostAt: Instant?
+
+    /// Whether the node wants to probe it, and its port has never answered.
+    package var isUnprobed: Bool {
+        portLostAt == nil && [.noAnswer, .sharedAddress, .closesConnection].contains(probe)
+    }
 }
 
 /// How many brokers are in each unusual condition.
@@ -89,6 +94,23 @@ extension FailureDetector {
             leasedSince: broker.leasedSince, expiry: broker.expiry,
             target: broker.port.answeredAt != .never || broker.isPortWitnessed ? broker.port.target : nil,
             portLostAt: broker.portLostAt(timeouts))
+    }
+
+    /// For how long the port of a broker that is in the routes has not answered; nil until it is `DetectorTimeouts.suspect`.
+    package func portSilence(in report: BrokerReport, now: Instant) -> Duration? {
+        guard let lostAt = report.portLostAt, report.probe == .noAnswer, report.excludedAt == nil else { return nil }
+        return now - lostAt >= timeouts.suspect ? now - lostAt : nil
+    }
+
+    /// The first-hand brokers whose ports have stopped answering, and the number of those that have never answered.
+    package func portProblems(now: Instant) -> (silent: [BrokerID], unprobed: Int) {
+        var found: (silent: [BrokerID], unprobed: Int) = ([], 0)
+        for id in brokers.ids where policy.isWatching && !id.isLearned {
+            guard !brokers[id].isProbeable, let report = report(id) else { continue }
+            if portSilence(in: report, now: now) != nil { found.silent.append(id) }
+            if report.isUnprobed { found.unprobed += 1 }
+        }
+        return found
     }
 
     /// Counts all brokers.

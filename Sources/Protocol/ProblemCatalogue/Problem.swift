@@ -5,7 +5,8 @@
 package enum Problem: String, CaseIterable, Sendable {
     // Clients cannot send, or get wrong routes.
     case isolated, masterless, masterLost, masterSilent, contested, silentBroker, silentAtNode, excludedBroker
-    case autoDrained, missedElection, lostBroker, noBrokers, allBrokersCut, noHeartbeats, refused, missing
+    case silentPort, autoDrained, missedElection, lostBroker, replacedMaster, noBrokers, allBrokersCut, noHeartbeats,
+        refused, missing
     case addressClash, changedBrokerID, unmappedBroker, orderedTopic
     // Clients must use another node.
     case nodeHung, nodeDown, notReady, awaitsMasters, delaysService
@@ -16,7 +17,7 @@ package enum Problem: String, CaseIterable, Sendable {
     case noLink, unseenPeer, shutOut, nodeMisfit, otherLabel, otherKey, unlistedNode, otherProtocol, duplicateNode
     case otherTimings, storage, unsavedKeyValues, unsavedHistory, oldNodeList, clock, versionOnly
     // Notices.
-    case actingMaster, drained, wiped, missingTopic
+    case actingMaster, unprobedBroker, drained, wiped, missingTopic
 
     var entry: Entry {
         switch self {
@@ -80,6 +81,18 @@ package enum Problem: String, CaseIterable, Sendable {
             Entry(
                 kind: .silentBroker, alert: "HearsayBrokersAside", metricLabel: "excluded",
                 sentence: Text("{subject} answers no node, and is excluded from routes", "{subject} 对所有节点均无响应，已从路由中摘除"))
+        case .silentPort:
+            Entry(
+                alert: "HearsayBrokerPortSilent",
+                sentence: Text(
+                    "{subject} still registers, but its port has stopped answering", "{subject} 仍在注册，但其端口已不再响应"),
+                advice: Text(
+                    "sends to it probably fail; check its listen port and the firewall[ of {host}], or run hearsay drain",
+                    "向它发送消息很可能失败。请检查[ {host} 上]该 Broker 的监听端口和防火墙，或运行 hearsay drain。"),
+                several: Text(
+                    "{count} brokers still register, but their ports have stopped answering",
+                    "{count} 个 Broker 仍在注册，但其端口已不再响应"),
+                adviceForSeveral: Text("check the firewalls in front of their listen ports", "请检查这些 Broker 监听端口前的防火墙。"))
         case .autoDrained:
             Entry(
                 sentence: Text(
@@ -112,6 +125,12 @@ package enum Problem: String, CaseIterable, Sendable {
                         + " after an hour", "请检查该 Broker [在 {host} 上]的进程和日志。如果是有意下线，此问题会在一小时后自动消失。"),
                 several: Text("{count} brokers disappeared without unregistering", "{count} 个 Broker 未注销就已下线"),
                 adviceForSeveral: .checkBrokers)
+        case .replacedMaster:
+            Entry(
+                kind: .lostBroker, alert: "HearsayBrokerLost",
+                sentence: Text(
+                    "the former {subject} at {address} has not returned after an election",
+                    "原 {subject}（{address}）在主从切换后没有恢复"))
         case .noBrokers:
             Entry(
                 alert: "HearsayNotReady",
@@ -476,6 +495,18 @@ package enum Problem: String, CaseIterable, Sendable {
                     "请启动 {subject}:0。在此之前，消费者从 Slave 消费，生产者改用其他 Broker 组。"),
                 several: Text("a slave acts as master in {count} broker groups", "{count} 个 Broker 组由 Slave 代理 Master"),
                 adviceForSeveral: Text("start the broker with id 0 in each group", "请在每个组中启动 brokerId 为 0 的 Broker。"))
+        case .unprobedBroker:
+            Entry(
+                severity: .notice, alert: "HearsayBrokersUnprobed",
+                sentence: Text(
+                    "{subject} has never answered a probe, so a failure of its host is noticed late",
+                    "{subject} 从未响应探测，其主机故障要到心跳超时才会被发现"),
+                advice: Text(
+                    "let the nodes reach the brokers' listen ports; behind a NAT, set probes.advertisedNetworks",
+                    "请允许节点访问 Broker 的监听端口。如果中间有 NAT，请设置 probes.advertisedNetworks。"),
+                several: Text(
+                    "{count} brokers have never answered a probe, so failures of their hosts are noticed late",
+                    "{count} 个 Broker 从未响应探测，其主机故障要到心跳超时才会被发现"))
         case .drained:
             Entry(
                 severity: .notice,

@@ -42,6 +42,10 @@ public struct ClusterFinding: Hashable, Sendable, Encodable {
         case wiped
         /// A topic without a route is asked for again and again.
         case missingTopic
+        /// A broker registers, but its port has stopped answering probes.
+        case silentPort
+        /// A broker has never answered a probe.
+        case unprobedBroker
 
         /// Whether the first is the graver one.
         public static func < (left: Kind, right: Kind) -> Bool { left.problem < right.problem }
@@ -67,6 +71,8 @@ public struct ClusterFinding: Hashable, Sendable, Encodable {
             case .drained: .drained
             case .autoDrained: .autoDrained
             case .wiped: .wiped
+            case .silentPort: .silentPort
+            case .unprobedBroker: .unprobedBroker
             case .missingTopic: .missingTopic
             }
         }

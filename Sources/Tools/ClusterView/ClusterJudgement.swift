@@ -114,7 +114,8 @@ struct ClusterJudgement {
     private var brokers: [ClusterFinding] {
         let rows = model.brokers
         let groups = Dictionary(grouping: rows) { Group(cluster: $0.cluster, name: $0.name) }
-        let found = groups.compactMap { masterless($0.key, $0.value) } + rows.compactMap(silent) + lost(rows)
+        let found =
+            groups.compactMap { masterless($0.key, $0.value) } + rows.compactMap(silent) + lost(rows) + ports(rows)
         // A broker is running if a node that was not asked receives its heartbeats.
         let asked = readings.names
         let running = Set(
@@ -190,15 +191,36 @@ struct ClusterJudgement {
             since: age, cluster: row.cluster)
     }
 
+    /// The brokers whose ports answer none of the nodes that probe them.
+    private func ports(_ rows: [ClusterModel.BrokerRow]) -> [ClusterFinding] {
+        let probed = readings.flatMap { $0.status?.brokers ?? [] }.filter { $0.probe != nil && $0.probe != "disabled" }
+        let reports = Dictionary(grouping: probed) { [$0.name, "\($0.id)", $0.address] }
+        return rows.compactMap { row in
+            guard let all = reports[[row.name, "\(row.id)", row.address]],
+                all.allSatisfy({ $0.unprobed == true || $0.portSilentMillis != nil })
+            else { return nil }
+            let since = all.compactMap(\.portSilentMillis).min()
+            let statement = Statement(
+                since == nil ? .unprobedBroker : .silentPort, "\(row.name):\(row.id)",
+                [.host: "\(host(of: row.address))"])
+            return ClusterFinding(statement, since: since, cluster: row.cluster)
+        }
+    }
+
     private func lost(_ rows: [ClusterModel.BrokerRow]) -> [ClusterFinding] {
         var lost: [ReplicaKey: NodeStatus.Lost] = [:]
         for one in readings.flatMap({ $0.status?.lost ?? [] }) {
             let key = ReplicaKey(name: one.name, id: one.id)
-            if lost[key].map({ $0.duration < one.duration }) ?? true { lost[key] = one }
+            if lost[key].map({ $0.isReplaced == one.isReplaced ? $0.duration < one.duration : one.isReplaced == true })
+                ?? true
+            {
+                lost[key] = one
+            }
         }
         if lost.isEmpty { return [] }
-        for row in rows { lost[ReplicaKey(name: row.name, id: row.id)] = nil }
+        let taken = Set(rows.map { ReplicaKey(name: $0.name, id: $0.id) })
         return lost.compactMap { key, one in
+            if taken.contains(key), one.isReplaced != true { return nil }
             // It runs under another id.
             if rows.contains(where: { $0.name == one.name && $0.address == one.address }) { return nil }
             // Whoever heard its goodbye knows better than those who did not.
@@ -207,7 +229,9 @@ struct ClusterJudgement {
                 return nil
             }
             return ClusterFinding(
-                Statement(.lostBroker, "\(key)", [.host: "\(host(of: one.address))"]), since: one.duration,
+                Statement(
+                    one.isReplaced == true ? .replacedMaster : .lostBroker, "\(key)",
+                    [.host: "\(host(of: one.address))", .address: one.address]), since: one.duration,
                 cluster: one.cluster)
         }
     }

@@ -34,6 +34,8 @@ public struct ClusterStatus: Sendable, Encodable {
         public var differsFrom: [String]?
         /// How its peers are, as it sees them.
         public var peers: [Peer] = []
+        /// The ids of its gossip keys, first the one that it dials with.
+        var gossipKeys: [String]?
     }
 
     /// One peer of a node.
@@ -103,6 +105,8 @@ public struct ClusterStatus: Sendable, Encodable {
     public var differenceGroups: [DifferenceGroup]
     /// The result in one sentence: `OK: ...`, or `NOT OK: ` and the most severe cause.
     public var verdict = ""
+    /// The nodes of the cluster that were not asked; nil for none.
+    package var leftOut: [String]? { didSet { verdict = verdict(within: .max) } }
 
     /// 0 = all nodes answer and agree, 1 = some does not, 2 = none answers.
     public var exitStatus: Int32 { nodes.contains(where: \.isUp) ? (isHealthy ? 0 : 1) : 2 }
@@ -116,7 +120,7 @@ public struct ClusterStatus: Sendable, Encodable {
     let model: ClusterModel
 
     private enum CodingKeys: CodingKey {
-        case cluster, nodes, brokers, isHealthy, findings, problemGroups, differenceGroups, verdict
+        case cluster, nodes, brokers, isHealthy, findings, problemGroups, differenceGroups, verdict, leftOut
     }
 
     /// Puts together what the nodes say.
@@ -155,7 +159,7 @@ public struct ClusterStatus: Sendable, Encodable {
 
     /// The peers of the asked nodes that were not asked themselves.
     var unaskedPeers: Set<String> {
-        Set(nodes.flatMap(\.peers).map(\.name)).subtracting(model.nodes.map(\.reading).names)
+        Set(nodes.flatMap(\.peers).map(\.name)).subtracting(model.nodes.map(\.reading).names).union(leftOut ?? [])
     }
 
     /// The verdict in at most `width` columns. The count of further problems is never cut off.
@@ -216,6 +220,7 @@ public struct ClusterStatus: Sendable, Encodable {
         node.software = reading.software
         node.commit = reading.status?.commit
         node.mode = reading.gossip?.mode
+        node.gossipKeys = reading.gossip?.keys
         node.state = reading.state
         node.uptimeMillis = reading.status?.uptimeMillis
         node.brokers = reading.replicas.count

@@ -138,6 +138,8 @@ public struct GossipStatus: Decodable, Hashable, Sendable {
     public var peers: [Peer] = []
     /// The addresses of all nodes in its configuration; empty from nodes that do not report them.
     public var nodeList: [String] = []
+    /// The ids of its gossip keys, first the one that it dials with; nil without keys, and from earlier releases.
+    var keys: [String]?
     /// Found now.
     public var divergences: [Divergence] = []
     /// Protected, learned and late brokers.
@@ -183,6 +185,7 @@ extension GossipStatus {
         members.read("label", into: &label)
         members.read("localHealth", into: &localHealth)
         members.read("peers", into: &peers)
+        members.read("keys", into: &keys)
         members.read("nodeList", into: &nodeList)
         members.read("divergences", into: &divergences)
         members.read("brokers", into: &brokers)

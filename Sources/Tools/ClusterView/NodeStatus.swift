@@ -52,6 +52,10 @@ public struct NodeStatus: Codable, Hashable, Sendable {
         public var aside: String?
         /// `probed`, or why the node cannot probe it; nil where the node does not probe regularly or does not say.
         public var probe: String?
+        /// Whether its port has never answered a probe.
+        var unprobed: Bool?
+        /// For how long its port has not answered, if it did before and the broker still registers.
+        var portSilentMillis: Int64?
         /// The age above which the node counts it as late; nil from earlier releases.
         var lateAfterMillis: Int64?
 
@@ -94,6 +98,8 @@ public struct NodeStatus: Codable, Hashable, Sendable {
         public var sinceMillis: Int64
         /// How long it had been silent before; nil if it was on time, and from earlier releases.
         var silenceMillis: Int64?
+        /// Whether an election has given its id to another broker.
+        var isReplaced: Bool?
 
         /// How long it has been a problem.
         var duration: Int64 { sinceMillis + (silenceMillis ?? 0) }

@@ -10,7 +10,7 @@ extension ClusterStatus {
         let palette = Palette(isOn: colour)
         var lines = nodeTable(palette)
             .fitted(to: width, dropping: ["AGREEMENT", "UP", "GOSSIP", "SOFTWARE", "TOPICS", "ADDRESS"]).lines
-        lines += (commits + notes).flatMap { wrapped("  \($0)", to: width, indent: 4) }
+        lines += (commits + keys + notes).flatMap { wrapped("  \($0)", to: width, indent: 4) }
         if nodes.contains(where: { !$0.peers.isEmpty }) {
             lines +=
                 [""] + peerTable(palette).fitted(to: width, dropping: ["GOSSIP", "ROUND TRIP", "LAST EXCHANGE"]).lines
@@ -23,6 +23,13 @@ extension ClusterStatus {
         lines += text.sections(problemGroups, differenceGroups)
         lines += ["", palette.paint(verdict(within: width), strictExitStatus == 0 ? .green : .red)]
         return lines.map(printable)
+    }
+
+    /// One line for each list of gossip keys that nodes have.
+    private var keys: [String] {
+        ClusterComparison.sides(nodes) { $0.gossipKeys?.map { $0.prefix(8) }.joined(separator: ", ") }.map {
+            "gossip keys \($0.value): \(enumeration($0.members.map(\.name)))"
+        }
     }
 
     /// One line for each commit that nodes were built from.

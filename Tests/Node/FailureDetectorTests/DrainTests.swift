@@ -46,6 +46,7 @@ import Testing
         }
         #expect(bench.effects.contains(.drain(Bench.id, isOver: false)) != answersPeer)
         #expect(bench.detector.isDrained(Bench.id) != answersPeer && bench.state == .alive)
+        #expect(bench.detector.portProblems(now: bench.now).silent == (answersPeer ? [] : [Bench.id]))
     }
 
     @Test func aBrokerThatAnswersIsNeverDrained() {

@@ -30,6 +30,13 @@ import Testing
         return node(number, [fine], gossip: #"{"mode":"protect","divergences":[\#(found.joined(separator: ","))]}"#)
     }
 
+    private static func probing(_ number: Int, silent: Int64? = nil, unprobed: Bool? = nil) -> NodeReading {
+        var broker = fine
+        broker.probe = silent == nil && unprobed == nil ? "probed" : "noAnswer"
+        (broker.portSilentMillis, broker.unprobed) = (silent, unprobed)
+        return node(number, [broker])
+    }
+
     private static let hung: NodeReading = {
         var reading = silent(3)
         reading.isHung = true
@@ -44,6 +51,19 @@ import Testing
     /// What the nodes say, and the findings as `kind subject since`.
     private static let cases: [(String, [NodeReading], [String])] = [
         ("all is well", [node(1, [fine, slave]), node(2, [fine, slave])], []),
+        ("a port is silent", [probing(1, silent: 12_000), probing(2, unprobed: true)], ["silentPort a:0 12000"]),
+        ("a port answers one node", [probing(1, silent: 12_000), probing(2)], []),
+        ("a port never answered", [probing(1, unprobed: true)], ["unprobedBroker a:0 -"]),
+        (
+            "a master was replaced",
+            [
+                node(1, [fine]) {
+                    $0.status?.lost = [
+                        .init(cluster: "C", name: "a", id: 0, address: "old:1", sinceMillis: 5, isReplaced: true)
+                    ]
+                }
+            ], ["lostBroker a:0 5"]
+        ),
         ("a node is down", [node(1, [fine]), silent(2)], ["nodeDown ns-2 -"]),
         ("a node hangs", [node(1, [fine]), hung], ["nodeHung ns-3 -"]),
         (

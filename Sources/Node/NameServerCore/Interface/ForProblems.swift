@@ -105,6 +105,11 @@ extension NameServer {
         registry.silentBrokers(now: now)
     }
 
+    /// The brokers that register although their ports have stopped answering this node.
+    package func silentPorts(now: Instant) -> [ReplicaIdentity] {
+        detector.portProblems(now: now).silent.map { registry.identity(of: $0) }
+    }
+
     /// The brokers that are excluded from routes.
     public var excludedBrokers: [ReplicaIdentity] { registry.excludedBrokers }
 

@@ -42,6 +42,8 @@ extension BrokerRegistry {
             guard detector.policy.isWatching else { return }
             json.member("state", report.state.rawValue)
             json.member("probe", report.probe.rawValue)
+            if report.isUnprobed { json.member("unprobed", true) }
+            json.member("portSilentMillis", detector.portSilence(in: report, now: now)?.wholeMilliseconds)
         }
     }
 

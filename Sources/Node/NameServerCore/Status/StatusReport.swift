@@ -58,6 +58,7 @@ enum StatusReport {
                 json.member("id", entry.replica.id)
                 json.member("address", entry.replica.address)
                 json.member("sinceMillis", max(0, wallTime.milliseconds - entry.at.milliseconds))
+                if entry.isReplaced { json.member("isReplaced", true) }
                 json.member("silenceMillis", node.registry.finalSilences[entry.replica]?.wholeMilliseconds)
             }
         }

@@ -128,6 +128,7 @@ final class GossipShell {
         // The keys depend on the label, which only changes with a restart.
         if options.keyring != nil, new.keyring != nil, new.settings.label == options.settings.label {
             tls?.use(new.security)
+            options.keyring = new.keyring
             hand { core, _, now in core.setKeys(new.settings.keys, now: now) }
         }
         node.carryOut()

@@ -3,6 +3,7 @@ import FailureDetector
 import GossipCore
 import NameServerCore
 import Remoting
+import SecureTransport
 import Serving
 
 // The answer to GET_GOSSIP_STATUS (29002): one node's account of its peers and of how their tables differ, as JSON.
@@ -17,6 +18,7 @@ extension GossipShell {
         json.member("state", status.state.name)
         json.member("label", settings.label)
         json.member("incarnation", hexadecimal(core.pointee.incarnation))
+        if let keyring = options.keyring { json.member("keys", keyring.all.map(\.id)) }
         json.member("protocol", GossipFrame.version)
         json.member("uptimeMillis", status.uptime.wholeMilliseconds)
         json.member("warmUpLeftMillis", node.hot.pointee.core.serving.startTimeLeft(now: now)?.wholeMilliseconds)

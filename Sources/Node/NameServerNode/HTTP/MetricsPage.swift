@@ -133,6 +133,10 @@ extension HTTPShell {
         text.single(
             "hearsay_lost_brokers", .gauge, troubles.lost,
             "Brokers that disappeared without unregistering in the last hour and have not returned.")
+        let unprobed = node.inspectTables { $0.detector.portProblems(now: node.platform.now).unprobed }
+        text.single(
+            "hearsay_unprobed_brokers", .gauge, unprobed, "Brokers that have never answered this node's regular probes."
+        )
         let (drained, wiped) = node.inspectTables { ($0.drainedCount, $0.wipedBrokers.count) }
         text.single("hearsay_drained_brokers", .gauge, drained, "Broker groups that are marked as drained.")
         text.single("hearsay_wiped_brokers", .gauge, wiped, "Broker groups whose write permission is wiped.")
@@ -170,12 +174,13 @@ extension HTTPShell {
             (.masterless, masterless.map { ($0.name, 0) }),
             (.lostBroker, named(node.inspectTables { $0.lostBrokers(at: wallTime) })),
             (.excludedBroker, named(node.inspectTables { $0.excludedBrokers })),
+            (.silentPort, named(node.inspectTables { $0.silentPorts(now: node.platform.now) })),
             (.contested, node.inspectTables { $0.contestedBrokers }),
             (.noHeartbeats, named(node.inspectGossip { $0.cutOffBrokers } ?? [])),
         ]
         text.family(
             "hearsay_broker_problem", .gauge,
-            "1 for a broker with a problem: masterless, lost, excluded, contested, or cut (only peers receive its heartbeats). At most 10 brokers per problem."
+            "1 for a broker with a problem: masterless, lost, excluded, silentPort, contested, or cut (only peers receive its heartbeats). At most 10 brokers per problem."
         )
         for (problem, brokers) in problems {
             var shown: [Broker] = []

@@ -49,6 +49,9 @@ enum NodeProblem {
         found += tables.silentBrokers(now: now).map {
             entry(Statement(.silentAtNode, $0.label, [.seconds: $1.inSeconds]), broker: $0.name, id: $0.id)
         }
+        found += tables.silentPorts(now: now).map {
+            entry(Statement(.silentPort, $0.label), broker: $0.name, id: $0.id)
+        }
         found += tables.lostBrokers(at: wallTime).map {
             entry(Statement(.lostBroker, $0.label), broker: $0.name, id: $0.id)
         }
@@ -100,6 +103,9 @@ enum NodeProblem {
         case .silentBroker:
             if tables.isRegistered(name, id: id) { return ended("\(name):\(id) sends heartbeats again") }
             return closed("\(name):\(id) was removed, and its heartbeats have not resumed")
+        case .silentPort:
+            if tables.serves(name, id: id) { return ended("the port of \(name):\(id) answers again") }
+            return closed("\(name):\(id) has left the routes, and its port has not answered again")
         case .lostBroker:
             if tables.serves(name, id: id) { return ended("\(name):\(id) has returned") }
             return closed("\(name):\(id) has not returned, and is no longer reported as lost")

@@ -34,7 +34,8 @@ struct StatusCommand: ParsableCommand {
         let target = try ClusterTarget(nodes, timeout: timeout)
         let cluster = target.file?.name ?? ""
         if watch { return try StatusWatch(cluster, target.places, nodes.nameServers).run() }
-        let status = try SurveyRun(target).status(of: cluster)
+        var status = try SurveyRun(target).status(of: cluster)
+        if !target.leftOut.isEmpty { status.leftOut = target.leftOut.map(\.name) }
         if json {
             printJSON(status)
         } else {
