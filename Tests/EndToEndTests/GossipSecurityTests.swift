@@ -160,6 +160,11 @@ import Testing
             for node in cluster.nodes {
                 #expect(try node.reload().contains("restart=0"))
                 try waitForExchanges(cluster)
+                let shown = try Command([
+                    "status", "-n", cluster.nodes.map(\.address).joined(separator: ";"), "--timeout", "20s",
+                ])
+                #expect(
+                    shown.lines.count { $0.hasPrefix("  gossip keys ") } == (node.name == "ns-3" ? 1 : 2), "\(shown)")
             }
         }
         // Whatever was known before the switch has expired by then.

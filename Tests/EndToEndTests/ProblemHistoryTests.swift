@@ -10,6 +10,8 @@ private final class Stage {
     let viewPort: PortReservation
     /// A broker that answers probes, if the story has one.
     var probedBroker: NodeProcess?
+    /// The listen port of broker a, if the story needs one. Any server answers a probe, so it leads to a node.
+    var brokerPort: TestLink?
     private let directory = TemporaryDirectory()
     private let ports: [(listen: PortReservation, gossip: PortReservation)]
     /// By `name:id`, with one connection per node.
@@ -128,6 +130,26 @@ private final class Stage {
         }
     }
 
+    private static func blockedPort(hasAnswered: Bool) -> Story {
+        func register(_ stage: Stage, until probe: String) throws {
+            let address = try #require(stage.brokerPort).address
+            let isReached = try poll(within: .seconds(90), every: .seconds(1)) {
+                for node in 0...1 { try stage.register("a", at: node) { $0.address = address } }
+                return try stage.nodes.allSatisfy { try $0.view().brokers["a:0"]?.probe == probe }
+            }
+            try #require(isReached, "\(probe)")
+        }
+        return Story(nodes: 2) { stage in
+            stage.brokerPort = try TestLink(to: stage.nodes[0].port)
+            if hasAnswered { try register(stage, until: "probed") }
+            stage.brokerPort?.cut()
+            try register(stage, until: "noAnswer")
+        } end: {
+            $0.brokerPort?.heal()
+            try register($0, until: "probed")
+        }
+    }
+
     /// The switch has no default, so a new kind of finding needs a story.
     private static func story(of kind: ClusterFinding.Kind) -> Story {
         switch kind {
@@ -218,6 +240,8 @@ private final class Stage {
             } end: {
                 $0.probedBroker?.signal(SIGCONT)
             }
+        case .silentPort: blockedPort(hasAnswered: true)
+        case .unprobedBroker: blockedPort(hasAnswered: false)
         case .wiped: administering(["admin", "perm", "wipe", "a"], ["admin", "perm", "add", "a"])
         case .missingTopic:
             Story { stage in

@@ -102,13 +102,13 @@ extension FailureDetector {
         return now - lostAt >= timeouts.suspect ? now - lostAt : nil
     }
 
-    /// The first-hand brokers whose ports have stopped answering, and the number of those that have never answered.
-    package func portProblems(now: Instant) -> (silent: [BrokerID], unprobed: Int) {
-        var found: (silent: [BrokerID], unprobed: Int) = ([], 0)
+    /// The first-hand brokers whose ports have stopped answering, and those that have never answered.
+    package func portProblems(now: Instant) -> (silent: [BrokerID], unprobed: [BrokerID]) {
+        var found: (silent: [BrokerID], unprobed: [BrokerID]) = ([], [])
         for id in brokers.ids where policy.isWatching && !id.isLearned {
             guard !brokers[id].isProbeable, let report = report(id) else { continue }
             if portSilence(in: report, now: now) != nil { found.silent.append(id) }
-            if report.isUnprobed { found.unprobed += 1 }
+            if report.isUnprobed { found.unprobed.append(id) }
         }
         return found
     }

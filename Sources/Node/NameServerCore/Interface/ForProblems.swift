@@ -110,6 +110,11 @@ extension NameServer {
         detector.portProblems(now: now).silent.map { registry.identity(of: $0) }
     }
 
+    /// The brokers that have never answered this node's regular probes.
+    package func unprobedBrokers(now: Instant) -> [ReplicaIdentity] {
+        detector.portProblems(now: now).unprobed.map { registry.identity(of: $0) }
+    }
+
     /// The brokers that are excluded from routes.
     public var excludedBrokers: [ReplicaIdentity] { registry.excludedBrokers }
 

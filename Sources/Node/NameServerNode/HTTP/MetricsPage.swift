@@ -133,7 +133,7 @@ extension HTTPShell {
         text.single(
             "hearsay_lost_brokers", .gauge, troubles.lost,
             "Brokers that disappeared without unregistering in the last hour and have not returned.")
-        let unprobed = node.inspectTables { $0.detector.portProblems(now: node.platform.now).unprobed }
+        let unprobed = node.inspectTables { $0.detector.portProblems(now: node.platform.now).unprobed.count }
         text.single(
             "hearsay_unprobed_brokers", .gauge, unprobed, "Brokers that have never answered this node's regular probes."
         )

@@ -52,6 +52,13 @@ enum NodeProblem {
         found += tables.silentPorts(now: now).map {
             entry(Statement(.silentPort, $0.label), broker: $0.name, id: $0.id)
         }
+        // One firewall usually hides all brokers, so they are one problem.
+        let unprobed = tables.unprobedBrokers(now: now)
+        if let first = unprobed.first {
+            found.append(
+                entry(Statement(.unprobedBroker, first.label, [.count: unprobed.count > 1 ? "\(unprobed.count)" : nil]))
+            )
+        }
         found += tables.lostBrokers(at: wallTime).map {
             entry(Statement(.lostBroker, $0.label), broker: $0.name, id: $0.id)
         }
@@ -103,6 +110,7 @@ enum NodeProblem {
         case .silentBroker:
             if tables.isRegistered(name, id: id) { return ended("\(name):\(id) sends heartbeats again") }
             return closed("\(name):\(id) was removed, and its heartbeats have not resumed")
+        case .unprobedBroker: return ended("no broker is left that has never answered a probe")
         case .silentPort:
             if tables.serves(name, id: id) { return ended("the port of \(name):\(id) answers again") }
             return closed("\(name):\(id) has left the routes, and its port has not answered again")

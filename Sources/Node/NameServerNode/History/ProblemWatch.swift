@@ -93,6 +93,7 @@ struct ProblemWatch {
         switch topic.problem {
         case .masterless where !leftByMaster.contains(topic.broker): Self.settling
         case .nodeMisfit where !topic.subject.isEmpty: Self.connecting
+        case .unprobedBroker: Self.connecting
         default: .zero
         }
     }
