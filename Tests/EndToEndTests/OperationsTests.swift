@@ -158,7 +158,7 @@ private final class PeerCluster {
                 try cluster.get("/readyz", at: 2).text.contains("missing from their namesrvAddr")
             })
         #expect(try cluster.get("/readyz", at: 2).status == 503)
-        #expect(try cluster.status([0, 1, 2]).output.contains("add \(cluster.nodes[2].address) to namesrvAddr"))
+        #expect(try cluster.status([0, 1, 2]).output.contains("(\(cluster.nodes[2].address)) to namesrvAddr"))
         let broker = try cluster.nodes[2].connect()
         try broker.register().expectOK()
         #expect(try poll { try cluster.get("/readyz", at: 2).status == 200 })

@@ -140,7 +140,7 @@ import Testing
         #expect(
             found.map { "\($0.kind.rawValue) \($0.subject) \($0.sinceMillis.map { "\($0)" } ?? "-")" } == expected,
             "\(name)")
-        #expect(found.allSatisfy { ($0.severity == .notice) == ($0.kind == .actingMaster) })
+        #expect(found.allSatisfy { ($0.severity == .notice) == [.actingMaster, .unprobedBroker].contains($0.kind) })
     }
 
     /// Health checks stand on the exit status; who wants more says so.
