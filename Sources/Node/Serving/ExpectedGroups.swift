@@ -46,7 +46,7 @@ struct ExpectedGroups {
     }
 
     /// Whether a master of this group shows that the stored list is outdated.
-    func isUnexpected(_ name: String) -> Bool { !known.names.contains(name) && listed?.contains(name) != true }
+    func isUnexpected(_ name: String) -> Bool { !known.names.contains(name) }
 
     /// The group's master is served, or has unregistered.
     mutating func settle(_ name: String) {
