@@ -50,6 +50,24 @@ import Testing
             try run(cluster, "drain", "broker-a", "--wait", "--poll-period", "1ms", "--all-nodes").status == .exit(0))
     }
 
+    @Test func aNodeThatCannotBeIdentifiedFailsAllNodes() throws {
+        let cluster = try GossipCluster.started(GossipCluster.Plan(modes: ["off", "off"]))
+        try cluster.nodes[1].terminate()
+        let directory = TemporaryDirectory()
+        let other = try NodeProcess(
+            ProductsDirectory.executable("hearsay"),
+            arguments: [
+                "serve", "--listen", cluster.nodes[1].address, "--set", "nodes.dataDirectory=\(directory.file("data"))",
+            ])
+        try other.line(within: .seconds(60)) { $0.contains("boot success") ? () : nil }
+        let status = try run(cluster, "status", "--strict", "--all-nodes")
+        #expect(status.status == .exit(1) && status.output.contains("the state of ns-2 is unknown"), "\(status)")
+        #expect(try run(cluster, "diff", "--all-nodes").status == .exit(1))
+        #expect(try run(cluster, "admin", "kv", "put", "space", "key", "value", "--all-nodes").status == .exit(1))
+        #expect(try cluster.nodes[1].connect().call(101, ["namespace": "space", "key": "key"]).code == 22)
+        withExtendedLifetime((other, directory)) {}
+    }
+
     @Test(arguments: [true, false]) func thePeersOutrankOnlyTheExampleFile(isExample: Bool) throws {
         let (directory, inFile, inPeers) = (TemporaryDirectory(), try PortReservation(), try PortReservation())
         let nodes = (isExample ? [9876, 9886, 9896] : [inFile.port]).map {

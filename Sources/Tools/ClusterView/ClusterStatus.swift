@@ -106,7 +106,16 @@ public struct ClusterStatus: Sendable, Encodable {
     /// The result in one sentence: `OK: ...`, or `NOT OK: ` and the most severe cause.
     public var verdict = ""
     /// The nodes of the cluster that were not asked; nil for none.
-    package var leftOut: [String]? { didSet { verdict = verdict(within: .max) } }
+    private var leftOut: [String]?
+    /// Those of them that were wanted, and of which no asked node knows anything.
+    private var unknown: [String] = []
+
+    /// Makes the verdict cover the nodes that were not asked.
+    package mutating func leaveOut(_ others: [Membership.LeftOut], wereWanted: Bool) {
+        leftOut = others.isEmpty ? nil : others.map(\.name)
+        unknown = others.filter { wereWanted && $0.connectedMode == nil }.map(\.name)
+        verdict = verdict(within: .max)
+    }
 
     /// 0 = all nodes answer and agree, 1 = some does not, 2 = none answers.
     public var exitStatus: Int32 { nodes.contains(where: \.isUp) ? (isHealthy ? 0 : 1) : 2 }
@@ -154,7 +163,7 @@ public struct ClusterStatus: Sendable, Encodable {
         let problems = problemGroups.filter { $0.severity == .critical }.map { ($0.statement.problem, $0.headline) }
         let lines = problems + differenceGroups.map { ($0.statement.problem, $0.headline) }
         if lines.isEmpty, !isHealthy { return ["the nodes report different tables; run hearsay diff"] }
-        return lines.sorted { $0.0 < $1.0 }.map(\.1)
+        return lines.sorted { $0.0 < $1.0 }.map(\.1) + unknown.map { "the state of \($0) is unknown" }
     }
 
     /// The peers of the asked nodes that were not asked themselves.

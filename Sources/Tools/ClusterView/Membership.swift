@@ -102,9 +102,11 @@ package struct Membership {
 
     package var leftOut: [LeftOut] {
         var covered = Set(nodes.map { $0.introduction?.node ?? $0.name })
-        let unidentified = Set(nodes.filter { $0.introduction == nil }.map(\.address.description))
         var result: [LeftOut] = []
         for reporter in reporters where reporter.nodeNames != nil || reporter.names.count > nodes.count {
+            // A node that lists no nodes does not know the name that others have for it.
+            let unidentified = Set(
+                nodes.filter { !reporter.names.contains($0.introduction?.node ?? "") }.map(\.address.description))
             for name in reporter.names where covered.insert(name).inserted {
                 let address = reporter.address(of: name)
                 if let address, unidentified.contains(address) { continue }

@@ -65,6 +65,12 @@ import Testing
             ])
     }
 
+    @Test func aGivenNodeOfAnotherNameIsNotLeftOut() {
+        var plain = node(2, at: "h2")
+        plain.introduction = Introduction(node: "namesrv", incarnation: "1", nodeList: [], nodeNames: [])
+        #expect(Membership([node(1, at: "h1"), plain].map { ($0, [$0]) }).leftOut.map(\.name) == ["ns-3"])
+    }
+
     @Test func aListIsBounded() {
         var named = node(1, at: "h1")
         named.introduction?.nodeList = ["no address"] + (0..<1_000).map { "x\($0):1" }

@@ -43,7 +43,7 @@ struct DrainChange {
             throw failUsage("a broker name must have 1 to 1024 bytes")
         }
         (self.admin, self.pollPeriod) = (admin, pollPeriod)
-        target = try admin.target(willWiden: pollPeriod != nil)
+        target = try admin.target(willWiden: pollPeriod != nil && !admin.nodes.allNodes)
         report = Report(broker: broker, leftOut: target.leftOut.isEmpty ? nil : target.leftOut.map(\.name))
         readings = try target.readings()
         before = try target.ask(RemotingCommand(request: RequestCode.getDrain, fields: ["brokerName": broker]))

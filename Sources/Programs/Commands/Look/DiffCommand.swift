@@ -34,7 +34,8 @@ struct DiffCommand: ParsableCommand {
 
     func run() throws {
         let selection = try selection()
-        let run = try SurveyRun(ClusterTarget(nodes, timeout: timeout))
+        let target = try ClusterTarget(nodes, timeout: timeout)
+        let run = try SurveyRun(target)
         var search: DifferenceSearch?
         let report: DifferenceReport = run.result { survey, finish in
             search = DifferenceSearch(
@@ -49,6 +50,7 @@ struct DiffCommand: ParsableCommand {
             for line in table.lines(report) { printLine(line) }
         }
         if report.exitStatus != 0 { throw ExitCode(report.exitStatus) }
+        if nodes.allNodes, !target.leftOut.isEmpty { throw ExitCode(1) }
     }
 
     private func selection() throws -> TopicSelection {

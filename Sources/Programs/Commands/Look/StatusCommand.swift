@@ -35,7 +35,7 @@ struct StatusCommand: ParsableCommand {
         let cluster = target.file?.name ?? ""
         if watch { return try StatusWatch(cluster, target.places, nodes.nameServers).run() }
         var status = try SurveyRun(target).status(of: cluster)
-        if !target.leftOut.isEmpty { status.leftOut = target.leftOut.map(\.name) }
+        status.leaveOut(target.leftOut, wereWanted: nodes.allNodes)
         if json {
             printJSON(status)
         } else {
