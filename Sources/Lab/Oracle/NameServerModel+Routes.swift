@@ -180,6 +180,7 @@ extension NameServerModel {
             return true
         }
         guard let drainAfter else { return false }
+        if hasLostPort(name, drainAfter) { return true }
         let (now, pauses, rules) = (now, pauses, rules)
         return withGroup(name) { groups in
             groups.all.contains { group in

@@ -23,6 +23,8 @@ public struct NameServerModel {
     package var awaitsBrokers = false
     /// `probes.drainAfter`; nil if silent brokers are not drained.
     package var drainAfter: Duration?
+    /// Whether the port of a broker of this group has not answered for so long, although it sends heartbeats. The model sees no probes.
+    package var hasLostPort: (String, Duration) -> Bool = { _, _ in false }
     /// The node's default timeout. A broker with a shorter one is remembered for so long after its last heartbeat. Nil under
     /// Apache's rule.
     package var revivalWindow: Duration?

@@ -186,6 +186,7 @@ final class AnswerChecks: Invariant {
             settings: settings, keyValues: keyValues, tables: tables, startedAt: node.startedByItsClock)
         let notices = Notices()
         (model.notices, model.drainAfter) = (notices, cluster.options.drainAfter)
+        model.hasLostPort = { [unowned node, unowned cluster] in node.hasLostPort(of: $0, for: $1, in: cluster) }
         if node.startedWith?.removesAsStock == false { model.revivalWindow = cluster.options.timeout }
         server.onNotice = { [host = node.host] in notices.add($1, to: $0, at: host.now) }
         model.patience = { [unowned self, unowned node] in patience(for: $0, at: node) }

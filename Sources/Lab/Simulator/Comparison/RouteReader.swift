@@ -1,4 +1,5 @@
 import Basics
+import FailureDetector
 import NameServerCore
 import NameServerNode
 import Remoting
@@ -80,5 +81,17 @@ extension SimulatedNode {
     /// Whether the node has drained the group, by a mark or because its master is silent.
     func isDrained(_ name: String) -> Bool {
         node?.drainMarks[name] != nil || node?.inspectTables { $0.autoDrainedBrokers.contains(name) } == true
+    }
+
+    /// Whether the port of a broker of the group has answered no probe for so long, although the broker gave other signs.
+    func hasLostPort(of name: String, for time: Duration, in cluster: Cluster) -> Bool {
+        node?.inspectTables { tables in
+            cluster.allBrokers.flatMap(\.roles).contains { replica in
+                guard replica.name == name, let id = tables.brokerID(of: replica),
+                    let lostAt = tables.detector.report(id)?.portLostAt
+                else { return false }
+                return host.now - lostAt >= time
+            }
+        } == true
     }
 }
