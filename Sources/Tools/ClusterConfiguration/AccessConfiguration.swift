@@ -46,55 +46,11 @@ extension AccessConfiguration {
         }
     }
 
-    /// Whether who registers also administers, without an account.
-    private var sharesFreely: Bool { rules.sharesAdministration && accountsFile == nil }
-
     private static func rule(_ reader: MappingReader<RuleKey>, default fallback: AccessRules.Rule) -> AccessRules.Rule {
         var rule = fallback
         rule.needsAccount = reader.boolean(.accounts, default: rule.needsAccount)
         if let blocks = reader.allowedBlocks(.networks, limit: networkLimit) { rule.networks = Networks(blocks) }
         return rule
-    }
-
-    /// What an operator should know about who can do what: each with the line to look at. None for a cluster that only this
-    /// machine reaches.
-    func notices(_ nodes: [NodeConfiguration], _ reader: MappingReader<Key>, _ log: FaultLog) -> [ConfigurationError] {
-        var notices: [ConfigurationError] = []
-        if rules.register.needsAccount {
-            notices.append(
-                log.notice(
-                    reader.line(of: .register),
-                    "access.register.accounts rejects brokers of RocketMQ 4.9 and older, which never sign "
-                        + "registrations: allow them by network instead (access.register.networks)"))
-        }
-        guard let exposed = nodes.first(where: { !$0.listen.isLoopback }) else { return notices }
-        let place = "node \(exposed.name) listens on \(exposed.listen)"
-        if !rules.sharesAdministration, rules.administer.networks.isLoopback, !rules.register.networks.isLoopback {
-            notices.append(
-                log.notice(
-                    reader.line(of: .administer),
-                    "access.administer allows administration only from this host, and \(place): mqadmin and "
-                        + "dashboards on other hosts get code 16, and a topic that deleteTopic removed from the "
-                        + "brokers stays in the routes. Without access.administer, topics, key-values and write "
-                        + "permissions can be changed from wherever brokers may register"
-                ))
-        }
-        if !rules.administer.networks.isLoopback, !rules.administer.needsAccount {
-            notices.append(
-                log.notice(
-                    reader.line(of: .administer),
-                    "access.administer is open to \(rules.administer.networks) without accounts, and \(place): "
-                        + "anyone in these networks can wipe permissions, delete topics and change settings"))
-        }
-        if rules.register.networks.isEverywhere, !rules.register.needsAccount {
-            notices.append(
-                log.notice(
-                    reader.line(of: .register),
-                    "access.register is open to everybody without accounts, and \(place): anyone who can reach "
-                        + "it can register and unregister brokers"
-                        + (sharesFreely ? ", and change topics, key-values and write permissions" : "")))
-        }
-        return notices
     }
 }
 

@@ -86,7 +86,7 @@ public struct ClusterConfiguration: Hashable, Sendable {
         }
         var document = try ConfigurationFile.document(in: bytes, name: fileName)
         edit(&document, log)
-        let files = RelativePaths(folder: ConfigurationFile.folder(of: fileName))
+        let files = RelativePaths(folder: ConfigurationFile.folder(of: fileName), log: log)
         var reader = ClusterReader(log: log, files: files)
         let configuration = reader.read(document)
         try log.check()

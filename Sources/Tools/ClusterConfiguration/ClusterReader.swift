@@ -63,8 +63,7 @@ struct ClusterReader {
         let nodes = root.list(.nodes, limit: ClusterConfiguration.Counts.nodes, required: true)
             .compactMap { node($0, gossip) }
         gossip.check(nodes, gossipSection)
-        let accessSection = root.mapping(.access, of: AccessConfiguration.Key.self)
-        let access = AccessConfiguration(accessSection, files: files)
+        let access = AccessConfiguration(root.mapping(.access), files: files)
         var configuration = ClusterConfiguration(
             name: name, nodes: nodes, timings: Timings(root.mapping(.timings)), limits: Limits(root.mapping(.limits)),
             gossip: gossip, probes: ProbeConfiguration(root.mapping(.probes)),
@@ -73,7 +72,7 @@ struct ClusterReader {
             nameServerProperties: NameServerProperty.properties(root.mapping(.nameserver)),
             log: LogConfiguration(root.mapping(.log)),
             brokers: root.list(.brokers, limit: ClusterConfiguration.Counts.groups).compactMap { group($0) })
-        configuration.notices = log.remarks + access.notices(nodes, accessSection, log)
+        configuration.notices = log.remarks
         configuration.conflicts = conflicts
         claimDefaultGossip()
         configuration.views = views(root, of: configuration)
@@ -103,7 +102,7 @@ struct ClusterReader {
         let name = reader.requiredName(.name)
         let listen = reader.requiredAddress(.listen)
         let bind = reader.optionalHost(.bind)
-        let directory = reader.path(.dataDirectory, default: "data/\(name?.value ?? "")")
+        let directory = files.resolved(reader.path(.dataDirectory, default: "data/\(name?.value ?? "")"))
         let gossip = reader.optionalAddress(.gossip, dialledBy: "the other nodes")
         let gossipMode = reader.choice(.gossipMode, default: common.mode)
         if let name { nodeNames.claim(name, as: "node name '\(name.value)'", log) }
@@ -117,9 +116,9 @@ struct ClusterReader {
             defaultGossip.append(Located(value: fallback, line: listen.line))
         }
         let directoryLine = reader.line(of: .dataDirectory)
-        claimFolder(files.resolved(directory), for: name.value, at: listen.value, directoryLine)
+        claimFolder(directory, for: name.value, at: listen.value, directoryLine)
         return NodeConfiguration(
-            name: name.value, listen: listen.value, bind: bind, dataDirectory: files.resolved(directory),
+            name: name.value, listen: listen.value, bind: bind, dataDirectory: directory,
             gossip: gossip?.value ?? fallback, gossipMode: gossipMode, http: http?.value)
     }
 
@@ -143,6 +142,8 @@ struct ClusterReader {
     private mutating func claimAddress(_ address: Located<Address>, onMachineOf other: Located<Address>?) {
         var claimed = address
         if address.value.isEveryAddress, let other { claimed.value.host = other.value.host }
+        // Each host has its own loopback addresses.
+        if address.value.isLoopback, let other, !other.value.isLoopback { claimed.value.host += "%\(other.value.host)" }
         claimAddress(claimed, as: "address \(address.value)")
     }
 

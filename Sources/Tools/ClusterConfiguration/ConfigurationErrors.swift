@@ -17,7 +17,7 @@ public struct ConfigurationError: Hashable, Sendable, CustomStringConvertible {
     public var message: String
 
     /// `file:line: message`.
-    public var description: String { line.map { "\(file):\($0): \(message)" } ?? "\(file): \(message)" }
+    public var description: String { "\(file)\(line.map { ":\($0)" } ?? ""): \(withPunctuationHint(message))" }
 }
 
 /// Gathers faults while reading goes on, so that one run shows them all.
@@ -67,8 +67,8 @@ package final class FaultLog {
     func notice(_ line: Int, _ message: String) -> ConfigurationError { error(line, message) }
 
     /// Keeps something to know that is no fault.
-    func remark(_ line: Int, _ message: String) {
-        if remarks.count < FaultLog.limit { remarks.append(notice(line, message)) }
+    func remark(_ line: Int?, _ message: String) {
+        if remarks.count < FaultLog.limit { remarks.append(error(line, message)) }
     }
 
     /// Throws what was reported, if anything was, in the order of the lines.
@@ -84,7 +84,9 @@ package final class FaultLog {
 
 /// A piece of the file inside a message: clipped, and without anything that a terminal would obey.
 package func quoted(_ text: String) -> String {
-    let clipped = text.unicodeScalars.prefix(60)
+    // A full-width separator is usually the fault, so it must stay visible after a long host name.
+    let mark = Array(text.unicodeScalars.prefix(300)).firstIndex { fullWidthPunctuation[$0] != nil } ?? 0
+    let clipped = text.unicodeScalars.prefix(max(60, mark + 1))
     let printable = String(String.UnicodeScalarView(clipped.map { $0.properties.isControl ? "?" : $0 }))
     return "'\(printable)\(clipped.count < text.unicodeScalars.count ? "…" : "")'"
 }

@@ -40,6 +40,9 @@ package enum ConfigurationFile {
             if content.starts(with: "```".utf8) {
                 return (index + 1, "``` is a Markdown code fence, not part of the file: remove this line")
             }
+            if let hint = punctuationHint(String(decoding: line.prefix { $0 != 0x23 }, as: UTF8.self)) {
+                return (index + 1, hint)
+            }
             // U+00A0.
             if zip(line, line.dropFirst()).contains(where: { $0 == (0xC2, 0xA0) }) {
                 return (
@@ -69,9 +72,9 @@ package enum ConfigurationFile {
         path.lastIndex(of: "/").map { String(path[...$0]) } ?? ""
     }
 
-    /// Whether the path has letters that somebody may have meant otherwise: `~/data`, `$HOME/data`, `"/data"`, `/data # big disk`.
+    /// Whether the path has letters that somebody may have meant otherwise:  `$HOME/data`, `"/data"`, `/data # big disk`.
     package static func isDoubtful(_ path: String) -> Bool {
-        path.hasPrefix("~") || path.contains { "$%\"'#{<".contains($0) }
+        expandingHome(path).hasPrefix("~") || path.contains { "$%\"'#{<".contains($0) }
     }
 
     /// The same for all paths that lead to one folder, also through links, whether it is there yet or not.
@@ -103,7 +106,12 @@ package enum ConfigurationFile {
 struct RelativePaths {
     /// The file's folder: empty or ending in `/`.
     let folder: String
+    let log: FaultLog
 
     /// The path to open; absolute ones stay.
-    func resolved(_ path: String) -> String { path.hasPrefix("/") ? path : folder + path }
+    func resolved(_ text: String) -> String {
+        let written = WrittenPath(text, relativeTo: folder)
+        if let warning = written.warning { log.remark(nil, "\(text): \(warning)") }
+        return written.path
+    }
 }

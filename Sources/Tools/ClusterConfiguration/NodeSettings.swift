@@ -10,6 +10,8 @@ package struct NodeSettings {
     package let node: NodeConfiguration
     /// Where each key was given, such as `cluster.yaml:3` or `HEARSAY_PEERS`. Other keys have their defaults.
     package let sources: [String: String]
+    /// The keys of the cluster.yaml, before any override.
+    package let fileAccount: SettingAccount
 
     /// The node of that name in a cluster.yaml.
     package init(file path: String, node name: String, overrides: SettingOverrides) throws(ConfigurationErrors) {
@@ -47,7 +49,9 @@ package struct NodeSettings {
         prepare: (inout YAMLNode?, FaultLog) -> Void
     ) throws(ConfigurationErrors) {
         var sources: [String: String] = [:]
+        var account: SettingAccount?
         cluster = try ClusterConfiguration.parse(bytes: bytes, fileName: fileName) { document, log in
+            account = document?.account(ofNode: name, log)
             prepare(&document, log)
             document?.apply(overrides, ofNode: name, log)
             for setting in Setting.ofNode {
@@ -63,6 +67,13 @@ package struct NodeSettings {
                 "hearsay", "\(fileName) has no node \(quoted(name)); it has \(names.joined(separator: ", "))\(hint)")
         }
         self.node = node
+        fileAccount = account ?? SettingAccount()
+        if cluster.tls.authority == nil, cluster.tls.clientCertificates != .none,
+            let empty = overrides.account.entries.last(where: { $0.key == "tls.authority" })
+        {
+            throw ConfigurationErrors(
+                empty.place, "tls.authority is empty, so any client certificate would be accepted: name the CA's file")
+        }
         sources["nodes.name"] = overrides["nodes.name"]?.source ?? sources["nodes.name"]
         sources["gossip.mode"] = sources["nodes.gossipMode"] ?? sources["gossip.mode"]
         self.sources = sources
@@ -79,6 +90,17 @@ extension ClusterConfiguration {
 }
 
 extension YAMLNode {
+    /// One entry for each key. The reader refuses unknown and repeated keys, so none is missed. The other nodes count as `nodes`.
+    fileprivate func account(ofNode name: String, _ log: FaultLog) -> SettingAccount {
+        let keys = ["nodes", "brokers", "timings.routePoll"] + Setting.ofNode.map(\.key).filter { $0 != "nodes.name" }
+        let found = keys.compactMap { key in
+            line(of: key.split(separator: ".").map(String.init), ofNode: name).map { (line: $0, key: key) }
+        }
+        var account = SettingAccount()
+        for (line, key) in found.sorted(by: <) { account.add(key, at: log.source(of: line)) }
+        return account
+    }
+
     fileprivate mutating func apply(_ overrides: SettingOverrides, ofNode name: String?, _ log: FaultLog) {
         for setting in Setting.ofNode where !["peers", "nodes.name"].contains(setting.key) {
             guard let value = overrides[setting.key] else { continue }

@@ -10,18 +10,22 @@ package struct SettingOverrides {
         package var text: String
         /// For messages: `HEARSAY_PEERS`, `--set`, `namesrv.properties:3`.
         package var source: String
+        /// The same bytes as ISO 8859-1, for a value from a properties file.
+        var oldSpelling: String?
     }
 
     /// By the key of a `Setting`.
     package private(set) var values: [String: Value] = [:]
-    /// Variables that look like settings and are none.
+    /// What became of each value that was added.
+    package var account = SettingAccount()
+    /// Warnings about values that are applied.
     package private(set) var notices: [String] = []
 
     /// What a key of a properties file begins with.
     package static let propertyPrefix = "hearsay."
     /// Shorter names of the settings that nearly everybody needs.
-    private static let aliases = ["node": "nodes.name", "gossip.keyFile": "gossip.preSharedKeys"]
-    private static let names = Setting.ofNode.map(\.key) + aliases.keys.sorted()
+    static let aliases = ["node": "nodes.name", "gossip.keyFile": "gossip.preSharedKeys"]
+    static let names = Setting.ofNode.map(\.key) + aliases.keys.sorted()
 
     package init() {}
 
@@ -33,44 +37,40 @@ package struct SettingOverrides {
     }
 
     /// Adds one value by its name.
-    package mutating func add(_ name: String, _ text: String, source: String) throws(ConfigurationErrors) {
-        guard Self.names.contains(name) else {
+    ///
+    /// - Parameters:
+    ///   - written: the name as the operator wrote it, if that differs.
+    ///   - oldSpelling: see `WrittenPath`.
+    package mutating func add(
+        _ name: String, _ text: String, source: String, written: String? = nil, oldSpelling: String? = nil
+    ) throws(ConfigurationErrors) {
+        let key = Self.aliases[name] ?? name
+        guard let setting = Setting.ofNode.first(where: { $0.key == key }) else {
             let hint =
                 name == "gossip.key"
                 ? "other users could read a key given here; use gossip.keyFile or the variable HEARSAY_GOSSIP_KEY"
                 : nearestName(to: name, among: Self.names).map { "did you mean \($0)?" }
                     ?? "hearsay check lists all settings"
-            throw ConfigurationErrors(source, "\(quoted(name)) is not a known setting; \(hint)")
+            throw ConfigurationErrors(source, "\(quoted(withoutValue(name))) is not a known setting; \(hint)")
         }
-        let (key, text) = (Self.aliases[name] ?? name, unquoted(text))
-        // Templates leave variables empty to mean "not set". That must not open what they were meant to close.
-        let isGuard = key.hasPrefix("access.") || key.hasPrefix("tls.") || key == "gossip.allow"
-        if !text.isEmpty || isGuard { values[key] = Value(text: text, source: source) }
-    }
-
-    /// Adds the `HEARSAY_*` variables among these.
-    package mutating func add(environment: [String: String]) throws(ConfigurationErrors) {
-        let known = Dictionary(uniqueKeysWithValues: Self.names.map { (Self.variable(of: $0), $0) })
-        let keyVariable = String(GossipConfiguration.keyVariable.dropFirst())
-        var own = SettingOverrides()
-        for (variable, text) in environment.sorted(by: { $0.key < $1.key }) where variable.hasPrefix("HEARSAY_") {
-            guard let name = variable == keyVariable ? "gossip.keyFile" : known[variable] else {
-                try checkUnknown(variable, text, known: known.keys.sorted() + [keyVariable])
-                continue
-            }
-            if let other = own[Self.aliases[name] ?? name], !unquoted(text).isEmpty {
-                throw ConfigurationErrors(variable, "\(other.source) is also set and means the same; set only one")
-            }
-            let isKey = variable == keyVariable && !unquoted(text).isEmpty
-            try own.add(name, isKey ? GossipConfiguration.keyVariable : text, source: variable)
+        let value = Value(text: unquoted(text), source: source, oldSpelling: oldSpelling.map(unquoted))
+        if value.leavesUnset(setting) { return account.add(written ?? name, at: source, key: key, .empty) }
+        if setting.form == .paths, value.items().contains(where: { looksLikeKey($0) && access($0, F_OK) != 0 }) {
+            throw ConfigurationErrors(
+                source, "this takes the path of a file; give the key itself in HEARSAY_GOSSIP_KEY")
         }
-        add(own)
+        if setting.form == .path, let warning = WrittenPath(value.text, oldSpelling: value.oldSpelling).warning {
+            notices.append("\(source): \(key): \(warning)")
+        }
+        values[key] = value
+        account.add(written ?? name, at: source, key: key)
     }
 
     /// Adds all of another set.
     package mutating func add(_ other: SettingOverrides) {
         values.merge(other.values) { $1 }
         notices += other.notices
+        account.add(other.account)
     }
 
     /// By key, the values as cluster.yaml has them: the entries of a list, or one text.
@@ -82,26 +82,20 @@ package struct SettingOverrides {
 
     /// Takes a value out.
     package mutating func take(_ key: String) -> Value? { values.removeValue(forKey: key) }
-
-    /// The prefix is not ours alone: Kubernetes sets variables for every Service, and start scripts have their own.
-    private mutating func checkUnknown(_ variable: String, _ text: String, known: [String]) throws(ConfigurationErrors)
-    {
-        let words = variable.split(separator: "_").dropFirst()
-        let isOfService =
-            words.contains("SERVICE") || words.contains("PORT") && (text.hasPrefix("tcp://") || words.contains("TCP"))
-        guard !isOfService, variable != "HEARSAY_ACCESS_KEY" else { return }
-        let isInSection = known.contains { $0.hasPrefix("HEARSAY_\(words.first ?? "")_") }
-        let slip = known.first { isSlip(variable, of: $0) }
-        guard isInSection || slip != nil else { return }
-        let meant = slip ?? nearestName(to: variable, among: known)
-        let message = "this is not a known setting" + (meant.map { "; did you mean \($0)?" } ?? "")
-        let guards = ["HEARSAY_ACCESS_", "HEARSAY_TLS_", "HEARSAY_GOSSIP_ALLOW", "HEARSAY_NODES_BIND"]
-        if guards.contains(where: (slip ?? variable).hasPrefix) { throw ConfigurationErrors(variable, message) }
-        notices.append("\(variable): \(message)")
-    }
 }
 
 extension SettingOverrides.Value {
+    /// Whether the value is empty, as `${VAR:-}` leaves it, so that a weaker source or the default stays in force.
+    ///
+    /// An empty value must never weaken a guard. The defaults of guards are open, so an empty list of networks counts and allows
+    /// nobody, and an empty mode or boolean of a guard counts and is an error.
+    fileprivate func leavesUnset(_ setting: Setting) -> Bool {
+        switch setting.form {
+        case .path, .paths: text.allSatisfy { $0.isWhitespace || $0 == "," || $0 == ";" }
+        case .value, .list: text.isEmpty && !["access.", "tls.", "gossip.allow"].contains(where: setting.key.hasPrefix)
+        }
+    }
+
     /// The entries of a list: `a,b`, `a; b`, `[a, b]`.
     ///
     /// - Parameter hasBlanks: whether a blank belongs to an entry, as in paths, instead of ending it.
@@ -116,7 +110,8 @@ extension SettingOverrides.Value {
     /// Relative paths start at the working directory. An empty list becomes an empty text, which allows nobody.
     fileprivate func entries(_ form: Setting.Form) -> (texts: [String], isList: Bool) {
         func path(_ text: String) -> String {
-            text.isEmpty || text == GossipConfiguration.keyVariable ? text : absolutePath(text)
+            if text == GossipConfiguration.keyVariable { return text }
+            return absolutePath(WrittenPath(text, oldSpelling: form == .path ? oldSpelling : nil).path)
         }
         switch form {
         case .value: return ([text], false)
@@ -133,13 +128,6 @@ extension SettingOverrides.Value {
         let scalars = texts.map { YAMLNode(content: .scalar($0, quoted: false), line: line) }
         return isList ? YAMLNode(content: .sequence(scalars), line: line) : scalars[0]
     }
-}
-
-/// The path as seen from the root.
-package func absolutePath(_ path: String) -> String {
-    guard !path.hasPrefix("/"), let directory = getcwd(nil, 0) else { return path }
-    defer { free(directory) }
-    return String(cString: directory) + "/" + path
 }
 
 /// Without blanks and a pair of quotes around it: files of variables, such as Docker's, pass the quotes on.

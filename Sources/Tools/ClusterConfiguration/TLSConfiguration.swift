@@ -69,7 +69,6 @@ extension TLSConfiguration {
         if authority == nil, clientCertificates != .none {
             reader.remark(.clientCertificates, "accepts any certificate, because tls.authority is not set")
         }
-        if mode == .disabled, files != nil { reader.remark(.mode, "disabled leaves tls.certificate unused") }
         if authority != nil, clientCertificates == .none {
             reader.report(.authority, "has no effect with clientCertificates: none; write optional or require")
         }

@@ -136,6 +136,15 @@ extension NamesrvProperties {
     /// Whether it has a setting of that name.
     public static func hasSetting(_ name: String) -> Bool { PropertyKey.byName[name] != nil }
 
+    /// What a change of that setting takes; nil for an unknown name.
+    package static func effect(of name: String) -> PropertyEffect? { PropertyKey.byName[name]?.effect }
+
+    /// Whether the value of a key must not be shown.
+    package static func isSecret(_ name: String) -> Bool {
+        let name = name.lowercased()
+        return ["passw", "secret", "token", "credential"].contains { name.contains($0) }
+    }
+
     /// Applies an operator's own text: a `-c` file. Every key counts; unknown ones are remembered and reported.
     public mutating func load(_ text: PropertiesText) {
         for entry in text.entries {
@@ -209,9 +218,12 @@ extension NamesrvProperties {
 
     /// `key=value` lines sorted by key: the answer to 319 (protocol.md 2.21). Whoever may look up gets it, so passwords of the
     /// file are left out.
-    func answer() -> [UInt8] { all { !$0.lowercased().contains("password") }.encoded() }
+    func answer() -> [UInt8] { all { !Self.isSecret($0) }.encoded() }
 
-    /// What 318 stores and `-p` prints: a file that says the same when it is read.
+    /// What `-p` prints.
+    package var textWithoutSecrets: String { String(decoding: all { !Self.isSecret($0) }.escaped(), as: UTF8.self) }
+
+    /// What 318 stores: a file that says the same when it is read.
     public func encoded() -> [UInt8] { all().escaped() }
 
     private func all(where isShown: (String) -> Bool = { _ in true }) -> PropertiesText {

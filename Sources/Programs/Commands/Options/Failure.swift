@@ -1,9 +1,10 @@
 import Arguments
+import ClusterConfiguration
 import TerminalText
 
 /// Ends the program with one line on standard error and exit status 2: wrong usage, a wrong file, a port in use.
 package func failUsage(_ message: some CustomStringConvertible) -> ExitCode {
-    printError("hearsay: \(message)")
+    printError("hearsay: \(withPunctuationHint(message.description))")
     return .wrongUsage
 }
 
@@ -17,7 +18,7 @@ struct ConfigurationFailure: Error, CustomStringConvertible {
     /// One line.
     var description: String
 
-    init(_ message: some CustomStringConvertible) { description = message.description }
+    init(_ message: some CustomStringConvertible) { description = withPunctuationHint(message.description) }
 }
 
 /// Writes one line to standard error.

@@ -26,7 +26,8 @@ struct SettingOptions: ParsableArguments {
         if readsEnvironment { try overrides.add(environment: allVariables()) }
         for assignment in set {
             guard let equals = assignment.firstIndex(of: "=") else {
-                throw ConfigurationErrors("--set", "\(quoted(assignment)) is not key=value")
+                throw ConfigurationErrors(
+                    "--set", "\(quoted(withoutValue(String(assignment.prefix { $0 != ":" })))) is not key=value")
             }
             try overrides.add(assignment[..<equals].trimmed, String(assignment[equals...].dropFirst()), source: "--set")
         }
@@ -36,7 +37,7 @@ struct SettingOptions: ParsableArguments {
     }
 }
 
-private func allVariables() -> [String: String] {
+func allVariables() -> [String: String] {
     var variables: [String: String] = [:]
     var next = environ
     while let entry = next.pointee {

@@ -15,13 +15,15 @@ struct CheckCommand: ParsableCommand {
             For the nodes on this host, or those given with --node, it also checks what could prevent startup: key \
             files, certificates, passwords and accounts. It opens no port, so the nodes may be running. It then prints \
             every setting of the first of these nodes with its value and source, including HEARSAY_* variables and \
-            flags. It warns about access without authentication and about secrets that other users can read.
+            flags, and marks everything that you wrote as applied, overridden, without effect or unknown. \
+            It warns about access without authentication and about secrets that other users can read.
 
             It changes nothing, with one exception: for enableControllerInNamesrv=true it writes a controller.conf \
             next to the file, if there is none. Exits with 0 if the file is valid, 2 if it is not.
             """)
 
-    @Argument(help: "The file. Default: cluster.yaml, or none if there is a list of peers.", completion: .file)
+    @Argument(
+        help: "The file. Default: cluster.yaml, or none if variables or flags describe the node.", completion: .file)
     var file: String?
     @Option(
         name: .customLong("node"),
@@ -35,7 +37,8 @@ struct CheckCommand: ParsableCommand {
         if dumpSettings { return printLine(try SettingReference.lines().joined(separator: "\n")) }
         do {
             let overrides = try settings.overrides()
-            if file == nil, overrides["peers"] != nil { return try checkProperties(nil, overrides) }
+            let hasOnlyOverrides = !overrides.values.isEmpty && access("cluster.yaml", F_OK) != 0
+            if file == nil, overrides["peers"] != nil || hasOnlyOverrides { return try checkProperties(nil, overrides) }
             let file = file ?? "cluster.yaml"
             try isProperties(file) ? checkProperties(file, overrides) : checkCluster(file, overrides)
         } catch let errors as ConfigurationErrors {
@@ -61,15 +64,14 @@ struct CheckCommand: ParsableCommand {
         let groups = counted(configuration.brokers.count, "broker group")
         printLine("\(file): ok (\(nodes), \(groups))")
         printValues(shown)
-        for line in notices(of: configuration, file) + shown.notices + accountNotices { printLine(line) }
-        for line in unique(checks.flatMap(\.remarks)) { printLine(line) }
+        printFindings(([shown] + sources).flatMap(findings) + accountNotices + checks.flatMap(\.remarks))
     }
 
     /// What `serve -c` would say.
     private func checkProperties(_ path: String?, _ given: SettingOverrides) throws {
         var overrides = given
         if let node = nodes.last { try overrides.add("node", node, source: "--node") }
-        let source = try NodeSource(propertiesFile: path, overrides)
+        let source = try NodeSource(NamesrvSettings(propertiesFile: path, overrides))
         guard nodes.isEmpty || source.hasNodeList else {
             throw ConfigurationFailure("--node needs a cluster.yaml or a list of peers")
         }
@@ -79,7 +81,7 @@ struct CheckCommand: ParsableCommand {
         try report(check.faults)
         printLine("\(file): ok (listens at \(source.rocketMQ?.options.listen ?? source.settings.node.listen))")
         printValues(source)
-        for line in source.notices + notices(of: cluster, file) + accountNotices + check.remarks { printLine(line) }
+        printFindings(findings(of: source) + accountNotices + check.remarks)
         let directory = file.lastIndex(of: "/").map { String(file[...$0]) } ?? ""
         for line in source.rocketMQ?.controller?.write(into: directory) ?? [] { printLine(line) }
     }
@@ -94,20 +96,28 @@ struct CheckCommand: ParsableCommand {
     private func printValues(_ source: NodeSource) {
         var table = TextTable([.left("SETTING"), .left("SOURCE"), .left("VALUE")])
         for (key, value, source) in source.values { table.add([key, printable(source), printable(value)]) }
-        for line in table.lines { printLine("  " + line) }
+        var account = TextTable([.left("WRITTEN AT"), .left("NAME"), .left("STATUS")])
+        let entries = source.account().entries
+        for entry in entries {
+            let place = entry.place == entry.name ? "environment" : entry.place
+            account.add([place, entry.name, entry.status.text].map(printable))
+        }
+        for line in table.lines + (entries.isEmpty ? [] : [""] + account.lines) { printLine("  " + line) }
     }
 
-    private func notices(of configuration: ClusterConfiguration, _ file: String) -> [String] {
-        let isPlain = configuration.gossip.insecure && configuration.nodes.contains { $0.gossipMode != .off }
-        let plain =
-            isPlain
-            ? ["gossip is not encrypted, because gossip.insecure is true; use gossip.preSharedKeys instead"] : []
-        return (plain + openPages(configuration)).map { "\(file): \($0)" } + configuration.notices.map(\.description)
+    /// What `serve` would log, and what is open.
+    private func findings(of source: NodeSource) -> [String] {
+        source.notices + source.account().warnings
+            + source.settings.exposures(listen: source.rocketMQ?.options.listen, file: source.file ?? "settings")
+    }
+
+    private func printFindings(_ findings: [String]) {
+        for finding in unique(findings) { printLine(printable(finding)) }
     }
 
     /// Prints faults and asks for exit status 2 when there are any.
     private func report(_ faults: [String]) throws {
-        for fault in unique(faults) { printError(fault) }
+        for fault in unique(faults) { printError(withPunctuationHint(fault)) }
         if !faults.isEmpty { throw ExitCode(2) }
     }
 
@@ -142,15 +152,6 @@ struct CheckCommand: ParsableCommand {
             }
         }
         return notices
-    }
-
-    /// Whoever reaches an HTTP port can read it.
-    private func openPages(_ configuration: ClusterConfiguration) -> [String] {
-        configuration.nodes.compactMap { node in
-            guard let http = node.http, !http.isLoopback else { return nil }
-            return
-                "nodes.http of \(node.name), \(http), is not on loopback: anyone who can reach it can read the tables"
-        }
     }
 
     private func counted(_ count: Int, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }

@@ -1,3 +1,5 @@
+import ClusterConfiguration
+
 /// System properties that Java, and the scripts that start RocketMQ, take from the environment.
 struct JavaOptions {
     /// From what gives way to what prevails.
@@ -27,13 +29,31 @@ struct JavaOptions {
         }
     }
 
-    /// Options that would change what Apache's NameServer does at its port, and do nothing here.
-    var notices: [String] {
-        let prefixes = ["jdk.tls.", "com.rocketmq.remoting.", "hearsay."]
-        return properties.filter { option in
-            prefixes.contains(where: option.key.hasPrefix) && option.key != Self.frameLimit
-                && !option.key.hasPrefix("jdk.tls.client.")
-        }.map { "\($0.variable): the Java option \($0.key) has no effect here" }
+    /// Every option but those that `TLSProperties` reads.
+    var account: SettingAccount {
+        var account = SettingAccount()
+        let unread = SettingAccount.Status.withoutEffect("Hearsay is not a Java program")
+        // A word without a dash may be a part of a password with blanks.
+        for (text, variable) in otherWords {
+            account.add(text.hasPrefix("-") ? text : "(a word without a dash)", at: variable, unread)
+        }
+        for (key, value, variable) in properties where TLSProperties.Key(rawValue: key) == nil {
+            if key == Self.frameLimit {
+                let status: SettingAccount.Status =
+                    Int(value) == nil ? .withoutEffect("it is not an integer") : .applied
+                account.add(key, at: variable, key: "limits.frameBytes", status)
+            } else {
+                account.add(key, at: variable, unread)
+            }
+        }
+        return account
+    }
+
+    /// The frame limit in force among these options.
+    var frameBytes: (count: Int, variable: String)? {
+        properties.filter { $0.key == Self.frameLimit }.compactMap { option in
+            Int(option.value).map { ($0, option.variable) }
+        }.last
     }
 
     static var fromEnvironment: JavaOptions {

@@ -8,8 +8,13 @@ import SecureTransport
 // Some settings have a key of RocketMQ's and one of Hearsay's. This file translates in both directions.
 
 extension NamesrvSettings {
+    /// Hearsay's key for one of RocketMQ's; the same key if Hearsay has none.
+    static func key(of name: String) -> String {
+        name == "bindAddress" ? "nodes.bind" : NameServerProperty.key(of: name) ?? name
+    }
+
     /// Takes `nodes.listen` and `nodes.bind` out of the overrides: here they stand for `bindAddress` and `listenPort`.
-    mutating func takeAddress(from overrides: inout SettingOverrides) throws {
+    mutating func takeAddress() throws {
         var text = PropertiesText()
         if let value = overrides.take("nodes.listen") {
             let listen = try address(value.text, value.source)

@@ -128,7 +128,7 @@ extension NodeCheck {
         self.init(
             source.file ?? "settings",
             files: Self.files(of: source.settings.cluster, gossips: gossips) + Self.files(of: source.rocketMQ),
-            folder: source.rocketMQ == nil ? node.dataDirectory : nil,
+            folder: source.values.first { $0.key == "nodes.dataDirectory" && !$0.value.isEmpty }?.value,
             ports: own.map { Address(host: bind ?? $0.host, port: $0.port) } + (node.http.map { [$0] } ?? [])
         ) { try ServeConfiguration(source).options }
     }

@@ -30,7 +30,7 @@ extension NodeOptions {
         }
         properties.origin = SettingsOrigin(file: file, keys: Dictionary(uniqueKeysWithValues: keys))
         tls = try RemotingTLSOptions(cluster.tls)
-        try tls?.checkAgainst(JavaOptions.fromEnvironment, file: file)
+        try tls?.checkAgainst(try TLSProperties(JavaOptions.fromEnvironment), file: file)
     }
 
     /// Listens there instead; the address list for clients says so, too.
@@ -65,6 +65,7 @@ extension NodeOptions {
         fresh.server.requestBurst = 4 * cluster.http.requestsPerSecond
         fresh.server.hosts = HTTPHosts(
             cluster.http.hosts + cluster.nodes.flatMap { [$0.listen.host] + ($0.http.map { [$0.host] } ?? []) })
+        fresh.server.hosts.add(ownHostNames())
         fresh.hasBrokerMetrics = cluster.http.brokerMetrics
         fresh.processFigures = { ProcessFigures.current }
         if source.hasNodeList {

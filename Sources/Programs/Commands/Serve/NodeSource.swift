@@ -18,6 +18,8 @@ struct NodeSource {
     let hasNodeList: Bool
     /// What the operator should know: one sentence each.
     private(set) var notices: [String]
+    /// Which entry of which source gives each setting. `account(with:)` adds which of them have no effect.
+    private(set) var precedence = JavaOptions.fromEnvironment.account
 
     /// A node of a cluster.yaml.
     init(clusterFile path: String, node name: String, _ overrides: SettingOverrides) throws {
@@ -26,6 +28,10 @@ struct NodeSource {
             try NodeSettings(file: path, node: name, overrides: $0)
         }
         (file, rocketMQ, hasNodeList) = (path, nil, true)
+        notices += settings.cluster.notices.map(\.description)
+        for source in [try TLSProperties(.fromEnvironment).account, settings.fileAccount, overrides.account] {
+            precedence.add(source)
+        }
     }
 
     /// A node with RocketMQ's own file, or with none.
@@ -34,13 +40,11 @@ struct NodeSource {
     ///   - listen: changes where it listens, as `--listen` and `--bind` do.
     ///   - running: the name under which it runs already, which saves looking for it in the list of peers.
     init(
-        propertiesFile path: String?, _ given: SettingOverrides, listen: (Address) -> Address = { $0 },
+        _ given: NamesrvSettings, listen: (Address) -> Address = { $0 },
         running: String? = nil
     ) throws {
-        var rocketMQ = try NamesrvSettings(propertiesFile: path)
-        var overrides = rocketMQ.overrides
-        overrides.add(given)
-        try rocketMQ.takeAddress(from: &overrides)
+        var rocketMQ = given
+        let overrides = rocketMQ.overrides
         let own = listen(rocketMQ.options.listen)
         let peers = try overrides["peers"].map { try PeerList($0) }
         let discovers = overrides["gossip.discovery"] != nil
@@ -64,7 +68,10 @@ struct NodeSource {
             )
         }
         try rocketMQ.take(settings)
-        (file, self.rocketMQ, hasNodeList) = (path, rocketMQ, peers != nil)
+        rocketMQ.findStore(of: own)
+        notices += settings.cluster.notices.map(\.description)
+        for source in [rocketMQ.account, rocketMQ.tls.account, overrides.account] { precedence.add(source) }
+        (file, self.rocketMQ, hasNodeList) = (rocketMQ.file?.path, rocketMQ, peers != nil)
     }
 
     private static func entry(
@@ -91,16 +98,12 @@ struct NodeSource {
     private static func withJavaOptions(
         _ overrides: SettingOverrides, _ notices: inout [String], read: (SettingOverrides) throws -> NodeSettings
     ) throws -> NodeSettings {
-        let (java, settings) = (JavaOptions.fromEnvironment, try read(overrides))
-        notices += java.notices
-        guard let option = java.properties.last(where: { $0.key == JavaOptions.frameLimit }) else { return settings }
-        let source = "\(option.variable) (\(option.key))"
+        let settings = try read(overrides)
+        guard let (wanted, variable) = JavaOptions.fromEnvironment.frameBytes,
+            settings.sources["limits.frameBytes"] == nil
+        else { return settings }
+        let source = "\(variable) (\(JavaOptions.frameLimit))"
         let range = 64 << 10...64 << 20
-        guard let wanted = Int(option.value), settings.sources["limits.frameBytes"] == nil else {
-            let reason = Int(option.value) == nil ? "it is not an integer" : "limits.frameBytes is set"
-            notices.append("\(source) has no effect, because \(reason)")
-            return settings
-        }
         let bytes = min(max(wanted, range.lowerBound), range.upperBound)
         if bytes != wanted { notices.append("\(source): \(wanted) is out of range; the limit is \(bytes) bytes") }
         var overrides = overrides

@@ -1,9 +1,22 @@
 import Basics
+import ClusterConfiguration
+import NameServerCore
 import Platform
 import Remoting
 
 /// A file in the form of namesrv.properties, and where in it each key stands.
 struct PropertiesFile {
+    /// One property. Java reads the file as ISO 8859-1; `key` and `value` are read as UTF-8 where they are valid UTF-8.
+    struct Line {
+        let key: String
+        let value: String
+        /// The value as Java reads it.
+        let javaValue: String
+        let number: Int
+        /// `namesrv.properties:3`.
+        let place: String
+    }
+
     /// More is no file of settings.
     private static let byteLimit = 1 << 20
 
@@ -12,7 +25,12 @@ struct PropertiesFile {
     let text: PropertiesText
     /// Whether something stands in front of the first line, so that Java would not understand that line, or any.
     let isMarked: Bool
-    private let lines: [Substring.UTF8View]
+    /// Whether the bytes are valid UTF-8, or marked.
+    let isUnicode: Bool
+    /// Every property, also of repeated keys.
+    private(set) var lines: [Line] = []
+    private var used: [String: Line] = [:]
+    private let rows: [Substring.UTF8View]
 
     /// - Throws: `PlatformError` when it cannot be read, else `ConfigurationFailure`.
     init(reading path: String) throws {
@@ -23,20 +41,34 @@ struct PropertiesFile {
         self.path = path
         isMarked = TextMark(of: bytes) != nil
         let content = isMarked ? Self.escaped(bytes.withoutTextMark) : bytes
+        isUnicode = String(validating: content, as: UTF8.self) != nil
         // One character a byte, so that every line is found again.
-        lines = String(decoding: content.map { $0 < 0x80 ? $0 : 0x3F }, as: UTF8.self)
+        rows = String(decoding: content.map { $0 < 0x80 ? $0 : 0x3F }, as: UTF8.self)
             .split(omittingEmptySubsequences: false) { $0.isNewline }.map(\.utf8)
-        if let line = lines.firstIndex(where: { $0.contains(0) }) {
+        if let line = rows.firstIndex(where: { $0.contains(0) }) {
             throw ConfigurationFailure("\(path):\(line + 1): the file contains a NUL byte: save it as UTF-8 text")
         }
         do throws(RemotingError) {
             text = try PropertiesText(decoding: content)
         } catch {
-            let line = lines.firstIndex { Self.hasBadEscape($0) }
+            let line = rows.firstIndex { Self.hasBadEscape($0) }
             guard error.code == .properties, let line else { throw ConfigurationFailure("\(path): \(error.context)") }
             throw ConfigurationFailure(
                 "\(path):\(line + 1): \\u must be followed by four hexadecimal digits; write \\\\ for a backslash")
         }
+        for (entry, number) in PropertiesText.numberedEntries(of: content) {
+            let line = Line(
+                key: Self.asUTF8(entry.key), value: Self.asUTF8(entry.value), javaValue: entry.value, number: number,
+                place: "\(path):\(number)")
+            lines.append(line)
+            let keepsGuard = line.key == "configBlackList" || TLSProperties.Key(rawValue: line.key)?.mayBeEmpty == true
+            if !(keepsGuard && line.value.trimmed.isEmpty) || used[line.key] == nil { used[line.key] = line }
+        }
+    }
+
+    private static func asUTF8(_ text: String) -> String {
+        let bytes = text.unicodeScalars.compactMap { UInt8(exactly: $0.value) }
+        return bytes.count == text.unicodeScalars.count ? String(validating: bytes, as: UTF8.self) ?? text : text
     }
 
     /// A mark says how letters are encoded; Java knows but one way to write them all.
@@ -61,16 +93,33 @@ struct PropertiesFile {
         return false
     }
 
-    /// `namesrv.properties:3`, the last line that begins with the key; without a number when it is written in another way.
-    func place(of key: String) -> String { lines(of: key).last.map { "\(path):\($0)" } ?? path }
+    /// The line that counts for a key: the last one, but an empty value does not replace a guard.
+    subscript(key: String) -> Line? { used[key] }
 
-    /// The lines that begin with the key, counted from 1.
-    func lines(of key: String) -> [Int] {
-        lines.indices.filter { index in
-            let begun = lines[index].drop { $0 == 0x20 || $0 == 0x09 || $0 == 0x0C }
+    /// The place of that line, or else the file.
+    func place(of key: String) -> String { used[key]?.place ?? path }
+
+    /// The status of a line if another line of the file is used instead; otherwise nil.
+    func replacement(of line: Line) -> SettingAccount.Status? {
+        guard let other = used[line.key], other.number != line.number else { return nil }
+        return other.number < line.number ? .empty : .overridden(by: other.place)
+    }
+
+    /// What messages call an unknown line. A single word below the key of a secret may be that secret.
+    func name(of line: Line) -> String {
+        let maySlip = line.value.isEmpty && withoutValue(line.key) == line.key
+        let before = maySlip ? lines.last { $0.number < line.number } : nil
+        return line.key.isEmpty || before.map { NamesrvProperties.isSecret($0.key) } == true
+            ? "(line \(line.number))" : line.key
+    }
+
+    /// Whether a row of the file begins with the key, even if it continues the row before.
+    func hasRow(beginningWith key: String) -> Bool {
+        rows.contains { row in
+            let begun = row.drop { $0 == 0x20 || $0 == 0x09 || $0 == 0x0C }
             guard begun.starts(with: key.utf8) else { return false }
             return begun.dropFirst(key.utf8.count).first.map { " \t=:\\".utf8.contains($0) } ?? true
-        }.map { $0 + 1 }
+        }
     }
 }
 

@@ -42,7 +42,9 @@ struct ServeCommand: ParsableCommand {
     @Option(
         name: [.customShort("c"), .customLong("configFile")], help: "A RocketMQ namesrv.properties.", completion: .file)
     var configFile: String?
-    @Flag(name: [.customShort("p"), .customLong("printConfigItem")], help: "Print all RocketMQ properties and exit.")
+    @Flag(
+        name: [.customShort("p"), .customLong("printConfigItem")],
+        help: "Print all RocketMQ properties, except secrets, and exit.")
     var printConfigItem = false
     @Option(
         name: [.customShort("n"), .customLong("namesrvAddr")],
@@ -127,7 +129,7 @@ struct ServeCommand: ParsableCommand {
         if let configFile { printLine("load config properties file OK, \(configFile)") }
         if printConfigItem {
             for notice in configuration.notices { printError("hearsay: \(notice)") }
-            writeAll(1, configuration.options.properties.text)
+            writeAll(1, configuration.options.properties.textWithoutSecrets)
             return
         }
         try serve(configuration)
@@ -173,6 +175,7 @@ struct ServeCommand: ParsableCommand {
             try server.start()
             if let shortage { logger.warning(shortage) }
             if let hint = configuration.gossipHint { logger.info("\(hint)", metadata: ["event": "gossipOff"]) }
+            if let hint = configuration.httpHint { logger.info("\(hint)", metadata: ["event": "httpOff"]) }
             let watch = exitWithParent ? ParentWatch(platform: loop, onGone: stop) : nil
             watch?.start()
             printLine(

@@ -40,7 +40,6 @@ struct ServeConfiguration {
         if let listen { configuration.options.listen(at: listen) }
         if let listen, source.rocketMQ != nil { configuration.options.gossip?.listen.host = listen.host }
         if let bind { configuration.options.bind(to: bind) }
-        if !configuration.hasOwnStore { configuration.options.findStoreOfPort() }
         try configuration.apply(command)
         return configuration
     }
@@ -54,7 +53,8 @@ struct ServeConfiguration {
         let namesNodeOfFile = command.node != nil && overrides["peers"] == nil
         guard let path = command.config ?? (namesNodeOfFile && command.configFile == nil ? usualClusterFile() : nil)
         else {
-            let source = try NodeSource(propertiesFile: command.configFile, overrides, listen: listen, running: running)
+            let source = try NodeSource(
+                NamesrvSettings(propertiesFile: command.configFile, overrides), listen: listen, running: running)
             if namesNodeOfFile, !source.hasNodeList, source.settings.node.gossipMode == .off {
                 throw ConfigurationFailure("--node needs --config or --peers")
             }
@@ -107,6 +107,7 @@ struct ServeConfiguration {
         if let http = command.http { options.answerHTTP(at: try address(http, "--http"), source) }
         let hosts = command.httpHosts.flatMap { namesListed(in: $0) } + (options.http.map { [$0.listen.host] } ?? [])
         options.http?.server.hosts.add(hosts)
+        if let hint = punctuationHint(hosts.joined()) { notices.append("--http-host: \(hint)") }
         try options.access.allowAdministration(from: command.allowAdmin)
         if command.noProbes { options.probes.isEnabled = false }
         if command.stockRemoval, let mode = options.gossip?.settings.mode, mode >= .protect {
@@ -116,11 +117,9 @@ struct ServeConfiguration {
             throw ConfigurationFailure(
                 "\(lost.rawValue) has no effect on the command line: set it in the file, or in JAVA_OPT")
         }
-        if !command.words.isEmpty {
-            notices.append(
-                "unknown arguments are ignored, as by Apache's NameServer: "
-                    + printable(command.words.prefix(10).joined(separator: " ")))
-        }
+        // The nodes of `hearsay run` share their file with the brokers.
+        if !command.exitWithParent { notices += source.account(with: command).warnings }
+        notices = notices.map(printable)
         (options.software, options.commit) = (softwareVersion, knownCommit)
         options.http?.pageDialling = try options.tls?.pageDialling()
         level = command.logLevel ?? level
@@ -134,6 +133,16 @@ struct ServeConfiguration {
             ? "set gossip.mode to protect"
             : "set HEARSAY_PEERS to the namesrvAddr list and HEARSAY_GOSSIP_KEY_FILE to a shared key (openssl rand -hex 32)"
         return "gossip is off. To turn it on, \(advice)"
+    }
+
+    /// How to turn HTTP on; nil if it is on.
+    var httpHint: String? {
+        guard options.http == nil else { return nil }
+        let port =
+            options.listen.port == 0 ? 9878 : NodeConfiguration.defaultGossip(besides: options.listen, offset: 2).port
+        let setting = source.rocketMQ == nil ? "nodes.http to " : "HEARSAY_NODES_HTTP="
+        return "HTTP is off, so there is no console, /metrics or /readyz. To turn it on, set "
+            + "\(setting)\(Address(host: options.listen.host, port: port)), or give --http"
     }
 
     /// The error of a port in use, with the setting that moves the port.

@@ -25,13 +25,11 @@ extension RemotingTLSOptions {
     /// - Throws: what is not understood, or names a file that cannot be read.
     init(_ properties: TLSProperties) throws {
         self.init()
-        mode = try properties.word(.mode, strictest: .enforcing) ?? mode
-        let testMode: Truth? = try properties.word(.testMode, strictest: .false)
+        mode = try properties.word(.mode) ?? mode
+        let testMode: Truth? = try properties.word(.testMode)
         isForTesting = testMode.map { $0 == .true } ?? isForTesting
-        if properties.text(.clientCertificates) != nil {
-            clientCertificates = try properties.word(.clientCertificates, strictest: .require) ?? clientCertificates
-        }
-        if try properties.word(.checksClients, strictest: Truth.true) == .true {
+        clientCertificates = try properties.word(.clientCertificates) ?? clientCertificates
+        if try properties.word(.checksClients) == Truth.true {
             authority = properties.text(.authority)
             if authority == nil { throw properties.missing(.authority, besides: .checksClients) }
         }
@@ -55,19 +53,18 @@ extension RemotingTLSOptions {
     }
 
     /// The file is what counts of a cluster.yaml; a Java option that asks for more must not be passed over.
-    func checkAgainst(_ options: JavaOptions, file: String) throws {
-        let properties = try TLSProperties(options)
+    func checkAgainst(_ properties: TLSProperties, file: String) throws {
         func check<Word: TLSProperties.Word>(_ key: TLSProperties.Key, _ strictest: Word, _ own: Word, _ ownKey: String)
             throws
         {
-            guard own != strictest, try properties.word(key, strictest: strictest) == strictest else { return }
+            guard own != strictest, try properties.word(key) == strictest else { return }
             throw ConfigurationFailure(
                 "\(properties[key]?.place ?? ""): \(key.rawValue)=\(strictest.rawValue), but \(file) has "
                     + "\(own.rawValue): set \(ownKey): \(strictest.rawValue) there, or remove the option")
         }
         try check(.mode, .enforcing, mode, "tls.mode")
         try check(.clientCertificates, .require, clientCertificates, "tls.clientCertificates")
-        let checksClients = try properties.word(.checksClients, strictest: Truth.true) == .true
+        let checksClients = try properties.word(.checksClients) == Truth.true
         let unmet: [(key: TLSProperties.Key, isUnmet: Bool, advice: String)] = [
             (.checksClients, checksClients && authority == nil, "set tls.authority there"),
             (.certificate, files == nil, "set tls.certificate and tls.privateKey there"),
@@ -81,38 +78,40 @@ extension RemotingTLSOptions {
         }
     }
 
+    /// Why one of RocketMQ's keys changes nothing in these options; nil if it has an effect.
+    func reasonForNoEffect(of key: TLSProperties.Key, _ properties: TLSProperties) -> String? {
+        switch key {
+        case .mode, .file: return nil
+        case _ where !key.isServers:
+            return "it applies only to clients"
+                + (mode == .enforcing ? "" : "; this node also accepts plaintext unless tls.server.mode is enforcing")
+        case _ where mode == .disabled: return "tls.server.mode is disabled"
+        case .certificate, .privateKey, .password:
+            guard files == nil else { return nil }
+            guard let test = properties[.testMode], isForTesting else { return "tls.server.keyPath is not set" }
+            return "\(test.place): tls.test.mode.enable=true selects a self-signed certificate, as in RocketMQ"
+        case .checksClients, .authority:
+            if clientCertificates == .none {
+                return "clients are not asked for certificates; set tls.server.need.client.auth to optional or require"
+            }
+            return key == .authority && authority == nil ? "tls.server.authClient is not true" : nil
+        default: return nil
+        }
+    }
+
     /// What is understood, and may not be what was meant.
     func notices(_ properties: TLSProperties) -> [String] {
         var notices: [String] = []
-        if let setting = properties[.testMode], files == nil, properties.text(.certificate) != nil {
-            notices.append(
-                "\(setting.place): tls.test.mode.enable=true makes the node use a self-signed certificate instead of "
-                    + "tls.server.certPath, as with RocketMQ: set it to false")
-        }
-        if mode == .disabled, let setting = properties[.mode], properties.text(.certificate) != nil {
-            notices.append("\(setting.place): tls.server.mode=disabled leaves tls.server.certPath unused")
-        }
         if files == nil, !isForTesting, mode != .disabled {
             notices.append(
                 "TLS connections are closed because there is no certificate: set tls.server.certPath and "
                     + "tls.server.keyPath"
                     + (mode == .enforcing ? "; plaintext connections are also closed, so no client can connect" : ""))
         }
-        if let setting = properties[.checksClients], authority != nil, clientCertificates == .none {
-            notices.append(
-                "\(setting.place): tls.server.authClient has no effect because clients are not asked for "
-                    + "certificates: set tls.server.need.client.auth to optional or require")
-        }
         if let setting = properties[.clientCertificates], authority == nil, clientCertificates != .none {
             notices.append(
                 "\(setting.place): any client certificate is accepted, as in RocketMQ: to verify them, set "
                     + "tls.server.authClient=true and tls.server.trustCertPath")
-        }
-        for key in [TLSProperties.Key.clientEnable, .clientUse] where mode != .enforcing {
-            guard let setting = properties[key], setting.value.trimmed.lowercased() == "true" else { continue }
-            notices.append(
-                "\(setting.place): \(key.rawValue) applies only to clients; this node also accepts plaintext "
-                    + "connections unless tls.server.mode is enforcing")
         }
         return notices
     }

@@ -30,6 +30,14 @@ struct TLSProperties {
         case checksServer = "tls.client.authServer"
         case clientAuthority = "tls.client.trustCertPath"
 
+        var isPath: Bool { [.privateKey, .certificate, .authority, .file].contains(self) }
+        /// Whether an empty value means "not set". For the other keys it is an error.
+        var mayBeEmpty: Bool { ![.mode, .testMode, .checksClients, .file].contains(self) }
+        /// RocketMQ has one place for most keys, this program several. Nobody writes the strictest word and means something else,
+        /// so it counts wherever it stands.
+        var strictestWord: String? {
+            [.mode: "enforcing", .testMode: "false", .clientCertificates: "require", .checksClients: "true"][self]
+        }
         var isServers: Bool { ![.clientEnable, .clientUse].contains(self) && !rawValue.hasPrefix("tls.client.") }
     }
 
@@ -42,13 +50,15 @@ struct TLSProperties {
     /// Where RocketMQ's programs look for tls.* keys unless told otherwise.
     static let usualFile = "/etc/rocketmq/tls.properties"
 
-    /// All that were found of each key, a later one over an earlier one.
+    /// All that were found of each key, with the one in force at the end.
     private var settings: [Key: [Setting]] = [:]
+    /// Every TLS key of the other sources, and every line of the TLS file.
+    private(set) var account = SettingAccount()
 
     /// Those of a namesrv.properties, over them those of Java's command line, and over these those of the file that
     /// `tls.config.file` names or, when it exists, of the usual one.
     init(file: PropertiesFile?) throws {
-        if let file { try take(file, hasOverrides: true) }
+        if let file { try take(file, hasOtherKeys: true) }
         try take(JavaOptions.fromEnvironment)
         let named = settings[.file]?.last
         let path = named.map { $0.value.trimmed } ?? Self.usualFile
@@ -67,7 +77,7 @@ struct TLSProperties {
     /// Those of Java's command line, and of the file that it names.
     init(_ options: JavaOptions) throws {
         try take(options)
-        guard let named = self[.file] else { return }
+        guard let named = settings[.file]?.last(where: { !$0.value.isEmpty }) else { return }
         do {
             try take(try PropertiesFile(reading: named.value.trimmed))
         } catch let error as PlatformError {
@@ -76,20 +86,30 @@ struct TLSProperties {
         }
     }
 
-    /// - Parameter hasOverrides: whether its `hearsay.*` lines are read elsewhere.
-    private mutating func take(_ file: PropertiesFile, hasOverrides: Bool = false) throws {
-        for entry in file.text.entries {
+    /// - Parameter hasOtherKeys: whether the lines that are not about TLS are read elsewhere.
+    private mutating func take(_ file: PropertiesFile, hasOtherKeys: Bool = false) throws {
+        for line in file.lines {
             let swallowed = Key.allCases.first { key in
-                key.isServers && entry.value.contains(key.rawValue) && !file.lines(of: key.rawValue).isEmpty
-                    && entry.key != "configBlackList"
+                key.isServers && line.value.contains(key.rawValue) && file.hasRow(beginningWith: key.rawValue)
+                    && line.key != "configBlackList"
             }
-            if let lost = swallowed ?? Self.setting(in: entry.value) {
+            if let lost = swallowed ?? Self.setting(in: line.value) {
                 throw ConfigurationFailure(
-                    "\(file.place(of: entry.key)): \(lost.rawValue) is read as part of the value of \(printable(entry.key)). Put it "
+                    "\(line.place): \(lost.rawValue) is read as part of the value of \(printable(line.key)). Put it "
                         + "on a line of its own, and write \\\\ for a backslash at the end of the line before")
             }
-            if entry.key.hasPrefix(SettingOverrides.propertyPrefix), hasOverrides { continue }
-            try take(entry.key, entry.value, at: file.place(of: entry.key))
+            if line.key.hasPrefix(SettingOverrides.propertyPrefix), hasOtherKeys { continue }
+            guard let key = try Self.key(named: line.key, at: line.place) else {
+                let meant = Key.allCases.first { $0.rawValue.hasSuffix("." + line.key) }
+                let hint = meant.map { "did you mean \($0.rawValue)?" } ?? "this file takes only tls.* keys"
+                if !hasOtherKeys { account.add(file.name(of: line), at: line.place, .unknown(hint: hint)) }
+                continue
+            }
+            if let status = file.replacement(of: line) {
+                account.add(line.key, at: line.place, status)
+            } else {
+                take(key, key == .password ? line.javaValue : line.value, oldSpelling: line.javaValue, at: line.place)
+            }
         }
     }
 
@@ -102,7 +122,9 @@ struct TLSProperties {
             )
         }
         for option in options.properties where Self.isRocketMQs(option.key) {
-            try take(option.key, option.value, at: option.variable)
+            if let key = try Self.key(named: option.key, at: option.variable) {
+                take(key, option.value, at: option.variable)
+            }
         }
     }
 
@@ -124,13 +146,21 @@ struct TLSProperties {
         }
     }
 
-    private mutating func take(_ name: String, _ value: String, at place: String) throws {
-        if let key = Key(rawValue: name) {
-            settings[key, default: []].append(Setting(value: value, place: place))
-        } else if let meant = Self.meant(by: name) {
-            let hint = meant.isEmpty ? "" : "; did you mean \(meant)?"
-            throw ConfigurationFailure("\(place): '\(printable(name))' is not a known TLS setting\(hint)")
-        }
+    private mutating func take(_ key: Key, _ value: String, oldSpelling: String? = nil, at place: String) {
+        if key.mayBeEmpty, value.trimmed.isEmpty { return account.add(key.rawValue, at: place, .empty) }
+        let stricter = self[key].flatMap { $0.value.trimmed.lowercased() == key.strictestWord ? $0 : nil }
+        account.add(key.rawValue, at: place, stricter.map { .overridden(by: $0.place) } ?? .applied)
+        let value = key.isPath ? WrittenPath(value.trimmed, oldSpelling: oldSpelling?.trimmed).path : value
+        let position = stricter == nil ? settings[key]?.count ?? 0 : 0
+        settings[key, default: []].insert(Setting(value: value, place: place), at: position)
+    }
+
+    /// The key of that name; nil for a name that is not about TLS.
+    private static func key(named name: String, at place: String) throws -> Key? {
+        if let key = Key(rawValue: name) { return key }
+        guard let meant = meant(by: name) else { return nil }
+        let hint = meant.isEmpty ? "" : "; did you mean \(meant)?"
+        throw ConfigurationFailure("\(place): '\(printable(withoutValue(name)))' is not a known TLS setting\(hint)")
     }
 
     /// The key that a name which is none was probably meant to be, empty when that cannot be told; nil for other settings.
@@ -157,16 +187,13 @@ struct TLSProperties {
     typealias Word = RawRepresentable<String> & CaseIterable & Equatable
 
     /// One of a few words, in any case and with blanks around it; nil where the key does not stand.
-    ///
-    /// RocketMQ has one place for most keys, this program several. Nobody writes the strictest word and means something else, so it
-    /// counts wherever it stands; of the others the last.
-    func word<Choice: Word>(_ key: Key, strictest: Choice) throws -> Choice? {
+    func word<Choice: Word>(_ key: Key) throws -> Choice? {
         let words = try (settings[key] ?? []).map { setting in
             if let word = Choice(rawValue: setting.value.trimmed.lowercased()) { return word }
             let known = Choice.allCases.map(\.rawValue).joined(separator: ", ")
             throw refusal(key, setting, "is not one of \(known)")
         }
-        return words.contains(strictest) ? strictest : words.last
+        return words.last
     }
 
     /// Names with commas between them.

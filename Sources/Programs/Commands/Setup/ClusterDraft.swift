@@ -1,5 +1,7 @@
+import AccessControl
 import Basics
 import ClusterConfiguration
+import Glibc
 import NameServerCore
 import NameServerNode
 import SecureTransport
@@ -20,30 +22,67 @@ struct ClusterDraft {
     /// Values in YAML by their keys, outside of `nodes`.
     private var values = ["gossip.mode": "protect"]
 
-    /// - Parameter isPackaged: whether the packages' units will run the nodes, which may write to /var/lib/hearsay only.
-    init(_ peers: PeerList, from old: NamesrvSettings?, isPackaged: Bool) throws {
-        if let old { try translate(old) }
-        let taken = Set(peers.nodes.map(\.address.port)).union(old?.controller?.ports ?? [])
-        func isFree(_ offset: Int) -> Bool {
-            peers.nodes.allSatisfy {
-                !taken.contains(NodeConfiguration.defaultGossip(besides: $0.address, offset: offset).port)
-            }
+    /// - Parameters:
+    ///   - variables: those that `old` includes.
+    ///   - isPackaged: whether the packages' units will run the nodes, which may write to /var/lib/hearsay only.
+    init(_ peers: PeerList, from old: NamesrvSettings?, _ variables: SettingOverrides, isPackaged: Bool) throws {
+        var ports = PortPlan(peers, controller: old?.file.map { ControllerFile($0.text).ports } ?? [])
+        let source = try old.map { try Self.effectiveSettings($0) }
+        if let source, let old {
+            try translate(source, old.overrides)
+            ports.reserve(source.settings)
         }
-        let offset = ([1] + stride(from: 10, through: 30_000, by: 10)).first(where: isFree) ?? 1
-        if offset != 1, values["gossip.portOffset"] == nil { values["gossip.portOffset"] = "\(offset)" }
-        needsKey = ["gossip.preSharedKeys", "gossip.certificate", "gossip.insecure"].allSatisfy { values[$0] == nil }
+        let offset = ports.takeOffset(values["gossip.portOffset"].flatMap { Int($0) }, usual: 1)
+        if offset != 1 { values["gossip.portOffset"] = "\(offset)" }
+        needsKey =
+            ["gossip.preSharedKeys", "gossip.certificate"].allSatisfy { values[$0] == nil }
+            && source?.settings.cluster.gossip.insecure != true
         if needsKey { values["gossip.preSharedKeys"] = "[\(Self.keyFile)]" }
+        let httpOffset = ports.takeOffset(ports.oldHTTPOffset, usual: 2)
         for node in peers.nodes {
             let sharesHost = peers.nodes.count { $0.address.host == node.address.host } > 1 || node.address.isLoopback
             let isOld = !sharesHost || node.address.port == old?.options.listen.port
-            let directory = (isOld ? old : nil).flatMap { store(of: $0) }
+            let directory = (isOld ? source?.rocketMQ : nil).flatMap { store(of: $0) }
             text += "  - name: \(Self.yaml(node.name))\n    listen: \(Self.yaml(node.address.description))\n"
             // As RocketMQ does. The listed address may be a NAT's, or resolve to loopback on the host itself.
-            if old?.options.listen.isEveryAddress ?? true, !node.address.isLoopback { text += "    bind: 0.0.0.0\n" }
+            let bindsAll = (old?.options.listen.isEveryAddress ?? true) && !node.address.isLoopback
+            if bindsAll { text += "    bind: 0.0.0.0\n" }
+            var http = NodeConfiguration.defaultGossip(besides: node.address, offset: httpOffset)
+            if !node.address.isLoopback { http.host = httpHost(source, own: http.host, bindsAll: bindsAll) }
+            text += "    http: \(Self.yaml(http.description)) # console, /metrics and /readyz\n"
             text +=
                 "    dataDirectory: \(Self.yaml(directory ?? "\(isPackaged ? "/var/lib/hearsay" : "data")/\(node.name)"))\n"
         }
         appendValues()
+        let names = variables.values.filter { $0.value.text != GossipConfiguration.keyVariable }.map(\.value.source)
+        if !names.isEmpty {
+            notices.append("the file replaces these variables; unset them: \(names.sorted().joined(separator: ", "))")
+        }
+    }
+
+    /// The old node as `serve` computes it, but alone and without gossip, because `init` may run on any host and make the key.
+    private static func effectiveSettings(_ old: NamesrvSettings) throws -> NodeSource {
+        var alone = old
+        for key in ["peers", "nodes.name", "nodes.gossipMode", "gossip.mode", "gossip.discovery"] {
+            _ = alone.overrides.take(key)
+        }
+        return try NodeSource(alone)
+    }
+
+    /// HTTP has no authentication, so it stays on loopback if the old settings restrict who may read routes.
+    private mutating func httpHost(_ old: NodeSource?, own: String, bindsAll: Bool) -> String {
+        if let given = old?.settings.node.http { return given.isLoopback || given.isEveryAddress ? given.host : own }
+        let lookup = (old?.settings.cluster.access.rules ?? AccessRules()).lookup
+        let needsCertificates = old?.rocketMQ?.options.tls?.clientCertificates == .require
+        guard needsCertificates || lookup.needsAccount || !lookup.networks.isEverywhere else {
+            return bindsAll ? "0.0.0.0" : own
+        }
+        note("nodes.http is on loopback, because the old settings restrict clients and HTTP has no authentication")
+        return "127.0.0.1"
+    }
+
+    private mutating func note(_ notice: String) {
+        if !notices.contains(notice) { notices.append(notice) }
     }
 
     /// The configuration that nodes will read.
@@ -57,7 +96,8 @@ struct ClusterDraft {
         }
     }
 
-    private mutating func translate(_ old: NamesrvSettings) throws {
+    private mutating func translate(_ effective: NodeSource, _ overrides: SettingOverrides) throws {
+        guard let old = effective.rocketMQ else { return }
         for key in [TLSProperties.Key.protocols, .ciphers] where old.tls.text(key) != nil {
             throw ConfigurationFailure(
                 "\(old.tls[key]?.place ?? ""): cluster.yaml has no key for \(key.rawValue). Keep the properties file, and add "
@@ -68,38 +108,43 @@ struct ClusterDraft {
             values[key] = Self.yaml(isPath ? absolutePath(value) : value)
         }
         if values["tls.clientCertificates"] ?? "none" == "none" { values["tls.authority"] = nil }
-        password = old.options.tls?.files?.password
+        password = overrides["tls.passwordFile"] == nil ? old.options.tls?.files?.password : nil
         if password != nil { values["tls.passwordFile"] = Self.passwordFile }
-        if let limit = JavaOptions.fromEnvironment.properties.last(where: { $0.key == JavaOptions.frameLimit }) {
-            values["limits.frameBytes"] = Int(limit.value).map { "\(min($0, 64 << 20))" }
+        if effective.settings.sources["limits.frameBytes"] != nil {
+            values["limits.frameBytes"] = "\(effective.settings.cluster.limits.frameBytes)"
         }
-        for (key, entries) in old.overrides.entries where key != "peers" {
+        for (key, entries) in overrides.entries where key != "peers" {
             values[key] =
                 entries.isList
-                ? "[\(entries.texts.map(Self.yaml).joined(separator: ", "))]" : Self.yaml(entries.texts[0])
+                ? "[\(entries.texts.map(Self.yaml).joined(separator: ", "))]"
+                : entries.texts[0].isEmpty ? "null" : Self.yaml(entries.texts[0])
         }
+        values["gossip.mode"] = values["nodes.gossipMode"] ?? values["gossip.mode"]
+        notices += effective.notices + effective.precedence.warnings
         let lost =
             ["configStorePath", "configBlackList", "serverSocketBacklog", "writeBufferHighWaterMark"].filter {
                 old.place(of: $0) != nil
             }
-            + values.keys.sorted().filter { $0.hasPrefix("nodes.") }
+            + ["nodes.gossip"].filter { values[$0] != nil }
         if !lost.isEmpty { notices.append("not converted: \(lost.joined(separator: ", "))") }
     }
 
     /// The directory in which a node finds the old key-values.
     private mutating func store(of old: NamesrvSettings) -> String? {
         let path = old.options.properties.kvConfigPath
-        guard !path.isEmpty else { return nil }
+        let files = ["", ".journal"].filter { access(path + $0, F_OK) == 0 }
+        guard !path.isEmpty, old.file != nil || old.hasOwnStore || !files.isEmpty else { return nil }
         let parts = absolutePath(path).split(separator: "/", omittingEmptySubsequences: false)
         let directory = parts.dropLast().joined(separator: "/")
         let isUsualName = parts.last == "kvConfig.json"
         let own = isUsualName ? directory : absolutePath(path) + ".d"
-        let notice =
+        let copies = (files.isEmpty ? [""] : files).map {
+            "\n  install -D -m 644 \(shellWord(absolutePath(path) + $0)) \(shellWord(own + "/kvConfig.json" + $0))"
+        }
+        note(
             isUsualName
-            ? "key-values stay in \(directory)/kvConfig.json on each host"
-            : "on each host, after its old NameServer has stopped, copy its key-values:\n  install -D -m 644 "
-                + "\(shellWord(absolutePath(path))) \(shellWord(own + "/kvConfig.json"))"
-        if !notices.contains(notice) { notices.append(notice) }
+                ? "key-values stay in \(directory)/kvConfig.json on each host"
+                : "on each host, after its old NameServer has stopped, copy its key-values:" + copies.joined())
         return own.isEmpty ? "/" : own
     }
 

@@ -12,7 +12,8 @@ struct InitCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "init", abstract: "Write a cluster.yaml and a gossip key for a list of hosts.",
         discussion: """
-            With -c, the settings of an existing NameServer are converted, and its kvConfig.json stays in use. An \
+            Every node gets an HTTP port for the console, metrics and /readyz. The settings that hearsay serve would take \
+            from the file of -c and from HEARSAY_* variables are converted, and the kvConfig.json stays in use. An \
             existing gossip.key is kept.
 
               hearsay init host1 host2 host3
@@ -21,8 +22,8 @@ struct InitCommand: ParsableCommand {
 
     @Argument(
         help: """
-            The nodes: host or host:port, or a namesrvAddr list. Default: hearsay.peers or namesrvAddr of the properties \
-            file, or the environment variable HEARSAY_PEERS or NAMESRV_ADDR.
+            The nodes: host or host:port, or a namesrvAddr list. Default: the variable HEARSAY_PEERS, hearsay.peers or \
+            namesrvAddr of the properties file, or the variable NAMESRV_ADDR.
             """)
     var hosts: [String] = []
     @Option(
@@ -36,13 +37,18 @@ struct InitCommand: ParsableCommand {
     func run() throws {
         do {
             let named = hosts.filter { $0.hasSuffix(".properties") }
-            let old = try (configFile ?? named.first).map { try NamesrvSettings(propertiesFile: $0) }
+            var variables = SettingOverrides()
+            try variables.add(environment: allVariables())
+            let file = configFile ?? named.first
+            let old =
+                file == nil && variables.values.isEmpty ? nil : try NamesrvSettings(propertiesFile: file, variables)
             let peers = try peers(hosts.filter { !named.contains($0) }, old)
-            let draft = try ClusterDraft(peers, from: old, isPackaged: absolutePath(prefix) == "/etc/hearsay/")
+            let draft = try ClusterDraft(
+                peers, from: old, variables, isPackaged: absolutePath(prefix) == "/etc/hearsay/")
             let cluster = try draft.validated(as: prefix + "cluster.yaml")
             try write(draft)
             for line in draft.notices + (old?.controller?.write(into: prefix) ?? []) { printLine(line) }
-            printNextSteps(cluster, replacing: old != nil)
+            printNextSteps(cluster, replacing: file != nil)
         } catch let status as ExitCode {
             throw status
         } catch {
@@ -53,9 +59,10 @@ struct InitCommand: ParsableCommand {
     private func peers(_ hosts: [String], _ old: NamesrvSettings?) throws -> PeerList {
         let port = old?.options.listen.port ?? 9876
         let lists: [(String, String?)] = [
-            ("the list of hosts", hosts.joined(separator: ";")), ("hearsay.peers", old?.overrides["peers"]?.text),
-            ("namesrvAddr", old?.options.properties.unknownKeys["namesrvAddr"]),
-            ("HEARSAY_PEERS", environment("HEARSAY_PEERS")), ("NAMESRV_ADDR", environment("NAMESRV_ADDR")),
+            ("the list of hosts", hosts.joined(separator: ";")),
+            (old?.overrides["peers"]?.source ?? "", old?.overrides["peers"]?.text),
+            ("namesrvAddr", old?.file?["namesrvAddr"]?.value),
+            ("NAMESRV_ADDR", environment("NAMESRV_ADDR")),
         ]
         for case (let source, let list?) in lists where !list.trimmed.isEmpty {
             let entries = namesListed(in: unquoted(list)).map { Address($0, defaultPort: port)?.description ?? $0 }
@@ -109,5 +116,9 @@ struct InitCommand: ParsableCommand {
         printLine("3. Give every broker and client all nodes:")
         printLine("     namesrvAddr=\(cluster.nodes.map(\.listen.description).joined(separator: ";"))")
         printLine("4. Check the cluster:\n     hearsay status --config \(file)")
+        if let node = cluster.nodes.first, let http = node.http {
+            let address = Address(host: http.isEveryAddress ? node.listen.host : http.host, port: http.port)
+            printLine("   Each node has a console, /metrics and /readyz, as at http://\(address)/")
+        }
     }
 }

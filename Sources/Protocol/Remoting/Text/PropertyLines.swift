@@ -4,12 +4,15 @@ import Basics
 struct PropertyLines {
     private let bytes: UnsafeRawBufferPointer
     private var position = 0
+    /// The offset at which the last property began.
+    private(set) var start = 0
 
     init(_ bytes: UnsafeRawBufferPointer) { self.bytes = bytes }
 
     /// The next property; nil at the end.
     mutating func next() throws(RemotingError) -> PropertiesText.Entry? {
         skipToProperty()
+        start = position
         guard position < bytes.count else { return nil }
         let key = try readText { $0 == UInt8(ascii: "=") || $0 == UInt8(ascii: ":") || $0.isPropertyBlank }
         skipBlank()
@@ -99,4 +102,23 @@ extension UInt8 {
     /// Space, tab, form feed.
     fileprivate var isPropertyBlank: Bool { self == 0x20 || self == 0x09 || self == 0x0C }
     fileprivate var isLineEnd: Bool { self == 0x0A || self == 0x0D }
+}
+
+extension PropertiesText {
+    /// Every property of a valid text with its line, counted from 1. Unlike `entries`, it keeps repeated keys.
+    package static func numberedEntries(of bytes: [UInt8]) -> [(entry: Entry, line: Int)] {
+        bytes.withUnsafeBytes { bytes in
+            var lines = PropertyLines(bytes)
+            var found: [(entry: Entry, line: Int)] = []
+            var (line, counted) = (1, 0)
+            while let entry = try? lines.next() {
+                line += (counted..<lines.start).count {
+                    bytes[$0] == 0x0A || bytes[$0] == 0x0D && bytes[$0 + 1] != 0x0A
+                }
+                counted = lines.start
+                found.append((entry, line))
+            }
+            return found
+        }
+    }
 }
