@@ -2,26 +2,22 @@ import Basics
 
 /// The brokers by their ids. Entries of both kinds are numbered densely, so each kind has an array.
 struct BrokerTable {
-    private var firstHand: ContiguousArray<Broker?> = []
-    private var learned: ContiguousArray<Broker?> = []
+    /// The first-hand brokers and the learned ones, each by the number of their entry.
+    private var brokers: InlineArray<2, ContiguousArray<Broker?>> = [[], []]
 
     /// All ids: the first-hand ones in order, then the learned ones.
-    var ids: [BrokerID] { firstHand.compactMap { $0?.id } + learned.compactMap { $0?.id } }
+    var ids: [BrokerID] { brokers[0].compactMap { $0?.id } + brokers[1].compactMap { $0?.id } }
 
     func contains(_ id: BrokerID) -> Bool {
         let index = Int(id.entry.number)
-        return id.isLearned
-            ? index < learned.count && learned[index] != nil : index < firstHand.count && firstHand[index] != nil
+        return index < brokers[id.kind].count && brokers[id.kind][index] != nil
     }
 
-    /// A broker that the table contains, in place. Unless they are inlined, the accessors allocate a frame for each call.
+    /// A broker that the table contains, in place. Unless they are inlined, the accessors allocate a frame for each call, and they
+    /// are inlined only with a single `yield`.
     subscript(id: BrokerID) -> Broker {
-        @inline(__always) _read {
-            if id.isLearned { yield learned[Int(id.entry.number)]! } else { yield firstHand[Int(id.entry.number)]! }
-        }
-        @inline(__always) _modify {
-            if id.isLearned { yield &learned[Int(id.entry.number)]! } else { yield &firstHand[Int(id.entry.number)]! }
-        }
+        @inline(__always) _read { yield brokers[id.kind][Int(id.entry.number)]! }
+        @inline(__always) _modify { yield &brokers[id.kind][Int(id.entry.number)]! }
     }
 
     mutating func insert(_ broker: Broker) {
@@ -32,10 +28,11 @@ struct BrokerTable {
     mutating func remove(_ id: BrokerID) { set(id, to: nil) }
 
     private mutating func set(_ id: BrokerID, to broker: Broker?) {
-        func set(in brokers: inout ContiguousArray<Broker?>) {
-            while brokers.count <= id.entry.number { brokers.append(nil) }
-            brokers[Int(id.entry.number)] = broker
-        }
-        if id.isLearned { set(in: &learned) } else { set(in: &firstHand) }
+        while brokers[id.kind].count <= id.entry.number { brokers[id.kind].append(nil) }
+        brokers[id.kind][Int(id.entry.number)] = broker
     }
+}
+
+extension BrokerID {
+    fileprivate var kind: Int { isLearned ? 1 : 0 }
 }

@@ -38,7 +38,7 @@ package enum TableContent: Sendable {
 }
 
 /// What gossip knows about the peers. The default describes a node without gossip.
-package struct PeerProgress: Sendable {
+package struct PeerProgress: Equatable, Sendable {
     /// The copy of the peers' brokers and key-values at the start.
     package enum Handover: Hashable, Sendable {
         /// No connected peer can hand over all that it serves.

@@ -106,6 +106,9 @@ package struct ServingState {
         return effects
     }
 
+    /// Whether `ServingEvent.gossip` with this progress can change anything.
+    package func isNews(_ progress: PeerProgress) -> Bool { progress != peers || content != .firstHand }
+
     /// When `ServingEvent.timer` is due; nil for never.
     package var nextTimer: Instant? {
         guard isStarting else { return nextInquiry }

@@ -82,7 +82,7 @@ import Testing
     @Test func anImageKnowsUnderWhichVersionItHasATopic() throws {
         let node = CoreNode(tracking: KeyedHash(low: 1, high: 2))
         node.register()
-        let images = node.core.registry.firstHand?.images
+        let images = node.core.registry.firstHand?.allImages()
         let image = try #require(images?.first)
         let entry = image.entries[0]
         #expect(

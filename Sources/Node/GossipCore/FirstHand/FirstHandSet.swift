@@ -67,15 +67,15 @@ struct FirstHandSet {
     }
 
     /// Takes in a registration: a new replica, or another state of a known one.
-    mutating func set(_ token: ReplicaToken, _ summary: RegistrationSummary) {
-        let replicaHash = hash.replica(summary.identity)
+    mutating func set(_ token: ReplicaToken, _ summary: RegistrationSummary, replicaHash: UInt64) {
+        let old = self[token]
+        let group = if let old, old.hash == replicaHash { old.group } else { Self.group(summary.identity.name) }
         let new = Replica(
-            token: token, group: Self.group(summary.identity.name), hash: replicaHash,
+            token: token, group: group, hash: replicaHash,
             registration: summary.registrationHash,
             item: hash.item(replica: replicaHash, registration: summary.registrationHash),
             version: hash.version(summary.version, of: replicaHash),
             timeout: .milliseconds(max(0, summary.timeoutMillis)))
-        let old = self[token]
         if let old, old.item == new.item {
             versionDigest ^= old.version ^ new.version
             replicas[Int(token.number)] = new

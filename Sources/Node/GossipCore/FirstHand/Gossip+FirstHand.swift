@@ -27,21 +27,24 @@ extension Gossip {
     private mutating func registered(
         _ replica: ReplicaToken, tables: borrowing some FirstHandTables & ~Copyable, now: Instant
     ) {
-        guard let summary = tables.summary(of: replica), let hearing = tables.hearing(of: replica),
+        guard let summary = tables.summary(of: replica),
             summary.isCarriable
         else {
             if let old = own[replica] { forget(old, now: now) }
             return
         }
-        if let old = own[replica], old.hash != settings.hash.replica(summary.identity) {
+        let hash = settings.hash.replica(summary.identity)
+        if let old = own[replica], old.hash != hash, let hearing = tables.hearing(of: replica) {
             if hearing.heldUntil != nil { outbox.append(.evidence(replica, .heartbeat(nil))) }
             setFloor(of: old.hash, at: hearing.registeredAt, timeout: old.timeout, now: now)
             forget(old, now: now)
         }
-        own.set(replica, summary)
-        guard let entry = own[replica] else { return }
-        departures.returned(entry.hash, at: hearing.registeredAt)
-        learned.remove(entry.hash)
+        own.set(replica, summary, replicaHash: hash)
+        guard departures.remembers(hash) || learned.hasGroup(summary.identity.name),
+            let hearing = tables.hearing(of: replica)
+        else { return }
+        departures.returned(hash, at: hearing.registeredAt)
+        learned.remove(hash)
         for rival in learned.rivals(of: summary.identity) {
             supersede(rival, by: summary.identity, at: hearing.registeredAt, now: now)
         }

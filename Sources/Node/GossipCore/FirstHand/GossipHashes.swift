@@ -6,10 +6,13 @@ extension KeyedHash {
     /// Names a replica: cluster, broker name, id and address, each with its length.
     public func replica(_ identity: ReplicaIdentity) -> UInt64 {
         var bytes = ByteWriter(capacity: 128)
-        for text in [identity.cluster, identity.name, identity.address] {
+        func append(_ text: String, _ bytes: inout ByteWriter) {
             bytes.append(bigEndian: UInt32(truncatingIfNeeded: text.utf8.count))
             bytes.append(utf8: text)
         }
+        append(identity.cluster, &bytes)
+        append(identity.name, &bytes)
+        append(identity.address, &bytes)
         bytes.append(bigEndian: identity.id)
         return hash(bytes.bytes)
     }

@@ -270,6 +270,9 @@ struct LearnedBrokers {
             entries[replica]?.handedOn?.life.age(by: loss)
         }
     }
+
+    /// Whether a broker of this name is learned.
+    func hasGroup(_ name: String) -> Bool { byName.index(forKey: name) != nil }
 }
 
 extension RegistrationSummary {

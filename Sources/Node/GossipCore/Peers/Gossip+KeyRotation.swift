@@ -77,7 +77,11 @@ extension Gossip {
 
         let tokens = own.all.map(\.token)
         own = FirstHandSet(hash: settings.hash)
-        for token in tokens { if let summary = tables.summary(of: token) { own.set(token, summary) } }
+        for token in tokens {
+            if let summary = tables.summary(of: token) {
+                own.set(token, summary, replicaHash: settings.hash.replica(summary.identity))
+            }
+        }
         evidence.rename(renamed)
         departures.rename(renamed)
         learned.rehash(with: settings.hash, tables)

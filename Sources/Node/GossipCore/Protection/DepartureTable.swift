@@ -114,4 +114,7 @@ struct DepartureTable {
         table[replica] = Departed(
             event: entry.event, keptUntil: max(entry.keptUntil, table[replica]?.keptUntil ?? .zero))
     }
+
+    /// Whether the replica has a tombstone or a floor.
+    func remembers(_ replica: UInt64) -> Bool { tombstones[replica] != nil || floors[replica] != nil }
 }

@@ -89,9 +89,10 @@ extension RegistrationSummary {
     ///
     /// The default limits of the tables are the same; where an operator raised them, such a replica is not compared.
     public var isCarriable: Bool {
-        let texts = [identity.cluster, identity.name, identity.address, haAddress ?? "", zone ?? ""]
+        let named = max(identity.cluster.utf8.count, identity.name.utf8.count, identity.address.utf8.count)
         let counts = 0...WireLimits.topicCount
-        return texts.allSatisfy { $0.utf8.count <= WireLimits.nameBytes } && counts.contains(topicCount)
+        return max(named, haAddress?.utf8.count ?? 0, zone?.utf8.count ?? 0) <= WireLimits.nameBytes
+            && counts.contains(topicCount)
             && counts.contains(residueCount)
     }
 

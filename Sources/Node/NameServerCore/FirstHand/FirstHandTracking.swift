@@ -5,7 +5,7 @@ import Remoting
 // `BrokerRegistry.firstHand` is nil, and none of this costs anything.
 
 /// What is kept of first-hand registrations beyond what the tables need.
-struct FirstHandTracking {
+struct FirstHandTracking: ~Copyable {
     private(set) var hash: KeyedHash
     /// Nanoseconds for which a topic stays in an image unconfirmed; see `BrokerRegistry.confirmationSlack`.
     let window: Int64
@@ -18,6 +18,11 @@ struct FirstHandTracking {
     private let inPlace = InPlace()
 
     init(hash: KeyedHash, window: Int64) { (self.hash, self.window) = (hash, window) }
+
+    // These are methods because `firstHand?.property` would consume the optional.
+    func currentHash() -> KeyedHash { hash }
+    func allImages() -> ContiguousArray<RegistrationImage> { images }
+    func image(of live: LiveID) -> RegistrationImage { images[live.index] }
 
     // MARK: Registrations
 
@@ -33,16 +38,27 @@ struct FirstHandTracking {
                 && image.presentCount == image.entries.count)
     }
 
-    private mutating func report(_ live: LiveID, _ tables: borrowing RouteTables, _ directives: inout [Directive]) {
+    /// Notifies the gossip layer of a change.
+    mutating func report(_ live: LiveID, _ tables: borrowing RouteTables, _ directives: inout [Directive]) {
         let residue = residueCount(of: live, tables)
         images[live.index].toldResidue = residue
         directives.append(.firstHand(.registered(live)))
     }
 
+    /// Whether a registration of the same topics under a new DataVersion leaves the image as it is.
+    func isSettled(_ live: LiveID, topics: Int, _ tables: borrowing RouteTables) -> Bool {
+        images[live.index].isAllCurrent(topics: needsNoTopics(live, tables) ? 0 : topics)
+            && images[live.index].mappings.isEmpty && !images[live.index].lacksTopics
+            && administered[tables.live[live.index].group] == nil
+    }
+
+    private func needsNoTopics(_ live: LiveID, _ tables: borrowing RouteTables) -> Bool {
+        tables.live[live.index].brokerID != 0 && tables.live[live.index].actingMaster == nil
+    }
+
     /// Whether the replica's image has the topics that a difference omits. True for a 4.x slave, whose image needs none.
     func hasImage(of live: LiveID, _ difference: RegistrationBody, _ tables: borrowing RouteTables) -> Bool {
-        tables.live[live.index].brokerID != 0 && tables.live[live.index].actingMaster == nil
-            || keptVersion(of: live, difference.kept, in: tables.live[live.index].topics) != nil
+        needsNoTopics(live, tables) || keptVersion(of: live, difference.kept, in: tables.live[live.index].topics) != nil
     }
 
     /// Under which version the image has the topics that were kept.
@@ -96,8 +112,11 @@ struct FirstHandTracking {
         while images.count <= live.index { images.append(RegistrationImage()) }
         images[live.index].contributes = standing.contributesTopics
         let zone = planted(.zoneUntold) ? nil : registration.request.zone
-        images[live.index].zone = zone
-        images[live.index].fieldsHash = registrationFields(of: live, zone: zone, tables).hash(under: hash)
+        // A `TableChange` has the fields of the last registration, but its zone is the group's.
+        if step.change == nil || images[live.index].zone != zone {
+            images[live.index].zone = zone
+            images[live.index].fieldsHash = registrationFields(of: live, zone: zone, tables).hash(under: hash)
+        }
         let isSameVersion = step.mark?.version == body.dataVersion
         let isAnother = step.mark?.brokerID != registration.request.brokerID
         if isAnother || !standing.mayContribute { images[live.index].removeAll(&tables.topicNames) }
@@ -153,9 +172,12 @@ struct FirstHandTracking {
     /// Topics that the tables hold for the group and the replica does not register; 0 for one that contributes none.
     func residueCount(of live: LiveID, _ tables: borrowing RouteTables) -> Int {
         let group = tables.live[live.index].group
+        guard images[live.index].contributes, tables.exists(group) else { return 0 }
+        if images[live.index].countedAt == tables.groups[group.index].revisedAt {
+            return tables.groups[group.index].topicCount - images[live.index].presentCount
+        }
         var image = images[live.index]
-        guard image.contributes, tables.exists(group) else { return 0 }
-        if image.countedAt != tables.groups[group.index].revisedAt { image.countPresent(in: tables, group: group) }
+        image.countPresent(in: tables, group: group)
         return tables.groups[group.index].topicCount - image.presentCount
     }
 
@@ -227,7 +249,7 @@ struct FirstHandTracking {
     }
 
     /// After this instant `expireImageTopics` has work; nil for never.
-    var nextDeadline: Instant? { unconfirmed.first?.due }
+    func nextDeadline() -> Instant? { unconfirmed.first?.due }
 
     /// Drops the overdue topics of one image. Returns whether there were any.
     private mutating func expireTopics(

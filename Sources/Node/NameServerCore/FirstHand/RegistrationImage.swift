@@ -318,6 +318,11 @@ struct RegistrationImage {
         if !mappings.isEmpty { setMapping(nil, of: entry.topic, name, hash) }
         names.release(entry.topic)
     }
+
+    /// Whether it has exactly so many topics, all confirmed under the current DataVersion.
+    func isAllCurrent(topics: Int) -> Bool {
+        !isCut && entries.count == topics && (topics == 0 || versions[current].topics == topics)
+    }
 }
 
 extension ImageTopic {

@@ -191,4 +191,6 @@ struct ContestedPlaces {
             }
         }
     }
+
+    var isEmpty: Bool { places.isEmpty }
 }

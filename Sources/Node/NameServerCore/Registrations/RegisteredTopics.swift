@@ -37,6 +37,9 @@ struct RegisteredTopics {
     /// what changed.
     func isTableNews(isSameVersion: Bool) -> Bool { !isSameVersion || !isTableCurrent && !current.isEmpty }
 
+    /// Whether the replica has exactly so many topics, all from its last registration.
+    func isOneTable(of topics: Int) -> Bool { count == topics && current.count == topics && inPieces == topics }
+
     /// Takes in a registration.
     ///
     /// - Parameters:

@@ -4,7 +4,7 @@
 //                  │ no
 //                  ▼
 //     is most of the table as it was? ─yes─▶ read the rest                        (TableChange.swift)
-//                  │ no                                │
+//                  │ no                                ├─ nothing new but the DataVersion ─▶ store it (NewVersion.swift)
 //                  ▼                                   │
 //     decode the body, a large one on another thread   │
 //                  ▼                                   ▼
@@ -51,13 +51,22 @@ struct RegistrationPipeline: ~Copyable {
             try RegistrationOutcome.done(live).answer(arrival, registry, keyValues, &output)
             return .done
         }
-        if let alike, let (difference, change) = difference(body, to: alike, arrival, registry) {
-            let request = RegistrationRequest(of: alike, in: registry.tables)
-            supersede(request.identity, &registry)
+        if let alike, var difference = difference(body, to: alike, arrival, registry) {
             let fingerprint = BodyFingerprint(body, crc32: crc32, unread: difference.unreadDigits)
-            try register(request, difference, change, fingerprint, arrival, atMost: .max, &registry, &directives)
-                .answer(arrival, registry, keyValues, &output)
-            return .done
+            if count == 0, registry.changesOnlyVersion(difference, of: alike, arrival) {
+                registry.takeVersion(difference, fingerprint, of: alike, arrival, &directives)
+                try RegistrationOutcome.done(alike).answer(arrival, registry, keyValues, &output)
+                return .done
+            }
+            let isWhole = difference.kept.isEmpty
+            let change = isWhole ? nil : change(&difference, of: alike, registry)
+            if isWhole ? Self.weight(of: body) <= registry.limits.inlineBodyBytes : change != nil {
+                let request = RegistrationRequest(of: alike, in: registry.tables)
+                supersede(request.identity, &registry)
+                try register(request, difference, change, fingerprint, arrival, atMost: .max, &registry, &directives)
+                    .answer(arrival, registry, keyValues, &output)
+                return .done
+            }
         }
         let request: RegistrationRequest
         do throws(MissingField) {
@@ -80,28 +89,34 @@ struct RegistrationPipeline: ~Copyable {
         return .done
     }
 
-    /// Decodes only what differs from the last registration. Nil if a full decode is needed. A whole body has no `TableChange`.
+    /// Decodes only what differs from the last registration. Nil if a full decode is needed.
     private func difference(
         _ body: UnsafeRawBufferPointer, to live: LiveID, _ arrival: Arrival, _ registry: borrowing BrokerRegistry
-    ) -> (RegistrationBody, TableChange?)? {
-        let (former, group) = (registry.tables.live[live.index].topics, registry.tables.live[live.index].group)
-        let runs = former.table.runs
+    ) -> RegistrationBody? {
+        let (haveEntered, group) = (
+            registry.tables.live[live.index].topics.haveEntered, registry.tables.live[live.index].group
+        )
+        let runs = registry.tables.live[live.index].topics.table.runs
         // A slave's topics that never entered the tables cannot have been changed there.
         let isPlain =
-            !former.haveEntered
+            !haveEntered
             || registry.tables.isUntouched(since: live) && !registry.tables.groups[group.index].hasSetPermissions
                 && !registry.properties.deleteTopicWithBrokerRegistration
         // A piece of a split registration cannot be compared with the whole table.
         guard runs.isKnown, registry.tables.live[live.index].pieces.isEmpty, isPlain, registry.tables.isInPlace(live),
             !isEntering(group),
-            former.haveEntered == registry.tables.contributesTopics(live),
-            var difference = RegistrationBody.difference(
-                body, since: runs, version: registry.tables.live[live.index].layout.version,
-                readingAtMost: registry.limits.inlineBodyBytes, receivedAt: arrival.wallTime)
+            haveEntered == registry.tables.contributesTopics(live)
         else { return nil }
-        if difference.kept.isEmpty {
-            return Self.weight(of: body) > registry.limits.inlineBodyBytes ? nil : (difference, nil)
-        }
+        return RegistrationBody.difference(
+            body, since: runs, version: registry.tables.live[live.index].layout.version,
+            readingAtMost: registry.limits.inlineBodyBytes, receivedAt: arrival.wallTime)
+    }
+
+    /// Reduces a difference to the topics that have really changed. Nil if a full decode is needed.
+    private func change(_ difference: inout RegistrationBody, of live: LiveID, _ registry: borrowing BrokerRegistry)
+        -> TableChange?
+    {
+        let (former, group) = (registry.tables.live[live.index].topics, registry.tables.live[live.index].group)
         guard difference.mappingInfos.isEmpty,
             registry.firstHand?.hasImage(of: live, difference, registry.tables) ?? true
         else {
@@ -111,12 +126,12 @@ struct RegistrationPipeline: ~Copyable {
         let change = TableChange(
             difference,
             after: .init(
-                group: group, topics: former, image: version == nil ? nil : registry.firstHand?.images[live.index],
+                group: group, topics: former, image: version == nil ? nil : registry.firstHand?.image(of: live),
                 version: version ?? 0),
             isSameVersion: registry.tables.live[live.index].dataVersion == difference.dataVersion, in: registry.tables)
         guard let change else { return nil }
         (difference.topics, difference.kept) = (change.topics, change.kept)
-        return (difference, change)
+        return change
     }
 
     private mutating func register(

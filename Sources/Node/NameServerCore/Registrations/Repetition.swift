@@ -38,6 +38,15 @@ extension RouteTables {
         return live[id.index].pieces.contains { $0.isRepeated(by: body, crc32: crc32) }
     }
 
+    /// Stores the DataVersion and the fingerprint of an applied registration.
+    mutating func remember(_ body: RegistrationBody, _ fingerprint: BodyFingerprint?, of id: LiveID, _ arrival: Arrival)
+    {
+        live[id.index].dataVersion = body.dataVersion
+        // A body without a time stamp was given the time of its arrival and equals no other, not even itself (3.3).
+        let isRepeatable = body.dataVersion.timestamp != arrival.wallTime.milliseconds
+        live[id.index].body = isRepeatable ? fingerprint.map { RememberedBody($0, unread: body.unreadDigits) } : nil
+    }
+
     /// Whether the replica holds the place that it registered for, and no other.
     func isInPlace(_ entry: LiveID) -> Bool {
         let group = live[entry.index].group

@@ -185,12 +185,8 @@ struct RegistrationUnderWay {
                 isSameVersion: !isNewVersion, familiar: min(familiar, topics.count))
             tables.setTopics(registered, of: live, naming: topics)
         }
-        tables.live[index].dataVersion = body.dataVersion
         tables.live[index].revisedAt = tables.groups[registration.names.group.index].revisedAt
-        // A body without a time stamp was given the time of its arrival and equals no other, not even itself (3.3).
-        let isRepeatable = body.dataVersion.timestamp != registration.arrival.wallTime.milliseconds
-        tables.live[index].body =
-            isRepeatable ? registration.fingerprint.map { RememberedBody($0, unread: body.unreadDigits) } : nil
+        tables.remember(body, registration.fingerprint, of: live, registration.arrival)
         tables.live[index].pieces = isPiece ? pieces : []
         tables.live[index].underWay = 0
     }

@@ -37,10 +37,15 @@ extension BrokerRegistry {
         registration.update(
             live, body, timeout: request.timeout(limits), number: number, at: tick, &difference, &tables)
         if standing.live == nil { watch(.firstHand(live), as: request.identity, registration.arrival, &directives) }
-        let heartbeat = BrokerEvent.registered(
-            timeout: Duration(wholeNanoseconds: tables.live[live.index].timeout),
-            overdueAfter: tables.live[live.index].tolerance)
-        detect(.broker(.firstHand(live), heartbeat), registration.arrival, &directives)
+        let (timeout, tolerance) = (
+            Duration(wholeNanoseconds: tables.live[live.index].timeout), tables.live[live.index].tolerance
+        )
+        // A `TableChange` has the timeout of the last registration.
+        let heartbeat: DetectorEvent =
+            change == nil
+            ? .broker(.firstHand(live), .registered(timeout: timeout, overdueAfter: tolerance))
+            : .heartbeat(.firstHand(live), overdueAfter: tolerance)
+        detect(heartbeat, registration.arrival, &directives)
         if registration.arrival.connection != formerConnection { reportConnection(of: live, &directives) }
         contested.claim(
             request.identity, from: former?.address == names.address ? nil : former, names.group, registration.arrival,

@@ -38,7 +38,7 @@ extension BrokerRegistry {
 
     /// What the replica registered, without its topics; nil when it has no first-hand entry, and without tracking.
     func summary(of replica: ReplicaToken) -> RegistrationSummary? {
-        guard let live = tables.inUse(replica), let image = firstHand?.images[live.index] else { return nil }
+        guard let live = tables.inUse(replica), let image = firstHand?.image(of: live) else { return nil }
         let entry = tables.live[live.index]
         return RegistrationSummary(
             identity: tables.identity(of: live), haAddress: entry.haAddress, zone: image.zone,
@@ -52,7 +52,7 @@ extension BrokerRegistry {
 
     /// An upper bound of the bytes that `encodeImages` writes for this replica. The sum is a bound for several replicas.
     func imageSize(of replica: ReplicaToken) -> Int {
-        guard let live = tables.inUse(replica), let image = firstHand?.images[live.index] else { return 0 }
+        guard let live = tables.inUse(replica), let image = firstHand?.image(of: live) else { return 0 }
         return image.encodedBytes
             + (image.mappings.isEmpty ? RegistrationImage.countBytes : ImageMapping.leastImageBytes)
     }
@@ -61,7 +61,7 @@ extension BrokerRegistry {
     func encodeImages(of replicas: [ReplicaToken], into output: inout ByteWriter) {
         var encoder = ImageEncoder()
         for replica in replicas {
-            guard let live = tables.inUse(replica), let image = firstHand?.images[live.index] else {
+            guard let live = tables.inUse(replica), let image = firstHand?.image(of: live) else {
                 encoder.beginReplica(topics: 0)
                 continue
             }
@@ -96,10 +96,10 @@ extension BrokerRegistry {
     private static let confirmationSlack = Duration.seconds(5)
 
     /// What images are hashed with; nil without tracking.
-    var imageHash: KeyedHash? { firstHand?.hash }
+    var imageHash: KeyedHash? { firstHand?.currentHash() }
 
     /// After this instant `expireImageTopics` has work; nil for never.
-    var nextImageDeadline: Instant? { firstHand?.nextDeadline }
+    var nextImageDeadline: Instant? { firstHand?.nextDeadline() }
 
     /// Removes from the images the topics that their broker has not confirmed in time.
     mutating func expireImageTopics(now: Instant, _ directives: inout [Directive]) {

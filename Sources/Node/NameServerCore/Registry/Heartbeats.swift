@@ -52,7 +52,7 @@ extension BrokerRegistry {
 
     /// A heartbeat of any kind.
     @inline(__always)
-    private mutating func heartbeatReceived(_ id: LiveID, _ arrival: Arrival, _ directives: inout [Directive]) {
+    mutating func heartbeatReceived(_ id: LiveID, _ arrival: Arrival, _ directives: inout [Directive]) {
         tables.heard(id, at: arrival.now)
         detect(.heartbeat(.firstHand(id), overdueAfter: tables.live[id.index].tolerance), arrival, &directives)
     }

@@ -119,15 +119,15 @@ extension BrokerRegistry {
     }
 
     func permissionBasis(ofGroup name: String) -> UInt64? {
-        guard let firstHand else { return nil }
+        guard let hash = imageHash else { return nil }
         let registration: (hash: UInt64, version: RegistrationVersion)
         let group = name.withBytes {
             ShownGroup(firstHand: tables.group(named: $0), learned: learnedTable.group(named: $0))
         }
-        if !isMasterLearned(group), let live = group.firstHand.flatMap({ firstHand.topicSource(of: $0, tables) }) {
+        if !isMasterLearned(group), let live = group.firstHand.flatMap({ firstHand?.topicSource(of: $0, tables) }) {
             let version = tables.live[live.index].dataVersion
             registration = (
-                firstHand.images[live.index].registrationHash,
+                firstHand?.image(of: live).registrationHash ?? 0,
                 RegistrationVersion(
                     stateVersion: version.stateVersion, timestamp: version.timestamp, counter: version.counter)
             )
@@ -141,7 +141,7 @@ extension BrokerRegistry {
         bytes.append(bigEndian: registration.version.stateVersion)
         bytes.append(bigEndian: registration.version.timestamp)
         bytes.append(bigEndian: registration.version.counter ?? .min)
-        return firstHand.hash.hash(bytes.bytes)
+        return hash.hash(bytes.bytes)
     }
 
     /// The brokers whose write permission is wiped (205). Half of the topics suffice, because newer topics may be writable.

@@ -222,7 +222,7 @@ extension RouteTables {
         let entry = live[id.index]
         return ReplicaIdentity(
             cluster: clusterNames.text(of: entry.cluster), name: groupNames.text(of: entry.group),
-            id: entry.brokerID, address: addressNames.text(of: entry.address))
+            id: entry.brokerID, address: entry.addressText)
     }
 
     /// The live entry of the broker at that address, under whatever id.

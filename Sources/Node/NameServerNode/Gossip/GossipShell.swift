@@ -142,7 +142,10 @@ final class GossipShell {
         reportProgress()
     }
 
-    private func reportProgress() { node.serving.handle(.gossip(core.pointee.progress(now: now))) }
+    private func reportProgress() {
+        let progress = core.pointee.progress(now: now)
+        if node.hot.pointee.core.serving.isNews(progress) { node.serving.handle(.gossip(progress)) }
+    }
 
     /// Sets the state that the peers see.
     func announce(_ state: NodeState) { core.pointee.announce(state) }

@@ -102,6 +102,7 @@ struct RegistrationBuilder: ~Copyable {
         var size = max(slots.count, 64)
         while size < count { size *= 2 }
         guard size > slots.count else { return }
+        topics.reserveCapacity(8)
         slots = ContiguousArray(repeating: 0, count: size)
         for (position, topic) in topics.enumerated() {
             let key = names.bytes.part(topic.keyStart, topic.keyLength)

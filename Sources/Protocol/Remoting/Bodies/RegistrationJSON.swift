@@ -52,9 +52,8 @@ struct RegistrationJSON: ~Copyable {
     }
 
     private mutating func begin(_ bytes: UnsafeRawBufferPointer) throws(RemotingError) -> JSONReader {
-        let expected = bytes.count / Self.usualTopicBytes
-        builder.expect(topics: finder == nil ? expected : expected / 16)
         guard finder != nil else {
+            builder.expect(topics: bytes.count / Self.usualTopicBytes)
             guard let reader = try JSONReader(object: bytes) else {
                 throw RemotingError(.missingValue, "the body is not a JSON object")
             }
