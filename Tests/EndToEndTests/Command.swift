@@ -24,4 +24,11 @@ struct Command: CustomStringConvertible {
             line.split(separator: "  ").dropFirst().map { String($0.drop { $0 == " " }) }.filter { !$0.isEmpty }
         }
     }
+
+    /// The place, name and status in each row of the account that `check` printed.
+    var account: [[String]] {
+        lines.drop { !$0.hasPrefix("  WRITTEN AT") }.dropFirst().prefix { $0.hasPrefix("  ") }.map { line in
+            line.split(separator: "  ").map { String($0.drop { $0 == " " }) }.filter { !$0.isEmpty }
+        }
+    }
 }

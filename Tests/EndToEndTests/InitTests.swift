@@ -25,14 +25,15 @@ import Testing
     }
 
     @Test func theNodeHasTheOldSettingsAndKeyValues() throws {
-        let ports = try PortReservation.pair()
+        let (ports, http) = (try PortReservation.pair(), try PortReservation())
         mkdir(directory.file("it's: old"), 0o755)
         try directory.write(#"{"configTable":{"n":{"k":"v"}}}"#, to: "it's: old/kvConfig.json")
         try directory.write(
             "listenPort=\(ports.listen.port)\nkvConfigPath=it's: old/kvConfig.json\norderMessageEnable=true\n"
                 + "scanNotActiveBrokerInterval=5000\nserverSocketBacklog=7\nnamesrvAddr=127.0.0.1\n", to: "n.properties"
         )
-        let made = try run("init", "-c", "n.properties")
+        let made = try Command(
+            ["init", "-c", "n.properties"], variables: ["HEARSAY_NODES_HTTP": http.address], in: directory)
         #expect(made.lines.contains("not converted: serverSocketBacklog"), "\(made)")
         let node = ClusterMember(
             name: "a", reservation: ports.listen,
@@ -44,7 +45,36 @@ import Testing
         let settings = try node.connect().call(319).bodyText
         #expect(settings.contains("orderMessageEnable=true") && settings.contains("scanNotActiveBrokerInterval=5000"))
         #expect(try node.connect().call(219, ["namespace": "n"]).bodyText.contains(#""k":"v""#))
-        withExtendedLifetime(ports) {}
+        var name = [CChar](repeating: 0, count: 256)
+        gethostname(&name, name.count - 1)
+        let host = String(decoding: name.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
+        for (name, status) in [(host, 200), (host + ".other.example", 421)] {
+            let connection = try RawConnection(port: http.port)
+            try connection.send(Array("GET /api HTTP/1.1\r\nHost: \(name)\r\n\r\n".utf8))
+            #expect(try connection.receiveHTTP().status == status)
+        }
+        withExtendedLifetime((ports, http)) {}
+    }
+
+    @Test(
+        arguments: [
+            ("", [:], "nodes.http", "0.0.0.0:9878"), ("bindAddress=10.0.0.1", [:], "nodes.http", "host1:9878"),
+            ("controllerDLegerPeers=n0-host1:9878", [:], "nodes.http", "0.0.0.0:9887"),
+            ("hearsay.views=[{name: a, port: 9878, default: 'a:{port}'}]", [:], "nodes.http", "0.0.0.0:9887"),
+            ("hearsay.nodes.http=0.0.0.0:8080", [:], "nodes.http", "0.0.0.0:8080"),
+            ("tls.server.need.client.auth=require", [:], "nodes.http", "127.0.0.1:9878"),
+            ("", ["HEARSAY_ACCESS_LOOKUP_NETWORKS": "10.0.0.0/8"], "nodes.http", "127.0.0.1:9878"),
+            ("", ["HEARSAY_ACCESS_REGISTER_NETWORKS": ""], "access.register.networks", "[]"),
+            ("hearsay.nodes.dataDirectory=/volume", [:], "nodes.dataDirectory", "/volume"),
+            ("kvConfigPath=/a/kvConfig.json", ["HEARSAY_NODES_DATA_DIRECTORY": "/b"], "nodes.dataDirectory", "/b"),
+            ("hearsay.nodes.gossipMode=observe", [:], "gossip.mode", "observe"),
+        ] as [(String, [String: String], String, String)])
+    func theEffectiveSettingsAreConverted(properties: String, variables: [String: String], key: String, value: String)
+        throws
+    {
+        try directory.write(properties, to: "n.properties")
+        let made = try Command(["init", "host1", "host2", "-c", "n.properties"], variables: variables, in: directory)
+        #expect(try run("check", "--node", "host1").setting(key)?.last == value, "\(made)")
     }
 
     @Test(arguments: [

@@ -30,7 +30,7 @@ import Testing
         #expect(process.outputLines.contains("listenPort=9876"))
         #expect(
             process.errorText.contains(
-                "unknown arguments are ignored, as by Apache's NameServer: start autoCreate=true"))
+                "command line: start, autoCreate=… are not known settings and are ignored"))
     }
 
     /// `cd bin; sh mqnamesrv`, and through a link from elsewhere.

@@ -87,16 +87,17 @@ import Testing
 
     @Test(arguments: [("33554432", "32MiB", false), ("2147483647", "64MiB", true), ("32m", "16MiB", true)])
     func javasFrameLimitCounts(value: String, limit: String, isNoticed: Bool) throws {
-        let checked = try check("", ["JAVA_OPT_EXT": "-Xmx1g -Dcom.rocketmq.remoting.frameMaxLength=\(value)"])
+        let checked = try check("", ["JAVA_OPT_EXT": "-Dcom.rocketmq.remoting.frameMaxLength=\(value)"])
         #expect(checked.setting("limits.frameBytes")?.last == limit, "\(checked)")
         #expect(checked.lines.contains { $0.hasPrefix("JAVA_OPT_EXT") } == isNoticed)
     }
 
-    @Test func aNodeWithoutPeersSaysHowToTurnGossipOn() throws {
+    @Test func aPlainNodeLogsHowToTurnGossipAndHTTPOn() throws {
         let node = try NodeProcess(
             ProductsDirectory.executable("hearsay"), arguments: ["serve", "--listen", "127.0.0.1:0"])
         try node.line { $0.contains("boot success") ? () : nil }
         #expect(try node.terminate() == .exit(0))
+        #expect(node.errorText.ranges(of: "To turn it on, set HEARSAY_NODES_HTTP=127.0.0.1:9878").count == 1)
         #expect(
             node.errorText.ranges(of: "gossip is off. To turn it on, set HEARSAY_PEERS").count == 1, "\(node.errorText)"
         )

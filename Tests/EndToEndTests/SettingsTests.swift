@@ -153,32 +153,28 @@ import struct Foundation.URL
     @Test(arguments: [
         (
             "listenPort=9877 \n", "listenPort=9876",
-            "ns.properties:1: listenPort=9877  is not a 32-bit integer (it has trailing whitespace); as in RocketMQ, listenPort=9876 is used"
+            "ns.properties:1: listenPort has no effect: listenPort=9877  is not a 32-bit integer (it has trailing whitespace); as in RocketMQ, listenPort=9876 is used"
         ),
         (
             "a=b\norderMessageEnable=true \n", "orderMessageEnable=false",
-            "ns.properties:2: orderMessageEnable=true  is neither"
+            "ns.properties:2: orderMessageEnable has no effect: orderMessageEnable=true  is neither"
         ),
         (
             "waitSecondsForService=20 # seconds", "waitSecondsForService=45",
-            "ns.properties:1: waitSecondsForService=20 # seconds is"
+            "ns.properties:1: waitSecondsForService has no effect: waitSecondsForService=20 # seconds is"
         ),
         (
             "supportActingMastr=true", "supportActingMaster=false",
-            "ns.properties:1: 'supportActingMastr' is not a known setting and is ignored; did you mean supportActingMaster?"
+            "ns.properties:1: supportActingMastr is not a known setting and is ignored; did you mean supportActingMaster?"
         ),
         (
             "brokerName=b\nmyid=0", "listenPort=9876",
-            "ns.properties: unknown settings are ignored: brokerName, myid"
+            "ns.properties: brokerName, myid are not known settings and are ignored"
         ),
         ("enableControllerInNamesrv = true", "enableControllerInNamesrv=true", "Hearsay has no embedded controller"),
         (
             "\u{FEFF}listenPort=9877", "listenPort=9877",
             "ns.properties:1: listenPort=9877 is applied, although Apache's NameServer would ignore it"
-        ),
-        (
-            "kvConfigPath=~/kv.json", "kvConfigPath=~/kv.json",
-            "1: kvConfigPath=~/kv.json is used literally, without expansion"
         ),
         (
             "kvConfigPath=$HOME/kv.json", "listenPort=9876",
@@ -195,7 +191,7 @@ import struct Foundation.URL
             "tls.server.mode=enforcing\ntls.test.mode.enable=false", "listenPort=9876",
             "hearsay: TLS connections are closed because there is no certificate"
         ),
-        ("tls.enable=true", "listenPort=9876", "ns.properties:1: tls.enable applies only to clients"),
+        ("tls.enable=true", "listenPort=9876", "ns.properties:1: tls.enable has no effect: it applies only to clients"),
         (
             "tls.server.need.client.auth=require", "listenPort=9876",
             "ns.properties:1: any client certificate is accepted, as in RocketMQ"
@@ -240,7 +236,7 @@ import struct Foundation.URL
         }
         let (status, output) = try check("listenPort=9877\nfoo=1\n")
         #expect(status == .exit(0) && output.hasPrefix("ns.properties: ok (listens at 0.0.0.0:9877)\n"), "\(output)")
-        #expect(output.contains("unknown settings are ignored: foo"), "\(output)")
+        #expect(output.contains("ns.properties:2: foo is not a known setting"), "\(output)")
         #expect(try check("tls.server.mode=on").0 == .exit(2))
     }
 

@@ -30,7 +30,10 @@ public final class NodeProcess: Sendable {
         _ executable: String, arguments: [String] = [], environment: [String: String] = [:],
         directory: TemporaryDirectory = TemporaryDirectory()
     ) throws {
-        var variables = ProcessInfo.processInfo.environment
+        // A node would report the variables of the test run as unknown settings.
+        var variables = ProcessInfo.processInfo.environment.filter {
+            !$0.key.hasPrefix("HEARSAY_") || $0.key == "HEARSAY_MUTANT"
+        }
         variables["HOME"] = directory.path
         // A race in a child built with the thread sanitizer ends it, so that the test fails.
         variables["TSAN_OPTIONS"] = variables["TSAN_OPTIONS"] ?? "halt_on_error=1 abort_on_error=1"

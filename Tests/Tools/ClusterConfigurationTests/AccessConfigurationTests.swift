@@ -1,5 +1,6 @@
 import AccessControl
 import Basics
+import TestSupport
 import Testing
 
 @testable import ClusterConfiguration
@@ -69,7 +70,7 @@ private let node = "nodes: [{name: a, listen: '10.0.0.1:1'}]\n"
             (
                 "\n",
                 [
-                    "etc/c.yaml:1: access.register is open to everybody without accounts, and node a listens on 10.0.0.1:1: "
+                    "etc/c.yaml: access.register is open to everybody without accounts, and node a listens on 10.0.0.1:1: "
                         + "anyone who can reach it can register and unregister brokers, and change topics, key-values and write "
                         + "permissions"
                 ]
@@ -99,12 +100,19 @@ private let node = "nodes: [{name: a, listen: '10.0.0.1:1'}]\n"
             ),
         ] as [(String, [String])])
     func notices(text: String, lines: [String]) throws {
-        #expect(try parse(node + text).notices.map(\.description) == lines)
+        #expect(try exposures(node + text) == lines)
+    }
+
+    private func exposures(_ text: String) throws -> [String] {
+        let directory = TemporaryDirectory()
+        let file = try directory.write(text, to: "c.yaml")
+        return try NodeSettings(file: file, node: "a", overrides: SettingOverrides()).exposures(file: file)
+            .map { "etc" + $0.dropFirst(directory.path.count) }
     }
 
     @Test func nothingToSayOfOneMachine() throws {
         let here = "nodes: [{name: a, listen: '127.0.0.1:1'}, {name: b, listen: 'localhost:2'}]\n"
-        #expect(try parse(here + "access: {administer: {networks: [10.0.0.0/8]}}\n").notices == [])
+        #expect(try exposures(here + "access: {administer: {networks: [10.0.0.0/8]}}\n") == [])
     }
 }
 

@@ -54,7 +54,7 @@ import Testing
     }
 
     @Test(arguments: [
-        "access:\n  auditLog: ${LOGS}/audit.log", "access: {accountsFile: ~/accounts.yaml}",
+        "access:\n  auditLog: ${LOGS}/audit.log", "access: {accountsFile: ~no-such-user/accounts.yaml}",
         "gossip: {preSharedKeys: ['{{ key }}']}", "tls: {certificate: <path>, privateKey: b}",
     ])
     func aPlaceholderInAPathIsReported(text: String) throws {

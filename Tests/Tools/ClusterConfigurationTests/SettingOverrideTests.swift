@@ -70,12 +70,14 @@ import Testing
         try overrides.add(environment: [
             "HEARSAY_PORT": "tcp://10.0.0.1:9876", "HEARSAY_TLS_SERVICE_HOST": "10.0.0.1",
             "HEARSAY_TLS_PORT_443_TCP_PORT": "443",
-            "HEARSAY_GOSSIP_PORT": "tcp://10.0.0.1:9877", "HEARSAY_ACCESS_KEY": "ops", "HEARSAY_HOME": "/opt",
-            "HEARSAY_PEERS": "",
+            "HEARSAY_GOSSIP_PORT": "tcp://10.0.0.1:9877", "HEARSAY_ACCESS_KEY": "ops",
         ])
-        #expect(overrides.values.isEmpty && overrides.notices.isEmpty)
+        #expect(overrides.values.isEmpty && overrides.account.warnings.isEmpty)
         try overrides.add(environment: ["HEARSAY_PEER": "a"])
-        #expect(overrides.notices == ["HEARSAY_PEER: this is not a known setting; did you mean HEARSAY_PEERS?"])
+        #expect(
+            overrides.account.warnings == [
+                "HEARSAY_PEER is not a known setting and is ignored; did you mean HEARSAY_PEERS?"
+            ])
     }
 
     @Test func overridesReplaceTheFileForOneNode() throws {
