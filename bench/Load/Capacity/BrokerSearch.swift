@@ -39,7 +39,7 @@ struct BrokerSearch {
     }
 
     /// Rounds down to three significant digits, so that a result does not look more precise than it is.
-    private static func rounded(_ value: Double) -> Int {
+    static func rounded(_ value: Double) -> Int {
         var unit = 1
         while Int(value) / unit >= 1_000 { unit *= 10 }
         return Int(value) / unit * unit

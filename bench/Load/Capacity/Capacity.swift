@@ -1,6 +1,6 @@
 import Basics
 
-/// Measures how many brokers a NameServer carries: the highest heartbeat rate at which lookups stay fast, times the heartbeat period.
+/// Measures the highest rate of unchanged registrations at which lookups stay fast: short trials search for it, and a long run confirms it.
 public struct Capacity {
     /// Seconds between two heartbeats of one broker: RocketMQ's default.
     static let period = 30
@@ -15,6 +15,8 @@ public struct Capacity {
     public var runs = 5
     /// The length of one trial.
     public var length = Duration.milliseconds(1_500)
+    /// The length of the first run that confirms the result.
+    package var confirmationLength = Duration.seconds(20)
     /// The shortest warm-up. It lasts up to six times as long while a server is getting faster.
     public var warmUp = Duration.seconds(10)
     /// The number of threads that send.
@@ -30,9 +32,12 @@ public struct Capacity {
         Fleet(brokers: min(1_000, 1_000_000 / max(1, topics)), topics: topics, spread: 10)
     }
 
+    /// The registrations per second that so many real brokers send.
+    static func rate(of brokers: Int) -> Double { Double(brokers) / Double(period) }
+
     /// Measures the servers in alternation, so that other activity on the host affects all of them alike.
     ///
-    /// - Parameter progress: receives one line after the warm-up and after each run.
+    /// - Parameter progress: receives one line after the warm-up, after each search, and before each long run.
     /// - Returns: one result for each server.
     public func measure(_ servers: [ServerUnderTest], progress: (String) -> Void) throws(LoadError) -> [CapacityResult]
     {
@@ -49,12 +54,14 @@ public struct Capacity {
         for run in 0..<runs {
             for index in run % 2 == 0 ? Array(crews.indices) : crews.indices.reversed() {
                 results[index].runs.append(try search(&crews[index]))
-                results[index].residentBytes = servers[index].usage()?.residentBytes
             }
-            let counts = results.map { $0.runs[run].brokers.grouped }.joined(separator: " and ")
-            progress("run \(run + 1) of \(runs): \(counts) brokers")
+            let rates = results.map { Self.rate(of: $0.runs[run].brokers).short }.joined(separator: " and ")
+            progress("search \(run + 1) of \(runs): \(rates) registrations a second, not confirmed")
         }
+        let confirmations = try confirm(results, &crews, progress: progress)
         for (index, server) in servers.enumerated() {
+            results[index].confirmation = confirmations[index]
+            results[index].residentBytes = server.usage()?.residentBytes
             results[index].reconnections = crews[index].reconnections
             withExtendedLifetime(crews) { server.unregisterBrokers(of: plan) }
         }
@@ -93,14 +100,37 @@ public struct Capacity {
         var search = BrokerSearch(estimate: estimate, minimum: settings.fleet.brokers)
         var run = CapacityResult.Run()
         while let brokers = search.next {
-            let rate = Double(brokers) / Double(Self.period)
-            let outcome = try crew.run(.open(perSecond: rate), warmUp: length / 10, length: length)
-            try crew.reconnect(after: outcome)
-            let trial = CapacityTrial(outcome, bound: bound, generators: min(generators, settings.fleet.brokers))
-            if trial.failure == nil { run.passed = trial } else { run.failed = trial }
+            let trial = try trial(&crew, brokers: brokers, for: length)
+            if trial.failure != nil { run.failed = trial }
             search.record(hasPassed: trial.failure == nil)
         }
         run.brokers = search.passed
         return run
+    }
+
+    private func confirm(
+        _ results: [CapacityResult], _ crews: inout [Crew], progress: (String) -> Void
+    ) throws(LoadError) -> [Confirmation] {
+        var confirmations = results.map {
+            Confirmation(found: $0.medianRun.brokers, minimum: settings.fleet.brokers, length: confirmationLength)
+        }
+        while confirmations.contains(where: { $0.next != nil }) {
+            for index in crews.indices {
+                // This also keeps the brokers of a finished server from expiring.
+                _ = try throughput(&crews[index], for: length / 3)
+                guard let step = confirmations[index].next else { continue }
+                progress(
+                    "confirming \(Self.rate(of: step.brokers).short) registrations a second for "
+                        + "\((step.length / .seconds(1)).short) s: \(results[index].server)")
+                confirmations[index].record(try trial(&crews[index], brokers: step.brokers, for: step.length))
+            }
+        }
+        return confirmations
+    }
+
+    private func trial(_ crew: inout Crew, brokers: Int, for duration: Duration) throws(LoadError) -> CapacityTrial {
+        let outcome = try crew.run(.open(perSecond: Self.rate(of: brokers)), warmUp: length / 10, length: duration)
+        try crew.reconnect(after: outcome)
+        return CapacityTrial(outcome, bound: bound, generators: min(generators, settings.fleet.brokers))
     }
 }

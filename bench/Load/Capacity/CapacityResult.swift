@@ -7,8 +7,6 @@ public struct CapacityResult {
     struct Run {
         /// The largest number of brokers that passed; 0 if the registered brokers alone were too many.
         var brokers = 0
-        /// The trial with that number.
-        var passed: CapacityTrial?
         /// The trial with the smallest number that failed.
         var failed: CapacityTrial?
     }
@@ -17,100 +15,133 @@ public struct CapacityResult {
     let fleet: Fleet
     let bound: Duration
     var runs: [Run] = []
+    /// Nil until the searches are over.
+    var confirmation: Confirmation?
     var wasStillWarming = false
     /// How often the server closed a connection that was in use.
     var reconnections = 0
     var residentBytes: Int?
 
-    /// The number of brokers in each run.
-    public var brokers: Spread { Spread(runs.map { Double($0.brokers) }) }
+    /// The number of brokers in each search, but never more than the confirmed number, which is therefore the median.
+    public var brokers: Spread { Spread(runs.map { Double(min($0.brokers, confirmed)) }) }
 
-    /// Whether the server carried at least the registered brokers, in more than half of the runs.
-    public var isFound: Bool { 2 * runs.count { $0.brokers > 0 } > runs.count }
+    /// Whether a long run confirmed at least the rate of the registered brokers.
+    public var isFound: Bool { confirmed > 0 }
+
+    /// The search with the median result; of an even number, the lower one in the middle.
+    var medianRun: Run { runs.sorted { $0.brokers < $1.brokers }.dropFirst((runs.count - 1) / 2).first ?? Run() }
 
     /// The answer in one sentence.
     public var sentence: String {
-        guard isFound else {
-            return "\(server) did not carry \(fleet.brokers.grouped) \(condition) "
-                + "(\(runs.count { $0.brokers == 0 }) of \(runCount) failed)."
+        guard let step = confirmation?.passed?.step else {
+            return "\(server) did not carry \(fleet.brokers.grouped) \(brokerCondition)."
         }
-        let range = runs.count > 1 ? "\(Int(brokers.lowest).grouped) to \(Int(brokers.highest).grouped) in " : ""
-        let atLeast = 2 * generatorLimitedRuns > runs.count ? "at least " : ""
-        return "\(server) carries \(atLeast)\(median.grouped) \(condition) (\(range)\(runCount))."
+        let meaning = confirmed > fleet.brokers ? "by extrapolation, that is" : "that is the registered"
+        return "\(server) handles \(isGeneratorLimited ? "at least " : "")\(Capacity.rate(of: confirmed).short) "
+            + "\(rateCondition), confirmed in one run of \(Self.text(step.length / .seconds(1))) s; "
+            + "\(meaning) \(confirmed.grouped) brokers at a \(Capacity.period) s heartbeat."
     }
 
     /// What a reader must know to interpret the sentence.
-    public var notes: [String] {
-        var notes: [String] = []
-        if isFound, median > fleet.brokers { notes.append(extrapolation) }
+    public var notes: [String] { confirmationNotes + failureNotes + doubts }
+
+    /// The number of brokers, for a file that `compare` reads.
+    public var figure: LimitFigure {
+        let detail = ([sentence] + notes).joined(separator: " ")
+        return LimitFigure("capacity: \(brokerCondition)", brokers, "brokers", detail: detail)
+    }
+
+    /// The confirmed rate, for the same file; 0 if there is none.
+    package var rateFigure: LimitFigure {
+        LimitFigure("capacity: confirmed \(rateCondition)", Spread([Capacity.rate(of: confirmed)]), "/s")
+    }
+
+    /// The ratio of two servers' confirmed rates.
+    public static func ratio(of second: CapacityResult, to first: CapacityResult) -> String {
+        guard first.isFound, second.isFound else { return "There is no ratio, because a server has no result." }
+        let ratio = "B's confirmed rate is \((Double(second.confirmed) / Double(first.confirmed)).short) times A's."
+        if first.isGeneratorLimited || second.isGeneratorLimited {
+            return ratio + " The load generator was a limit, so the true ratio may differ."
+        }
+        guard first.failedLongRuns.isEmpty, second.failedLongRuns.isEmpty else {
+            return ratio + " A rate was lowered in large steps, so the true ratio may differ."
+        }
+        return ratio
+    }
+
+    private var confirmed: Int { confirmation?.passed?.step.brokers ?? 0 }
+    private var failedLongRuns: [(step: Confirmation.Step, trial: CapacityTrial)] { confirmation?.failed ?? [] }
+
+    /// Whether the failure that decided the result was the generator's.
+    private var isGeneratorLimited: Bool {
+        if let last = failedLongRuns.last { return last.trial.isGeneratorLimited }
+        return 2 * runs.count { $0.failed?.isGeneratorLimited == true } > runs.count
+    }
+
+    private var confirmationNotes: [String] {
+        guard let trial = confirmation?.passed?.trial else { return [] }
+        var notes = ["In that run, lookup p99 was \(trial.lookupMilliseconds.short) ms."]
+        if let serverTime = trial.serverMicroseconds, let generatorTime = trial.generatorMicroseconds {
+            notes.append(
+                "CPU time per registration, including the lookups: server \(serverTime.short) µs, "
+                    + "load generator \(generatorTime.short) µs.")
+        }
+        if confirmed > fleet.brokers {
+            let factor = Double(confirmed) / Double(fleet.brokers)
+            let memory = residentBytes.map { " (\((Double($0) / 1_048_576).short) MiB resident)" } ?? ""
+            notes.append(
+                "\(fleet.brokers.grouped) brokers registered, \(factor.short) times as often as real ones. "
+                    + "Memory\(memory), connections and the server's limit on brokers were tested only for these.")
+        }
         let accepted = NameServerLimits().brokers
-        if server == "hearsay", median > accepted {
+        if server == "hearsay" || server.hasPrefix("hearsay, "), confirmed > accepted {
             notes.append("A node accepts \(accepted.grouped) brokers unless you raise the setting limits.brokers.")
         }
-        // The median run is the one that the sentence reports.
-        let typical = runs.sorted { $0.brokers < $1.brokers }.dropFirst((runs.count - 1) / 2).first
-        if let failure = typical?.failed?.failure {
-            notes.append(isFound ? "With more brokers, \(failure)." : "With these brokers, \(failure).")
+        return notes
+    }
+
+    private var failureNotes: [String] {
+        guard failedLongRuns.isEmpty else {
+            return failedLongRuns.map { step, trial in
+                "\(Capacity.rate(of: step.brokers).short) registrations a second failed in a run of "
+                    + "\(Self.text(step.length / .seconds(1))) s: \(trial.failure ?? "")."
+            }
         }
-        if generatorLimitedRuns > 0 {
+        guard let failure = medianRun.failed?.failure else { return [] }
+        return [isFound ? "In a short trial at a higher rate, \(failure)." : "With these brokers, \(failure)."]
+    }
+
+    private var doubts: [String] {
+        var notes: [String] = []
+        if isGeneratorLimited {
             notes.append(
-                "The load generator was the limit in \(generatorLimitedRuns) of \(runCount): it lacked CPU time or sent "
-                    + "late. The server may carry more. Use idle cores (--pin), more --generators, or another host.")
+                "The load generator was the limit: it lacked CPU time or sent late. The server may handle more. "
+                    + "Use idle cores (--pin), more --generators, or another host.")
         } else if !isFound {
-            notes.append("Try fewer --brokers or a higher --bound.")
+            notes.append(
+                failedLongRuns.isEmpty
+                    ? "Try fewer --brokers or a higher --bound."
+                    : "Short trials passed, so the server or its host probably pauses from time to time.")
         }
         if reconnections > 0 {
             let times = reconnections == 1 ? "once" : "\(reconnections) times"
             notes.append("The benchmark reconnected \(times) after a connection closed. That can lower the result.")
         }
         if wasStillWarming { notes.append("The server was still getting faster. Use a longer --warm-up.") }
-        let serverTime = Spread(runs.compactMap { $0.passed?.serverMicroseconds })
-        let generatorTime = Spread(runs.compactMap { $0.passed?.generatorMicroseconds })
-        if !serverTime.values.isEmpty {
-            notes.append(
-                "CPU time per heartbeat, including the lookups: server \(serverTime.median.short) µs, "
-                    + "load generator \(generatorTime.median.short) µs.")
-        }
         return notes
     }
 
-    /// The result for a file that `compare` reads.
-    public var figure: LimitFigure {
-        LimitFigure("capacity: \(condition)", brokers, "brokers", detail: notes.joined(separator: " "))
+    private var latencyCondition: String { "with lookup p99 under \(Self.text(bound / .milliseconds(1))) ms" }
+
+    private var rateCondition: String {
+        "registrations a second (\(fleet.topics.grouped) unchanged topics each) \(latencyCondition)"
     }
 
-    /// The ratio of two servers' medians, and the range of the ratios of the runs that were measured next to each other.
-    public static func ratio(of second: CapacityResult, to first: CapacityResult) -> String {
-        guard first.isFound, second.isFound else { return "There is no ratio, because a server has no result." }
-        let pairs = Spread(Spread.ratios(second.brokers, to: first.brokers).values.filter { $0.isFinite && $0 > 0 })
-        let range =
-            pairs.values.count > 1
-            ? " (\(pairs.lowest.short) to \(pairs.highest.short) in \(pairs.values.count) pairs of runs)" : ""
-        let doubt =
-            first.generatorLimitedRuns + second.generatorLimitedRuns > 0
-            ? " The load generator limited some runs, so the true ratio may differ." : ""
-        return
-            "B carries \((Double(second.median) / Double(first.median)).short) times as many brokers as A\(range).\(doubt)"
+    private var brokerCondition: String {
+        "brokers of \(fleet.topics.grouped) topics at a \(Capacity.period) s heartbeat, \(latencyCondition)"
     }
 
-    private var median: Int { Int(brokers.median) }
-    private var generatorLimitedRuns: Int { runs.count { $0.failed?.isGeneratorLimited == true } }
-    private var runCount: String { runs.count == 1 ? "1 run" : "\(runs.count) runs" }
-
-    private var condition: String {
-        let milliseconds = bound / .milliseconds(1)
-        let limit = milliseconds == milliseconds.rounded() ? Int(milliseconds).grouped : milliseconds.short
-        return
-            "brokers of \(fleet.topics.grouped) topics at a \(Capacity.period) s heartbeat, with lookup p99 under \(limit) ms"
-    }
-
-    private var extrapolation: String {
-        let rate = Double(median) / Double(Capacity.period)
-        let factor = Double(median) / Double(fleet.brokers)
-        let memory = residentBytes.map { " (\((Double($0) / 1_048_576).short) MiB resident)" } ?? ""
-        return
-            "Extrapolated from \(rate.short) heartbeats per second: \(fleet.brokers.grouped) registered brokers sent "
-            + "them \(factor.short) times as often. Memory\(memory), connections and the server's limit on brokers were "
-            + "tested only for these \(fleet.brokers.grouped)."
+    private static func text(_ number: Double) -> String {
+        number == number.rounded() ? Int(number).grouped : number.short
     }
 }

@@ -6,6 +6,8 @@ struct CapacityTrial {
     var failure: String?
     /// Whether the trial failed while the generator could not keep its schedule. The failure then proves nothing about the server.
     var isGeneratorLimited = false
+    /// The p99 of the lookups.
+    var lookupMilliseconds = 0.0
     /// The server's CPU time per heartbeat, in microseconds, including the lookups; nil if its pid is unknown.
     var serverMicroseconds: Double?
     /// The same for the generator.
@@ -13,6 +15,8 @@ struct CapacityTrial {
 
     /// A generator that runs or waits for a core for more than this share of its threads' time has no reserve.
     private static let busyShare = 0.9
+    /// A late generator also reads late, but that does not explain a p99 of this many times its send delay and the bound.
+    private static let unexplainedFactor: Int64 = 4
 }
 
 extension CapacityTrial {
@@ -20,8 +24,11 @@ extension CapacityTrial {
     init(_ outcome: RunOutcome, bound: Duration, generators: Int) {
         let (heartbeats, lookups) = (outcome.intervals[0][0], outcome.intervals[1][0])
         let p99 = lookups.latencies.quantile(0.99)
+        lookupMilliseconds = Double(p99) / 1e6
         let wrong = heartbeats.wrong + lookups.wrong
         let unanswered = heartbeats.unanswered + lookups.unanswered
+        let delay = max(heartbeats.sendDelays.quantile(0.99), lookups.sendDelays.quantile(0.99))
+        var isServersFault = wrong > 0
         if wrong > 0 {
             failure = "\(wrong.grouped) responses were wrong: \(outcome.complaints.first?.description ?? "unknown")"
         } else if heartbeats.due - heartbeats.answered > max(heartbeats.due / 50, 2) {
@@ -31,13 +38,13 @@ extension CapacityTrial {
         } else if unanswered > 0 {
             failure = "\(unanswered.grouped) requests received no response"
         } else if p99 > bound.wholeNanoseconds {
-            failure = "lookup p99 was \((Double(p99) / 1e6).short) ms"
+            failure = "lookup p99 was \(lookupMilliseconds.short) ms"
+            isServersFault = p99 > Self.unexplainedFactor * max(delay, bound.wholeNanoseconds)
         }
         let generatorTime = Double(outcome.generatorTimes[0])
         let demand = generatorTime + Double(outcome.generatorWait)
         let isBusy = demand > Double(outcome.lengths[0]) * Double(generators) * Self.busyShare
-        let delay = max(heartbeats.sendDelays.quantile(0.99), lookups.sendDelays.quantile(0.99))
-        isGeneratorLimited = failure != nil && wrong == 0 && (isBusy || delay > bound.wholeNanoseconds / 2)
+        isGeneratorLimited = failure != nil && !isServersFault && (isBusy || delay > bound.wholeNanoseconds / 2)
         guard heartbeats.answered > 0 else { return }
         serverMicroseconds = outcome.cpu(0).map { $0 / 1_000 / Double(heartbeats.answered) }
         generatorMicroseconds = generatorTime / 1_000 / Double(heartbeats.answered)
