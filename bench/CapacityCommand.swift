@@ -1,32 +1,36 @@
 import Arguments
 import Load
 
-/// `hearsay-bench capacity`: how many brokers a NameServer carries.
+/// `hearsay-bench capacity`: how many registrations a second a NameServer handles.
 struct CapacityCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "capacity",
-        abstract: "Find how many brokers a NameServer carries. Takes about a minute per server.",
+        abstract: "Find how many registrations a second a NameServer handles. Takes a few minutes.",
         discussion: """
             Registers 1,000 brokers (fewer if they have more than 1,000 topics), warms the server up, and searches for \
-            the highest heartbeat rate at which the p99 of 1,000 lookups per second stays within --bound. The result \
-            is that rate times the heartbeat period of 30 s. This overloads the server, so do not use a production \
+            the highest rate of unchanged registrations at which the p99 of 1,000 lookups per second stays within \
+            --bound. The result is a rate that then passed one long run. The number of brokers is an extrapolation: \
+            that rate times the heartbeat period of 30 s. This overloads the server, so do not use a production \
             server. The exit status is 1 if a server does not carry the registered brokers.
 
-              hearsay-bench capacity --topics 1000
-              hearsay-bench capacity --server 127.0.0.1:9876 --server .build/release/hearsay
+              hearsay-bench capacity --topics 1000 --gossip protect
+              hearsay-bench capacity --server 127.0.0.1:9876 --server hearsay
             """)
 
     @Option(
         help: """
-            The server: host:port or host:port,pid if it is running, or the path of a hearsay program to start. Give \
+            The server: host:port or host:port,pid if it is running, or hearsay or its path to start a node. Give \
             it twice to compare two servers. Default: a Hearsay node started here.
             """)
     var server: [String] = []
+    @OptionGroup var gossip: GossipOption
     @OptionGroup(title: "Brokers") var fleet: FleetOptions
     @OptionGroup(title: "Programs") var programs: Programs
     @Option(help: "The limit for the p99 of lookups, in milliseconds.") var bound = 10.0
     @Option(help: "Number of independent searches.") var runs = 5
     @Option(help: "Seconds per trial, up to 5. A search takes about five trials.") var seconds = 1.5
+    @Option(help: "Seconds of the run that confirms the result, at least 20. It can miss pauses that are rarer.")
+    var confirm = 20.0
     @Option(help: "Seconds of warm-up; up to six times as long while the server is getting faster.") var warmUp = 10.0
     @Option(help: "Number of load threads, for a server that one thread cannot saturate.") var generators = 1
     @Option(parsing: .upToNextOption, help: "Result files for `compare`, one per server.", completion: .file)
@@ -36,8 +40,7 @@ struct CapacityCommand: ParsableCommand {
         try exiting {
             let capacity = try capacity
             for file in json { try TextFile.prepare(file) }
-            let servers =
-                server.isEmpty ? [try .node(programs.node, pinning: capacity.pinning)] : try server.map(programs.open)
+            let servers = try programs.open(server.isEmpty ? ["hearsay"] : server, gossip: gossip.mode)
             defer { for server in servers { server.stop() } }
             let reports = servers.map { Report(server: $0.label, command: programWords) }
             let prefixes = servers.count == 2 ? ["A: ", "B: "] : [""]
@@ -54,7 +57,7 @@ struct CapacityCommand: ParsableCommand {
             if results.count == 2 { printText("\n" + CapacityResult.ratio(of: results[1], to: results[0])) }
             for (index, file) in json.enumerated() {
                 var report = reports[index]
-                report.figures = [results[index].figure]
+                report.figures = [results[index].figure, results[index].rateFigure]
                 try report.write(file)
             }
             if !results.allSatisfy(\.isFound) { throw ExitCode(1) }
@@ -72,8 +75,11 @@ struct CapacityCommand: ParsableCommand {
             try require(fleet.bystanders == 0, "--bystanders does not apply: use more --brokers")
             try require((0.001...60_000).contains(bound), "--bound \(bound): must be 0.001 to 60,000")
             try require((1...100).contains(runs), "--runs \(runs): must be 1 to 100")
-            // With two servers, a longer search would let the brokers of the idle server expire.
+            // With two servers, a longer search or confirmation would let the brokers of the idle server expire.
             try require((0.01...5).contains(seconds), "--seconds \(seconds): must be 0.01 to 5")
+            try require(
+                (20...(server.count == 2 ? 50 : 3_600)).contains(confirm),
+                "--confirm \(confirm): must be 20 to 3,600, and at most 50 with two servers")
             try require(
                 warmUp == 0 || (0.01...600).contains(warmUp), "--warm-up \(warmUp): must be 0, or 0.01 to 600")
             try require((1...256).contains(generators), "--generators \(generators): must be 1 to 256")
@@ -84,6 +90,7 @@ struct CapacityCommand: ParsableCommand {
             capacity.bound = .milliseconds(bound)
             capacity.runs = runs
             capacity.length = .seconds(seconds)
+            capacity.confirmationLength = .seconds(confirm)
             capacity.warmUp = .seconds(warmUp)
             capacity.generators = generators
             capacity.pinning = try programs.pinning

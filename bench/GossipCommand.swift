@@ -2,6 +2,7 @@ import Arguments
 import Basics
 import Glibc
 import GossipBench
+import Load
 import Platform
 import Remoting
 import TerminalText
@@ -23,25 +24,49 @@ struct GossipCommand: ParsableCommand {
         case mesh
 
         static let usual = allCases.filter { $0 != .mesh }
+
+        var startsNodes: Bool { [.wire, .warmUp, .interference].contains(self) }
     }
 
     @Argument(help: "What to measure. Default: everything except mesh.") var parts: [Part] = []
     /// Not `--hearsay`: the command above would take that for its own.
-    @Option(name: .customLong("program"), help: "The hearsay program to start.", completion: .file)
-    var hearsay = ".build/release/hearsay"
+    @Option(
+        name: .customLong("program"),
+        help: "The hearsay program to start. Default: the one next to this program, or on PATH.", completion: .file)
+    var program: String?
     @Option(help: "Random seed.") var seed: UInt64 = 1
     @Option(help: "Number of brokers for differences, turns, warm-up and interference.") var brokers = 10_000
     @Option(help: "Topics of each broker in the warm-up.") var topics = 80
     @Option(help: "Number of trials for differences and convergence.") var trials = 1_000
+    @Option(help: "Node counts for convergence.") var convergenceNodes = [3, 7, 16, 64]
     @Option(help: "Node counts for mesh.") var meshNodes = [16, 64, 100]
     @Option(help: "Simulated hours for the false alarm check.") var hours = 24
     @Option(help: "Repetitions of each timing measurement.") var repeats = 5
     @Flag(help: "Print one JSON object per measurement, one per line.") var json = false
 
     func run() throws {
+        try exiting {
+            guard convergenceNodes.allSatisfy({ $0 >= 2 }) else {
+                throw LoadError(.usage, "--convergence-nodes: must be at least 2")
+            }
+            let parts = parts.isEmpty ? Part.usual : parts
+            // A missing program is reported before the other parts have taken minutes.
+            if parts.contains(where: \.startsNodes) { _ = try hearsay }
+            try report(parts)
+        }
+    }
+
+    private var hearsay: String {
+        get throws(LoadError) {
+            if let program { return try Program(program).path }
+            return try Program.sibling("hearsay").path
+        }
+    }
+
+    private func report(_ parts: [Part]) throws {
         var isReached = true
         do {
-            for part in parts.isEmpty ? Part.usual : parts {
+            for part in parts {
                 for section in try measure(part) {
                     show(section)
                     isReached = isReached && section.goals.allSatisfy(\.isReached)
@@ -61,7 +86,7 @@ struct GossipCommand: ParsableCommand {
             [GossipBench.sketchCosts(brokers: brokers, differences: 1_000, repeats: 21, seed: seed)]
         case .differences:
             [GossipBench.differences([1, 2, 10, 100, 1_000], brokers: brokers, trials: trials, seed: seed)]
-        case .convergence: [GossipBench.convergence(nodes: [3, 7, 16, 64], trials: trials, seed: seed)]
+        case .convergence: [GossipBench.convergence(nodes: convergenceNodes, trials: trials, seed: seed)]
         case .mesh: [GossipBench.mesh(nodes: meshNodes, seconds: 10, trials: 20, seed: seed)]
         case .detection: [GossipBench.detection(cuts: 2_000, seed: seed)]
         case .falseAlarms:

@@ -1,5 +1,6 @@
 import Basics
 import Glibc
+import Load
 import Platform
 import Remoting
 import Supervisor
@@ -39,13 +40,15 @@ final class GossipNodes {
     func start(_ index: Int, waits: Bool = true) throws(PlatformError) {
         children[index] = try ChildProcess.start(
             name: "ns-\(index + 1)", executable: hearsay,
-            arguments: ["serve", "--config", "\(folder)/cluster.yaml", "--node", "ns-\(index + 1)"],
+            arguments: [
+                "serve", "--config", "\(folder)/cluster.yaml", "--node", "ns-\(index + 1)", "--exit-with-parent",
+            ],
             output: "\(folder)/ns-\(index + 1).log")
         guard waits else { return }
         guard GossipSupport.answers(addresses[index], within: .seconds(10)) else {
             throw PlatformError(
                 operation: "start ns-\(index + 1)", name: "ETIMEDOUT",
-                message: "no answer; see \(folder)/ns-\(index + 1).log")
+                message: "no answer; its output: " + TextFile.read("\(folder)/ns-\(index + 1).log", limit: 2_000))
         }
     }
 
@@ -59,12 +62,7 @@ final class GossipNodes {
     /// Stops all nodes and removes what they wrote.
     func stopAll() {
         for index in children.keys.sorted() { stop(index) }
-        for index in addresses.indices {
-            unlink("\(folder)/ns-\(index + 1).log")
-            rmdir("\(folder)/ns-\(index + 1)")
-        }
-        unlink("\(folder)/cluster.yaml")
-        rmdir(folder)
+        TextFile.removeFolder(folder)
     }
 
     /// Resident bytes of a node.

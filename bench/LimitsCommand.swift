@@ -13,6 +13,7 @@ struct LimitsCommand: ParsableCommand {
             """)
 
     @Argument(help: "What to measure. Default: everything.") var parts: [Limits.Part] = []
+    @OptionGroup var gossip: GossipOption
     @OptionGroup var programs: Programs
     @Option(help: "Number of alternating pairs of runs.") var rounds = 7
     @Option(help: "Seconds per run.") var seconds = 1.0
@@ -24,6 +25,7 @@ struct LimitsCommand: ParsableCommand {
             try TextFile.prepare(json)
             var limits = Limits(node: try programs.node, limitServer: try programs.limitServer)
             limits.pinning = try programs.pinning
+            limits.gossip = try gossip.mode
             limits.rounds = rounds
             limits.length = .seconds(seconds)
             limits.scale = scale

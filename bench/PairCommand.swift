@@ -7,12 +7,13 @@ struct PairCommand: ParsableCommand {
         commandName: "pair",
         abstract: "Measure two servers alternately on the same cores, and compare them pairwise.",
         discussion: """
-            Give each server as host:port or host:port,pid if it is running, or as the path of a hearsay program to \
-            start. Save the results with --json A.json B.json for `compare` and `plot`.
+            Give each server as host:port or host:port,pid if it is running, or as hearsay or its path to start a \
+            node. Save the results with --json A.json B.json for `compare` and `plot`.
             """)
 
     @Argument(help: "The two servers.") var servers: [String]
     @Option(help: "The workloads.") var workload: [Workload] = [.heartbeat, .hit]
+    @OptionGroup var gossip: GossipOption
     @OptionGroup(title: "Brokers") var fleet: FleetOptions
     @OptionGroup(title: "Programs") var programs: Programs
     @Option(help: "Requests per second. Default: a closed loop with --depth.") var rate: Double?
@@ -29,7 +30,7 @@ struct PairCommand: ParsableCommand {
                 throw LoadError(.usage, "rounds, seconds, depth and rate must be above 0")
             }
             for file in json { try TextFile.prepare(file) }
-            let opened = [try programs.open(servers[0]), try programs.open(servers[1])]
+            let opened = try programs.open(servers, gossip: gossip.mode)
             defer { for server in opened { server.stop() } }
             if let pinning = try programs.pinning { try pinning.pinLoad() }
             var reports = opened.map { Report(server: $0.label, command: programWords) }

@@ -1,11 +1,12 @@
 import Arguments
+import Glibc
 import Load
 
 /// Where the programs are, and on which cores they run.
 struct Programs: ParsableArguments {
-    @Option(help: "The hearsay program to start. Default: the one next to this program.", completion: .file)
+    @Option(help: "The hearsay program to start. Default: the one next to this program, or on PATH.", completion: .file)
     var hearsay: String?
-    @Option(help: "The plain C server to start. Default: the one next to this program.", completion: .file)
+    @Option(help: "The plain C server to start. Default: the one next to this program, or on PATH.", completion: .file)
     var limit: String?
     @Option(help: "CPU cores for the server and for the load, as in 0,1.") var pin: String?
 
@@ -22,10 +23,21 @@ struct Programs: ParsableArguments {
         }
     }
 
-    /// Opens a server that is given as host:port, as host:port,pid, or as the path of a hearsay program to start.
-    func open(_ text: String) throws(LoadError) -> ServerUnderTest {
+    /// Opens servers that are given as host:port or host:port,pid, and starts those given as `hearsay` or as a path.
+    func open(_ texts: [String], gossip: String?) throws(LoadError) -> [ServerUnderTest] {
+        guard gossip == nil || texts.contains(where: Self.isProgram) else {
+            throw LoadError(.usage, "--gossip applies only to a node that is started here, not to a running server")
+        }
+        return try texts.map { text throws(LoadError) in try open(text, gossip: gossip) }
+    }
+
+    private static func isProgram(_ text: String) -> Bool { text == "hearsay" || text.contains("/") }
+
+    private func open(_ text: String, gossip: String?) throws(LoadError) -> ServerUnderTest {
         let pinning = try pinning
-        if text.contains("/") { return try .node(Program(text), pinning: pinning) }
+        if Self.isProgram(text) {
+            return try .node(text == "hearsay" ? node : Program(text), gossip: gossip, pinning: pinning)
+        }
         let parts = text.split(separator: ",")
         guard let address = parts.first, parts.count <= 2, parts.count == 1 || Int32(parts[1]) != nil else {
             throw LoadError(.usage, "'\(text)': expected host:port, host:port,pid or the path of a program")
@@ -40,8 +52,16 @@ struct Programs: ParsableArguments {
     }
 }
 
+/// Removes the variables that configure a node. With a host's `HEARSAY_PEERS`, a node that is started here could join the real cluster.
+private func removeNodeSettings() {
+    var names: [String] = []
+    while let entry = environ[names.count] { names.append(String(String(cString: entry).prefix { $0 != "=" })) }
+    for name in names where name.hasPrefix("HEARSAY_") || name.hasPrefix("JAVA_OPT") { unsetenv(name) }
+}
+
 /// Runs a measurement; what went wrong is one line and exit status 2.
 func exiting(_ measure: () throws -> Void) throws {
+    removeNodeSettings()
     do {
         try measure()
     } catch let error as LoadError {

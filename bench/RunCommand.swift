@@ -24,7 +24,7 @@ struct RunCommand: ParsableCommand {
     @OptionGroup(title: "Brokers") var fleet: FleetOptions
     @OptionGroup(title: "Pace") var pace: PaceOptions
     @Option(help: "Number of connections for the workload `idle`; 0 means as many as possible.") var idle = 1_000
-    @Option(help: "A custom workload file (see bench/workloads); may be repeated.", completion: .file)
+    @Option(help: "A custom workload file (example: workloads/busy-day.yaml); may be repeated.", completion: .file)
     var file: [String] = []
     @Option(help: "Write all results to this file as JSON.", completion: .file) var json: String?
     @Option(help: "Write each workload's latency distribution to this directory as .hgrm.", completion: .directory)

@@ -5,12 +5,12 @@ import Load
 struct ServerOptions: ParsableArguments {
     @Option(help: "A running NameServer, host:port, instead of a node started here.") var server: String?
     @Option(help: "Process id of the running server on this host, to measure its CPU time and memory.") var pid: Int32?
-    @Option(help: "Start the node with a peer in this gossip mode: off, observe, protect or replicate.")
-    var gossip: String?
+    @OptionGroup var gossip: GossipOption
     @OptionGroup var programs: Programs
 
     /// Starts the node, or looks at the server that runs.
     func open() throws(LoadError) -> ServerUnderTest {
+        let gossip = try gossip.mode
         guard let server else {
             if pid != nil { throw LoadError(.usage, "--pid needs --server") }
             return try .node(try programs.node, gossip: gossip, pinning: try programs.pinning)
@@ -19,6 +19,20 @@ struct ServerOptions: ParsableArguments {
             throw LoadError(.usage, "--gossip and --server cannot be used together: --gossip starts its own node")
         }
         return try .running(at: server, process: pid, pinning: try programs.pinning)
+    }
+}
+
+/// The gossip mode of the nodes that a command starts.
+struct GossipOption: ParsableArguments {
+    @Option(help: "Start the node with a peer in this gossip mode: off, observe, protect or replicate.")
+    var gossip: String?
+
+    /// Nil for a node without a peer.
+    var mode: String? {
+        get throws(LoadError) {
+            guard let gossip, !["off", "observe", "protect", "replicate"].contains(gossip) else { return gossip }
+            throw LoadError(.usage, "--gossip \(gossip): expected off, observe, protect or replicate")
+        }
     }
 }
 

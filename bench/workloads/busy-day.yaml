@@ -1,4 +1,4 @@
-# hearsay-bench run --file bench/workloads/busy-day.yaml
+# hearsay-bench run --file busy-day.yaml
 # Only `send` must be there. Options of the command line go before what stands here.
 send: hit           # what is timed: heartbeat, changed, light, version, hit, miss, list, mix, churn or fleet
 brokers: 60

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Load
 
-@Suite("The number of brokers that a server carries", .serialized)
+@Suite("The rate of registrations that a server handles", .serialized)
 struct CapacityTests {
     // MARK: The search
 
@@ -80,6 +80,8 @@ struct CapacityTests {
         (Trial(answered: 500, generatorWait: 550), "only 500 of 1,000 heartbeats were answered in time", true),
         (Trial(latency: 11, delay: 4), "lookup p99 was 11.0 ms", false),
         (Trial(latency: 11, delay: 6), "lookup p99 was 11.0 ms", true),
+        (Trial(latency: 350, delay: 12, generatorWait: 550), "lookup p99 was 350 ms", false),
+        (Trial(latency: 350, delay: 200), "lookup p99 was 350 ms", true),
         (Trial(wrong: 3, delay: 6), "3 responses were wrong: code 2 instead of code 0", false),
         (Trial(unanswered: 2), "2 requests received no response", false),
     ]
@@ -90,37 +92,87 @@ struct CapacityTests {
         #expect(trial.verdict.isGeneratorLimited == isGeneratorLimited)
     }
 
+    // MARK: The confirmation
+
+    /// What the searches found, the most brokers that pass a long run, and the numbers that are tried. The minimum is 1,000.
+    @Test(arguments: [
+        (100_000, 100_000, [90_000]), (100_000, 50_000, [90_000, 70_000, 35_000]),
+        (100_000, 0, [90_000, 70_000, 35_000, 1_000]), (1_200, 0, [1_080, 1_000]), (1_000, 1_000, [1_000]), (0, 0, []),
+    ])
+    func longRuns(found: Int, limit: Int, expected: [Int]) {
+        var confirmation = Confirmation(found: found, minimum: 1_000, length: .seconds(20))
+        var tried: [Int] = []
+        while let step = confirmation.next {
+            #expect(step.length == .seconds(tried.isEmpty ? 20 : 40))
+            tried.append(step.brokers)
+            confirmation.record(Trial(latency: step.brokers <= limit ? 1 : 350).verdict)
+        }
+        #expect(tried == expected)
+        #expect(confirmation.passed?.step.brokers == expected.first { $0 <= limit })
+    }
+
     // MARK: The answer
 
-    private func result(_ brokers: [Int], failed: Trial = Trial(latency: 12)) -> CapacityResult {
-        CapacityResult(
+    /// Long runs pass up to `limit` brokers.
+    private func result(_ brokers: [Int], failed: Trial = Trial(latency: 12), limit: Int = .max) -> CapacityResult {
+        var result = CapacityResult(
             server: "ns", fleet: Capacity.fleet(topics: 1_000), bound: .milliseconds(10),
             runs: brokers.map { .init(brokers: $0, failed: failed.verdict) })
+        var confirmation = Confirmation(found: result.medianRun.brokers, minimum: 1_000, length: .seconds(20))
+        while let step = confirmation.next {
+            confirmation.record(Trial(latency: step.brokers <= limit ? 1 : 350).verdict)
+        }
+        result.confirmation = confirmation
+        return result
     }
 
     @Test func sentenceAndExtrapolation() {
-        let found = result([60_000, 54_000, 66_000, 57_000, 63_000])
+        let found = result([60_000, 51_000, 66_000, 57_000, 63_000])
         #expect(
-            found.sentence == "ns carries 60,000 brokers of 1,000 topics at a 30 s heartbeat, "
-                + "with lookup p99 under 10 ms (54,000 to 66,000 in 5 runs).")
-        #expect(found.notes.count == 2 && found.notes[1] == "With more brokers, lookup p99 was 12.0 ms.")
-        #expect(found.notes[0].contains("2,000 heartbeats per second: 1,000 registered brokers sent them 60.0 times"))
-        #expect(!result([1_000]).notes.contains { $0.hasPrefix("Extrapolated") })
+            found.sentence == """
+                ns handles 1,800 registrations a second (1,000 unchanged topics each) with lookup p99 under 10 ms, \
+                confirmed in one run of 20 s; by extrapolation, that is 54,000 brokers at a 30 s heartbeat.
+                """)
+        #expect(found.notes.count == 3 && found.notes[0] == "In that run, lookup p99 was 1.00 ms.")
+        #expect(found.notes[1].hasPrefix("1,000 brokers registered, 54.0 times as often"))
+        #expect(found.notes[2] == "In a short trial at a higher rate, lookup p99 was 12.0 ms.")
+        #expect(result([1_000]).sentence.hasSuffix("; that is the registered 1,000 brokers at a 30 s heartbeat."))
+    }
+
+    @Test(arguments: [
+        ([60_000, 30_000, 90_000], Int.max, 54_000), ([30_000, 90_000], .max, 27_000), ([60_000], 50_000, 42_000),
+        ([60_000], 0, 0), ([0, 9_000], .max, 0),
+    ])
+    func theFileHasNothingAboveTheConfirmedRate(searches: [Int], limit: Int, confirmed: Int) {
+        let found = result(searches, limit: limit)
+        let brokers = found.figure.value
+        #expect(
+            found.figure.name == "capacity: brokers of 1,000 topics at a 30 s heartbeat, with lookup p99 under 10 ms")
+        #expect(brokers.values.count == searches.count)
+        #expect(Int(brokers.median) == confirmed && Int(brokers.highest) == confirmed)
+        #expect(found.rateFigure.value.values == [Double(confirmed) / 30])
+    }
+
+    @Test func shortTrialsAloneAreNoResult() {
+        let found = result([300_000], limit: 0)
+        #expect(!found.isFound && found.sentence.hasPrefix("ns did not carry 1,000 brokers"))
+        #expect(found.notes.first == "9,000 registrations a second failed in a run of 20 s: lookup p99 was 350 ms.")
+        #expect(found.notes.last?.contains("probably pauses") == true)
     }
 
     @Test func aLimitOfTheGeneratorMakesTheResultALowerBound() {
-        let found = result([5_000, 6_000, 7_000], failed: Trial(latency: 12, delay: 9))
-        #expect(found.sentence.hasPrefix("ns carries at least 6,000 brokers"))
-        #expect(found.notes.contains { $0.hasPrefix("The load generator was the limit in 3 of 3 runs") })
+        let late = Trial(latency: 12, delay: 9)
+        let found = result([5_000, 6_000, 7_000], failed: late)
+        #expect(found.sentence.hasPrefix("ns handles at least 180 registrations"))
+        #expect(found.notes.contains { $0.hasPrefix("The load generator was the limit") })
         #expect(CapacityResult.ratio(of: found, to: result([3_000])).hasSuffix("the true ratio may differ."))
+        #expect(!result([6_000], failed: late, limit: 5_000).sentence.contains("at least"))
     }
 
     @Test func ratio() {
         let (first, none) = (result([1_000, 2_000, 4_000]), result([0, 0, 3_000]))
-        #expect(
-            CapacityResult.ratio(of: result([5_000, 8_000, 12_000]), to: first)
-                == "B carries 4.00 times as many brokers as A (3.00 to 5.00 in 3 pairs of runs).")
-        #expect(none.sentence.hasPrefix("ns did not carry 1,000 brokers") && none.sentence.contains("2 of 3 runs"))
+        #expect(CapacityResult.ratio(of: result([8_000]), to: first) == "B's confirmed rate is 4.00 times A's.")
+        #expect(CapacityResult.ratio(of: result([8_000], limit: 3_000), to: first).contains("in large steps"))
         #expect(CapacityResult.ratio(of: first, to: none).hasPrefix("There is no ratio"))
     }
 
@@ -135,6 +187,7 @@ struct CapacityTests {
     private func smallCapacity() -> Capacity {
         var capacity = Capacity(WorkloadSettings(fleet: Fleet(brokers: 4, topics: 3)))
         (capacity.bound, capacity.runs, capacity.length, capacity.warmUp) = (.seconds(60), 3, .milliseconds(30), .zero)
+        capacity.confirmationLength = .milliseconds(100)
         return capacity
     }
 
@@ -154,11 +207,28 @@ struct CapacityTests {
         defer { server.stop() }
         let found = try smallCapacity().measure([server]) { line in
             // The lookups have the last connections.
-            guard line.hasPrefix("run 1 ") else { return }
+            guard line.hasPrefix("search 1 ") else { return }
             for descriptor in connections(to: server.address.port).suffix(7) { shutdown(descriptor, Int32(SHUT_RDWR)) }
         }[0]
         #expect(found.brokers.lowest >= 4)
         #expect(found.notes.contains { $0.hasPrefix("The benchmark reconnected once") }, "\(found.notes)")
+    }
+
+    /// The second node passes its searches, and loses lookups in its first long run.
+    @Test func aFaultInTheLongRunLowersTheResultOfThatServer() throws {
+        let servers = try (0..<2).map {
+            try ServerUnderTest.node(Program(ProductsDirectory.executable("hearsay")), gossip: $0 == 0 ? nil : "off")
+        }
+        defer { for server in servers { server.stop() } }
+        var isCut = false
+        let found = try smallCapacity().measure(servers) { line in
+            guard !isCut, line.hasPrefix("confirming"), line.hasSuffix("gossip off") else { return }
+            isCut = true
+            for socket in connections(to: servers[1].address.port).suffix(7) { shutdown(socket, Int32(SHUT_RDWR)) }
+        }
+        let failed = try #require(found[1].confirmation?.failed.first)
+        #expect(found[0].isFound)
+        #expect(found[1].brokers.highest < Double(failed.step.brokers))
     }
 
     @Test(arguments: ["capacity", "run", "pair"]) func aRunningNodeReportsNoCrashAfterwards(command: String) throws {
@@ -191,48 +261,40 @@ struct CapacityTests {
     }
 
     /// With a bound of a minute, even the slowest host carries four brokers.
-    @Test func twoRealNodes() throws {
-        let hearsay = ProductsDirectory.executable("hearsay")
-        let running = try ServerUnderTest.node(Program(hearsay))
-        defer { running.stop() }
+    @Test func aNodeWithGossip() throws {
         let directory = TemporaryDirectory()
-        let files = ["a", "b"].map { "\(directory.path)/\($0).json" }
-        let run = try capacity(
-            ["--server", "\(running.address)", "--server", hearsay, "--runs", "3", "--bound", "60000", "--json"] + files
-        )
-        #expect(run.ending == .exit(0))
+        let file = directory.file("a.json")
+        let start = ContinuousClock.now
+        let run = try capacity(["--gossip", "protect", "--runs", "3", "--bound", "60000", "--json", file])
+        #expect(run.ending == .exit(0) && ContinuousClock.now - start >= .seconds(20))
         #expect(run.lines.allSatisfy { $0.count <= 100 })
         let text = run.lines.flatMap { $0.split(separator: " ") }.joined(separator: " ")
-        let found = try files.map { try #require(try Report.read($0).figures.first).value }
-        for brokers in found {
-            #expect(brokers.values.count == 3 && brokers.lowest >= 4)
-            let numbers = [brokers.median, brokers.lowest, brokers.highest].map { Int($0).grouped }
-            #expect(
-                text.contains(
-                    " \(numbers[0]) brokers of 3 topics at a 30 s heartbeat, with lookup p99 under 60,000 ms "
-                        + "(\(numbers[1]) to \(numbers[2]) in 3 runs)."))
-            let extrapolation = "Extrapolated from \((brokers.median / 30).short) heartbeats per second: 4 registered"
-            #expect(text.contains(extrapolation) == (brokers.median > 4))
-        }
-        #expect(text.contains("limits.brokers") == (found[1].median > 10_000))
-        #expect(text.contains("A: \(running.address) carries ") && text.contains("B: hearsay carries "))
-        #expect(text.contains("B carries \((found[1].median / found[0].median).short) times as many brokers as A"))
+        let figures = try Report.read(file).figures.map(\.value)
+        try #require(figures.map(\.values.count) == [3, 1])
+        let brokers = Int(figures[0].median)
+        #expect(text.contains("hearsay, gossip protect handles ") && !text.contains("wrong"), "\(text)")
+        #expect(text.contains(" \(figures[1].median.short) registrations a second (3 unchanged topics each)"))
+        #expect(text.contains("by extrapolation, that is \(brokers.grouped) brokers") == (brokers > 4))
+        #expect(text.contains("limits.brokers") == (brokers > 10_000))
     }
 
     @Test func aServerWithWrongRoutesCarriesNothing() throws {
         let server = try ServerUnderTest.limit(
             Program(ProductsDirectory.executable("limit-server")), canned: Array("no".utf8))
         defer { server.stop() }
-        let run = try capacity(["--server", "\(server.address)", "--runs", "1"])
+        let run = try capacity(["--server", "\(server.address)", "--server", "\(server.address)", "--runs", "1"])
         let text = run.lines.flatMap { $0.split(separator: " ") }.joined(separator: " ")
         #expect(run.ending == .exit(1))
         #expect(text.contains("did not carry 4 brokers") && text.contains("a body of 2 bytes that is not a route"))
+        #expect(text.contains("B: \(server.address) did not") && text.contains("There is no ratio"))
     }
 
     @Test(arguments: [
         ["--runs", "0"], ["--bound", "nan"], ["--seconds", "6"], ["--topics", "0"], ["--changed", "1"],
         ["--bystanders", "1"], ["--json", "a", "b"], ["--server", "nonsense"],
-        ["--server", "a", "--server", "b", "--server", "c"],
+        ["--server", "a", "--server", "b", "--server", "c"], ["--confirm", "19"], ["--gossip", "on"],
+        ["--server", "hearsay", "--server", "hearsay", "--confirm", "51"],
+        ["--gossip", "off", "--server", "127.0.0.1:0"],
     ])
     func invalidOptionsAreRefused(arguments: [String]) throws {
         let run = try capacity(arguments)

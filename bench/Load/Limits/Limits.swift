@@ -22,6 +22,8 @@ public struct Limits {
     public var limitServer: Program
     /// Nil leaves the choice to the kernel.
     public var pinning: Pinning?
+    /// The gossip mode of the node; nil for a node without a peer.
+    package var gossip: String?
     /// Pairs of what alternates, and repetitions of the rest.
     public var rounds = 7
     /// One turn of an arm.
@@ -52,7 +54,7 @@ public struct Limits {
 
     var alternation: Alternation { Alternation(rounds: rounds, length: length) }
 
-    func startNode() throws(LoadError) -> ServerUnderTest { try .node(node, pinning: pinning) }
+    func startNode() throws(LoadError) -> ServerUnderTest { try .node(node, gossip: gossip, pinning: pinning) }
 
     /// A number of brokers or topics, scaled.
     func scaled(_ count: Int) -> Int { max(2, Int(Double(count) * scale)) }

@@ -46,7 +46,7 @@ public enum TextFile {
 
 extension TextFile {
     /// Removes a folder of ours and the files and folders in it; one level of folders deep.
-    static func removeFolder(_ path: String) {
+    package static func removeFolder(_ path: String) {
         guard let folder = opendir(path) else { return }
         var names: [String] = []
         while let entry = readdir(folder) {

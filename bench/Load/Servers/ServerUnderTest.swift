@@ -21,6 +21,9 @@ public final class ServerUnderTest {
     /// How long a server started here may take until it answers.
     private static let startLimit = Duration.seconds(10)
 
+    /// How long a node with a peer may refuse lookups after its start.
+    private static let handoverLimit = Duration.seconds(120)
+
     /// Nothing is left behind when this program is interrupted.
     private static let endsWithUs = "--exit-with-parent"
 
@@ -81,9 +84,13 @@ public final class ServerUnderTest {
                     "\(folder)/ns-2.log"))
             arguments = ["serve", "--config", file, "--node", "ns-1", Self.endsWithUs]
         }
-        return try started(
+        let server = try started(
             program, arguments, address, label: gossip.map { "hearsay, gossip \($0)" } ?? "hearsay", pinning, children,
             folder)
+        guard gossip == nil || StartProbe.servesLookups(address, within: handoverLimit) else {
+            throw LoadError(.noAnswer, "start \(program.path): it still refuses lookups after \(handoverLimit)")
+        }
+        return server
     }
 
     /// A plain C server of bench/LimitServer.

@@ -22,4 +22,25 @@ public enum StartProbe {
         }
         return nil
     }
+
+    /// Waits until a node reports an unknown topic as such. Until it has met its peers, it answers "not ready".
+    static func servesLookups(_ address: Address, within limit: Duration) -> Bool {
+        let lookup = RemotingCommand(request: RequestCode.getRouteInfoByTopic, fields: ["topic": "unknown"]).encoded()
+        guard let endpoint = try? Endpoint(address) else { return false }
+        let end = monotonicTime() + limit.wholeNanoseconds
+        while monotonicTime() < end {
+            if let answer = try? Exchange.answer(to: lookup, at: endpoint), isUnknownTopic(answer) { return true }
+            usleep(50 * pause)
+        }
+        return false
+    }
+
+    private static func isUnknownTopic(_ answer: [UInt8]) -> Bool {
+        answer.withUnsafeBytes { bytes in
+            guard case .frame(let frame)? = try? Frame.first(in: bytes) else { return false }
+            var header = CommandHeader()
+            guard (try? header.decode(frame)) != nil else { return false }
+            return header.code == ResponseCode.topicNotExist
+        }
+    }
 }
