@@ -1,45 +1,55 @@
-// docs/comparison.md is what scripts/comparison makes of the files in bench/results/peers, whatever files there are.
+// scripts/compare, with a Hearsay behind mqnamesrv in place of Apache's NameServer.
 
+import Foundation
 import TestSupport
 import Testing
 
-import class Foundation.FileManager
+@Suite(.ownThread, .serialized, .needs(.python)) struct ComparisonTests {
+    private struct RawFile: Decodable {
+        let commit: String
+        let machine: String
+        let results: [String: [String: [[String: Double]]]]
+    }
 
-@Suite(.ownThread, .needs(.python)) struct ComparisonTests {
-    private func comparison(_ arguments: String...) throws -> (NodeProcess.Ending, String) {
+    private let home = TemporaryDirectory()
+
+    private func compare(mqnamesrv: String?) throws -> (ending: NodeProcess.Ending, text: String) {
+        try FileManager.default.createDirectory(atPath: home.file("bin"), withIntermediateDirectories: true)
+        if let mqnamesrv { try home.write(mqnamesrv, to: "bin/mqnamesrv") }
+        let arguments = [
+            Repository.path("scripts/compare"), "--hearsay", ProductsDirectory.executable("hearsay"), "--output",
+            home.file("raw.json"), "--rounds", "2", "--seconds", "0.02", "--warm-up", "0", "--shared", "--work",
+            "100 topics", "depth 16",
+        ]
         let process = try NodeProcess(
-            OptionalTool.python.path(), arguments: [Repository.path("scripts/comparison")] + arguments)
-        let ending = try process.waitForExit(within: .seconds(60))
+            OptionalTool.python.path(), arguments: arguments, environment: ["ROCKETMQ_HOME": home.path])
+        let ending = try process.waitForExit(within: .seconds(600))
         return (ending, process.outputLines.joined(separator: "\n") + process.errorText)
     }
 
-    @Test func thePageIsMadeOfTheFiles() throws {
-        let (ending, text) = try comparison("--check")
-        #expect(ending == .exit(0), "\(text)")
+    /// As with Apache's start script, the server is a child of a shell that stays. Without a release, it is this build.
+    @Test(arguments: [Release.all.first ?? .program(ProductsDirectory.executable("hearsay"))])
+    func measuresTheServerBehindTheScript(release: Release) throws {
+        let program = try ReleasedProgram(release)
+        defer { withExtendedLifetime(program) {} }
+        let (ending, said) = try compare(mqnamesrv: "'\(program.path)' serve \"$@\" &\nwait\n")
+        try #require(ending == .exit(0), "\(said)")
+        #expect(said.contains("| Hearsay | in `protect` | in `replicate` | mqnamesrv |"), "\(said)")
+        #expect(!said.contains("Apache") && !said.contains("recorded"), "\(said)")
+        let raw = try JSONDecoder().decode(RawFile.self, from: Data(try #require(contents(of: home.file("raw.json")))))
+        #expect(!raw.commit.isEmpty && raw.machine.contains("Linux"))
+        let turns = raw.results.values.flatMap { $0.values.joined() }
+        #expect(turns.count == 4 * 4 * 2)
+        for turn in turns {
+            #expect(turn["errors"] == 0 && turn["load_average"] != nil)
+            // A shell has less memory than this.
+            #expect(turn["rss_mb", default: 0] > 6)
+        }
     }
 
-    /// Another day, other servers, work that no table names yet, turns that failed.
-    @Test func newFilesAreTaken() throws {
-        let directory = TemporaryDirectory()
-        let (source, docs) = (directory.file("peers"), directory.file("docs"))
-        try FileManager.default.copyItem(atPath: Repository.path("bench/results/peers"), toPath: source)
-        try directory.write(
-            """
-            {"date": "2027-01-02", "cores": 4, "pinned": false, "heap": "-Xmx1g", "work": {"storm": "storm -c 3"},
-             "start_s": {"Other 7": 0.5}, "idle_mb": {}, "results": {"storm": {
-              "Other 7": [{"req_per_s": 1234, "cpu_us": 5.5, "errors": 2, "rss_mb": 70}, {"failed": "closed by server"}],
-              "Hearsay": [{"failed": "no answer"}, {"req_per_s": 4321, "cpu_us": 1.5, "errors": 0, "rss_mb": 7}]}}}
-            """, to: "peers/speed/later.json")
-        #expect(try comparison(source, docs).0 == .exit(0))
-        let page = try #require(text(of: "\(docs)/comparison.md"))
-        for part in [
-            "### Commit `unknown`", "| storm | 4,321 (1.50) | 1,234 (5.50) |", "Other 7 2", "### Commit `542e848`",
-        ] {
-            #expect(page.contains(part), "\(part)")
-        }
-        #expect(try comparison("--check", source, docs).0 == .exit(0))
-        try directory.write("", to: "docs/comparison/speed-unknown-shared.svg")
-        let (ending, said) = try comparison("--check", source, docs)
-        #expect(ending == .exit(1) && said.contains("speed-unknown-shared.svg is out of date"), "\(said)")
+    @Test(arguments: [(nil, "has no bin/mqnamesrv"), ("echo Please set JAVA_HOME; exit 1", "Please set JAVA_HOME")])
+    func reportsAServerThatDoesNotStart(script: String?, message: String) throws {
+        let (ending, said) = try compare(mqnamesrv: script)
+        #expect(ending == .exit(2) && said.contains(message), "\(said)")
     }
 }

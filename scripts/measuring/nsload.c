@@ -1,17 +1,18 @@
 // nsload: an independent load generator for any RocketMQ NameServer.
 // One thread, epoll, many connections; closed loop (depth) or open loop (rate, latencies from the intended send time).
-//   cc -O2 -o nsload nsload.c -lz -lm
+//   cc -O2 -o nsload nsload.c -ldeflate -lm
 //   nsload HOST PORT heartbeat|5x|register|route|mixed [-c conns] [-d depth] [-s seconds] [-w warmup seconds] [-t topics per broker]
 //          [-T topic name space shared by all brokers (default: same as -t)] [-r rate/s (0 = closed loop)] [-n topic prefix] [-v version]
 // heartbeat: each connection is one broker that re-sends the same full registration body (same DataVersion).
 // 5x       : the same as 5.x brokers send it: mappingDataVersion's timestamp is that of the moment, so that no two bodies are equal.
-// register : the same, but every request carries a new DataVersion counter (and, with -x, K changed topics).
+// register : the same, but every request carries a new DataVersion counter.
 // route    : GET_ROUTEINFO_BY_TOPIC of a random topic. Connection 0 first registers -b brokers x -t topics (setup, not timed).
-// Prints one line of JSON.
+// Runs until at least one response has arrived, and prints one line of JSON.
 #define _GNU_SOURCE
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <libdeflate.h>
 #include <math.h>
 #include <netinet/tcp.h>
 #include <stdint.h>
@@ -22,7 +23,6 @@
 #include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
-#include <zlib.h>
 
 static uint64_t now_ns(void) {
     struct timespec t;
@@ -74,15 +74,16 @@ typedef struct {
     int wantw;
 } Conn;
 
-static int depth = 1, conns = 1, topics = 100, space = 0, seconds = 5, warm = 2, brokers = 1, ver = 401, changed = 0;
-static double rate = 0;
+static int depth = 1, conns = 1, topics = 100, space = 0, warm = 2, brokers = 1, ver = 401;
+static double rate = 0, seconds = 5;
 static const char *prefix = "topic-";
 static char mode;
 static const char *host;
 static int port;
 static char *tail_;
 static size_t taillen;
-static uLong tailcrc;
+// CRC-32 is linear in its initial value: each bit of the head's CRC flips fixed bits of the whole body's.
+static uint32_t tailcrc, tailflips[32];
 static uint64_t rng = 88172645463325252ull;
 
 static uint64_t rnd(void) {
@@ -133,7 +134,9 @@ static void build_tail(void) {
     }
     n += sprintf(tail_ + n, "},\"topicQueueMappingDetailMap\":{},\"topicQueueMappingInfoMap\":{}}}");
     taillen = n;
-    tailcrc = crc32(0, (Bytef *)tail_, n);
+    tailcrc = libdeflate_crc32(0, tail_, n);
+    for (int i = 0; i < 32; i++)
+        tailflips[i] = libdeflate_crc32(1u << i, tail_, n) ^ tailcrc;
 }
 
 static void req_register(Conn *c, int b, uint32_t counter) {
@@ -142,8 +145,10 @@ static void req_register(Conn *c, int b, uint32_t counter) {
                      "{\"filterServerList\":[],\"topicConfigSerializeWrapper\":{\"dataVersion\":{\"counter\":%010u,\"stateVersion\":0,"
                      "\"timestamp\":1700000000000},\"mappingDataVersion\":{\"counter\":0,\"stateVersion\":0,\"timestamp\":%llu},",
                      1000000000u + counter, 1700000000000ull + (mode == '5' ? ++beat : 0));
-    uLong crc = crc32(0, (Bytef *)head, hn);
-    crc = crc32_combine(crc, tailcrc, taillen);
+    uint32_t headcrc = libdeflate_crc32(0, head, hn);
+    unsigned long crc = tailcrc;
+    for (int i = 0; i < 32; i++)
+        crc ^= tailflips[i] * (headcrc >> i & 1);
     char h[768];
     int hl = sprintf(
         h,
@@ -257,11 +262,15 @@ static int drain(Conn *c) {
             memcpy(&hl, c->in + off + 4, 4);
             hl = ntohl(hl) & 0xffffff;
             char *h = c->in + off + 8;
-            char sv = h[hl - 1];
-            (void)sv;
             char *p = memmem(h, hl, "\"code\":", 7);
-            if (!p || p[7] != '0' || (p[8] >= '0' && p[8] <= '9'))
+            if (!p || p[7] != '0' || (p[8] >= '0' && p[8] <= '9')) {
+                char *flag = memmem(h, hl, "\"flag\":", 7);
+                if (flag && !(atoi(flag + 7) & 1)) { // a request of the server, such as a probe
+                    off += 4 + l;
+                    continue;
+                }
                 errs++;
+            }
             uint64_t t0 = c->sent[c->tail++ % (1 << 16)];
             c->inflight--;
             got++;
@@ -292,7 +301,7 @@ int main(int ac, char **av) {
         mode = 'q';
     int o;
     optind = 4;
-    while ((o = getopt(ac, av, "c:d:s:w:t:T:r:b:n:v:x:")) != -1)
+    while ((o = getopt(ac, av, "c:d:s:w:t:T:r:b:n:v:")) != -1)
         switch (o) {
         case 'c':
             conns = atoi(optarg);
@@ -301,7 +310,7 @@ int main(int ac, char **av) {
             depth = atoi(optarg);
             break;
         case 's':
-            seconds = atoi(optarg);
+            seconds = atof(optarg);
             break;
         case 'w':
             warm = atoi(optarg);
@@ -323,9 +332,6 @@ int main(int ac, char **av) {
             break;
         case 'v':
             ver = atoi(optarg);
-            break;
-        case 'x':
-            changed = atoi(optarg);
             break;
         }
     build_tail();
@@ -378,7 +384,7 @@ int main(int ac, char **av) {
         struct epoll_event e = {.events = EPOLLIN, .data.ptr = c};
         epoll_ctl(ep, EPOLL_CTL_ADD, c->fd, &e);
     }
-    uint64_t start = now_ns(), mstart = start + warm * 1000000000ull, end = mstart + seconds * 1000000000ull;
+    uint64_t start = now_ns(), mstart = start + warm * 1000000000ull, end = mstart + (uint64_t)(seconds * 1e9);
     double next = start;
     double gap = rate > 0 ? 1e9 / rate : 0;
     int rr = 0;
@@ -397,8 +403,10 @@ int main(int ac, char **av) {
             measuring = 1;
             in0 = bytes_in;
         }
-        if (t >= end)
+        if (t >= end && done_ > 0) {
+            seconds = (t - mstart) / 1e9;
             break;
+        }
         int to = 1;
         if (rate > 0) {
             while (next <= t) {
@@ -428,7 +436,7 @@ int main(int ac, char **av) {
             flush(c, ep);
         }
     }
-    printf("{\"mode\":\"%s\",\"conns\":%d,\"depth\":%d,\"topics\":%d,\"rate\":%.0f,\"seconds\":%d,\"req_per_s\":%.0f,\"p50_us\":%.1f,\"p99_"
+    printf("{\"mode\":\"%s\",\"conns\":%d,\"depth\":%d,\"topics\":%d,\"rate\":%.0f,\"seconds\":%f,\"req_per_s\":%.2f,\"p50_us\":%.1f,\"p99_"
            "us\":%.1f,\"p999_us\":%.1f,\"max_us\":%.1f,\"errors\":%lu,\"unsent\":%lu,\"bytes_in_per_req\":%.0f,\"body_bytes\":%zu}\n",
            av[3], conns, depth, topics, rate, seconds, done_ / (double)seconds, pct(.5, done_) / 1e3, pct(.99, done_) / 1e3,
            pct(.999, done_) / 1e3, hmax / 1e3, errs, unsent, done_ ? (bytes_in - in0) / (double)done_ : 0, taillen);
