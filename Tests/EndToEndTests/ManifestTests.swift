@@ -40,12 +40,13 @@ import class Foundation.ProcessInfo
         #expect(ending == .exit(0), "\(text)")
     }
 
-    /// With its own values it makes what hearsay.yaml has; with others it makes good manifests, too.
+    /// With its own values it makes what hearsay.yaml has; with others it makes good manifests, too. It works as a
+    /// dependency and with the values of earlier charts, and keeps its key.
     @Test(
         .enabled("kubernetes-validate is not installed", Self.hasSchemas),
-        .enabled("helm is not installed") { Self.helm != nil })
-    func theChartIsGood() throws {
-        let (ending, text) = try check("--chart", try #require(Self.helm))
+        .enabled("helm is not installed") { Self.helm != nil }, arguments: ["--chart", "--usage"])
+    func theChartIsGood(mode: String) throws {
+        let (ending, text) = try check(mode, try #require(Self.helm))
         #expect(ending == .exit(0), "\(text)")
     }
 

@@ -3,11 +3,15 @@
 
   check.py HEARSAY [FILE]          HEARSAY is the program; prints every fault, or one line
   check.py HEARSAY --chart HELM    what the program HELM makes of the chart, with its own values (then it must be hearsay.yaml) and others
+  check.py HEARSAY --usage HELM    the chart as a dependency, with the values of earlier charts, and with Secrets that exist
 """
 
 import base64
+import json
 import os
+import pathlib
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -36,6 +40,20 @@ CHOICES = [
      "configuration.views[1].portOffset=100", "configuration.views[1].addresses.a:0=example.com:1"],
 ]
 
+# The release "mq": existing Secrets with the release that owns each, gossipSecret, the mounted Secret, and the rendered key.
+SECRETS = [
+    ({}, None, "mq-gossip", "new"),
+    ({}, "mine", "mine", None),
+    ({}, "mq-gossip", "mq-gossip", None),
+    ({"mq-gossip": "mq"}, None, "mq-gossip", "same"),
+    ({"mq-gossip": "mq"}, "mq-gossip", "mq-gossip", "same"),
+    ({"mq-gossip": "mq"}, "mine", "mine", "same"),
+    ({"mq-gossip": "mq", "hearsay-gossip": ""}, None, "mq-gossip", "same"),
+    ({"mq-gossip": ""}, None, "mq-gossip", None),
+    ({"hearsay-gossip": ""}, None, "hearsay-gossip", None),
+    ({"hearsay-gossip": "hearsay"}, None, "mq-gossip", "new"),
+]
+
 
 def main(program, path):
     with open(path, encoding="utf-8") as file:
@@ -55,6 +73,61 @@ def check_chart(program, helm):
         if not values and not found[name]:
             found[name] = differences(read(answer.stdout))
     return tell(found, "the chart in %d ways" % len(CHOICES))
+
+
+def check_usage(program, helm):
+    found = []
+    for check in dependency_faults, reuse_faults, secret_faults:
+        with tempfile.TemporaryDirectory() as directory:
+            chart = shutil.copytree(os.path.join(HERE, "chart"), pathlib.Path(directory, "charts", "hearsay"))
+            found += check(program, helm, chart)
+    print("\n".join(found) or "the chart works as a dependency, with earlier values and with existing Secrets")
+    return 1 if found else 0
+
+
+def render(helm, chart, release, *values):
+    command = [helm, "template", release, chart, "--namespace", NAMESPACE] + ["--set=" + value for value in values]
+    return read(subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout)
+
+
+def dependency_faults(program, helm, chart):
+    parent = chart.parent.parent
+    (parent / "Chart.yaml").write_text(
+        "{apiVersion: v2, name: shop, version: 1.0.0, dependencies: [{name: hearsay, version: '*', alias: ns, condition: ns.enabled}]}")
+    if render(helm, parent, "shop", "ns.enabled=false"):
+        yield "a disabled dependency has objects"
+    yield from faults_in(render(helm, parent, "shop", "ns.enabled=true", "global.region=east"), program)
+    yield from differences(render(helm, parent, "shop", "ns.fullnameOverride=hearsay"))
+
+
+def reuse_faults(_, helm, chart):
+    """With the defaults of an earlier chart, the objects must be the same as with today's."""
+    choices = CHOICES + [["hearsay", "configuration.views[0].name=outside", "configuration.views[0].port=19876"]]
+    # Chart 0.1.0 had another default for the Secret.
+    choices = [choice + ["gossipSecret=mine"] for choice in choices]
+    expected = [comparable(render(helm, chart, *choice)) for choice in choices]
+    for values in sorted(pathlib.Path(HERE, "earlier").iterdir()):
+        shutil.copy(values, chart / "values.yaml")
+        for choice, objects in zip(choices, expected):
+            if comparable(render(helm, chart, *choice)) != objects:
+                yield "--reuse-values from %s gives other objects with %s" % (values.stem, choice)
+
+
+def secret_faults(_, helm, chart):
+    """`lookup` needs an API server, so this copy of the chart reads the existing Secrets from a file."""
+    for template in (chart / "templates").iterdir():
+        template.write_text(re.sub(r'lookup "v1" "Secret" \.Release\.Namespace (\S+)',
+                                   r'dig \1 (dict) (.Files.Get "secrets.json" | fromJson)', template.read_text()))
+    for existing, named, *expected in SECRETS:
+        (chart / "secrets.json").write_text(json.dumps({
+            name: {"metadata": {"annotations": {"meta.helm.sh/release-name": owner}} if owner else {}, "data": {"cluster.hex": "same"}}
+            for name, owner in existing.items()}))
+        kinds = {one["kind"]: one for one in render(helm, chart, "mq", "gossipSecret=" + (named or "null"))}
+        (mounted,) = (one["secret"]["secretName"] for one in kinds["StatefulSet"]["spec"]["template"]["spec"]["volumes"] if "secret" in one)
+        key = kinds["Secret"]["data"]["cluster.hex"] if "Secret" in kinds else None
+        found = [mounted, key if key in (None, "same") else "new"]
+        if found != expected:
+            yield "with the Secrets %s and gossipSecret %s: %s, not %s" % (existing, named, found, expected)
 
 
 def tell(found, what):
@@ -127,6 +200,8 @@ def extra_faults(kinds, pod):
             yield "the generated key is not 64 hexadecimal digits"
         if secret["metadata"]["name"] not in [one.get("secret", {}).get("secretName") for one in pod["volumes"]]:
             yield "the generated key is not mounted"
+        if secret["metadata"].get("annotations", {}).get("helm.sh/resource-policy") != "keep":
+            yield "Helm may delete the generated key"
     for monitor in kinds.get("ServiceMonitor", []):
         wanted = monitor["spec"]["selector"]["matchLabels"].items()
         if [one["spec"].get("clusterIP") for one in kinds["Service"] if wanted <= one["metadata"]["labels"].items()] != ["None"]:
@@ -238,6 +313,8 @@ def argument(container, name):
 if __name__ == "__main__":
     if len(sys.argv) == 4 and sys.argv[2] == "--chart":
         sys.exit(check_chart(sys.argv[1], sys.argv[3]))
+    if len(sys.argv) == 4 and sys.argv[2] == "--usage":
+        sys.exit(check_usage(sys.argv[1], sys.argv[3]))
     if len(sys.argv) not in (2, 3):
         sys.exit(__doc__)
     sys.exit(main(sys.argv[1], sys.argv[2] if len(sys.argv) == 3 else os.path.join(HERE, "hearsay.yaml")))

@@ -1,6 +1,10 @@
 # With these values, `helm install hearsay chart` creates a Secret and the objects of ../hearsay.yaml, which explains
-# each part. The pods are named after the release:
+# each part. Brokers and clients use
 # `namesrvAddr=NAME-0.NAME.NAMESPACE.svc:9876;NAME-1.NAME.NAMESPACE.svc:9876;...`.
+
+# NAME, with which the names of all objects begin. Default: the release's name. Set it if this chart is a dependency. A later
+# change creates new pods with empty volumes.
+fullnameOverride: null
 
 # The number of nodes. Brokers and clients must list all of them.
 replicas: 3
@@ -14,16 +18,16 @@ image:
 # Names of Secrets for the registry: [{name: registry}].
 imagePullSecrets: []
 
-# An existing Secret with the gossip key under cluster.hex. Default: the Secret RELEASE-gossip, which the chart creates with a random key
-# and keeps through upgrades. Name one here where manifests are rendered without a cluster (helm template, Argo CD), because each
+# An existing Secret with the gossip key under cluster.hex. Default: the Secret NAME-gossip, which the chart creates with a random key
+# and never deletes. Name one here where manifests are rendered without a cluster (helm template, Argo CD), because each
 # rendering would generate a new key.
 gossipSecret: null
 
-# The type of the Service RELEASE-client: ClusterIP, NodePort or LoadBalancer.
+# The type of the Service NAME-client: ClusterIP, NodePort or LoadBalancer.
 service:
   type: ClusterIP
 
-# Each entry of configuration.views gets a Service RELEASE-view-PORT, for clients outside of the cluster.
+# Each entry of configuration.views gets a Service NAME-view-PORT, for clients outside of the cluster.
 viewService:
   type: NodePort
   # By the view's name: {outside: 30876}. Default: Kubernetes chooses.
@@ -32,7 +36,8 @@ viewService:
 # More environment variables, as a container's `env`: [{name: HEARSAY_LOG_LEVEL, value: debug}].
 extraEnv: []
 
-# For the Prometheus Operator. Set `labels` to match your Prometheus's selectors.
+# For the Prometheus Operator. Set `labels` to match your Prometheus's selectors. The rules cover all releases that a
+# Prometheus scrapes, so enable prometheusRule in only one of them.
 serviceMonitor:
   enabled: false
   labels: {}
@@ -50,10 +55,10 @@ configuration:
     preSharedKeys: [/etc/hearsay-keys/cluster.hex]
   http:
     hosts:
-      - "{{ .Release.Name }}-client"
-      - "{{ .Release.Name }}-client.{{ .Release.Namespace }}"
-      - "{{ .Release.Name }}-client.{{ .Release.Namespace }}.svc"
-      - "{{ .Release.Name }}-client.{{ .Release.Namespace }}.svc.cluster.local"
+      - '{{ include "hearsay.name" . }}-client'
+      - '{{ include "hearsay.name" . }}-client.{{ .Release.Namespace }}'
+      - '{{ include "hearsay.name" . }}-client.{{ .Release.Namespace }}.svc'
+      - '{{ include "hearsay.name" . }}-client.{{ .Release.Namespace }}.svc.cluster.local'
   nameserver:
     enableShutdownGracefully: true
     shutdownWaitTimeSeconds: 5
@@ -63,6 +68,7 @@ configuration:
   # views:
   #   - name: outside
   #     port: 19876
+  #     clientsOnly: true
   #     addresses:
   #       # Map a group with fixed roles by name:id, which survives a new pod address.
   #       "broker-a:0": "k8s.example.com:30911"

@@ -1,4 +1,5 @@
-{{- $name := .Release.Name }}
+{{- $name := include "hearsay.name" . }}
+{{- $values := include "hearsay.values" . | fromJson }}
 {{- $labels := printf "{app.kubernetes.io/name: %s}" $name }}
 {{- /* Running nodes must accept a new pod. This default is not in values.yaml, which --reuse-values would skip. */}}
 {{- $discovery := dict "gossip" (dict "discovery" (printf "%s.%s.svc:9877" $name .Release.Namespace)) }}
@@ -41,7 +42,7 @@ metadata:
   name: {{ $name }}-client
   labels: {{ $labels }}
 spec:
-  type: {{ .Values.service.type }}
+  type: {{ $values.service.type }}
   selector: {{ $labels }}
   ports:
     - {name: namesrv, port: 9876, targetPort: namesrv}
@@ -54,13 +55,13 @@ metadata:
   name: {{ $name }}-view-{{ $port }}
   labels: {{ $labels }}
 spec:
-  type: {{ $.Values.viewService.type }}
+  type: {{ $values.viewService.type }}
   selector: {{ $labels }}
   ports:
     - name: namesrv
       port: {{ $port }}
       targetPort: view-{{ $port }}
-      {{- with get $.Values.viewService.nodePorts $view }}
+      {{- with get $values.viewService.nodePorts $view }}
       nodePort: {{ int . }}
       {{- end }}
 {{- end }}
@@ -111,14 +112,14 @@ spec:
       terminationGracePeriodSeconds: {{ dig "nameserver" "shutdownWaitTimeSeconds" 30 .Values.configuration | int | add 25 }}
       affinity:
         podAntiAffinity:
-          {{- if eq .Values.antiAffinity "hard" }}
+          {{- if eq $values.antiAffinity "hard" }}
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels: {{ $labels }}
           {{- end }}
           preferredDuringSchedulingIgnoredDuringExecution:
-            {{- if eq .Values.antiAffinity "soft" }}
+            {{- if eq $values.antiAffinity "soft" }}
             - weight: 100
               podAffinityTerm:
                 topologyKey: kubernetes.io/hostname
@@ -188,7 +189,7 @@ spec:
         - name: configuration
           configMap: {name: {{ $name }}}
         - name: keys
-          secret: {secretName: {{ include "hearsay.ownSecret" . | default (printf "%s-gossip" $name) }}, defaultMode: 0440}
+          secret: {secretName: {{ include "hearsay.secretName" . }}, defaultMode: 0440}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec:
