@@ -541,3 +541,176 @@ tests:
         eval_time: 200s
         exp_samples:
           - {labels: '{alertname="HearsayPeerUnreachable", severity="warning", instance="ns-3:9878"}', value: 1}
+  - name: all pods of one of two clusters vanish, and return at other addresses
+    interval: 1m
+    input_series:
+      - series: up{job="hearsay",namespace="mq",instance="a"}
+        values: 1x5 stale
+      - series: up{job="hearsay",namespace="mq",instance="b"}
+        values: _x15 1x5
+      - series: up{job="hearsay",namespace="staging",instance="c"}
+        values: 1x20
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples: []
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples:
+          - {labels: '{alertname="HearsayAllNodesMissing", severity="critical", namespace="mq"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 14m
+        exp_samples:
+          - {labels: '{alertname="HearsayAllNodesMissing", severity="critical", namespace="mq"}', value: 1}
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples: []
+  - name: one pod vanishes, without gossip
+    interval: 1m
+    input_series:
+      - series: up{job="hearsay",namespace="mq",instance="a"}
+        values: 1x15
+      - series: up{job="hearsay",namespace="mq",instance="b"}
+        values: 1x15
+      - series: up{job="hearsay",namespace="mq",instance="c"}
+        values: 1x5 stale
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{alertname="HearsayNodesMissing", severity="critical", namespace="mq"}', value: 1}
+  - name: one pod vanishes, and its peers still list it
+    interval: 1m
+    input_series:
+      - series: up{job="hearsay",namespace="mq",instance="a"}
+        values: 1x15
+      - series: up{job="hearsay",namespace="mq",instance="b"}
+        values: 1x15
+      - series: up{job="hearsay",namespace="mq",instance="c"}
+        values: 1x5 stale
+      - series: hearsay_gossip_peer_connected{job="hearsay",namespace="mq",instance="a",peer="b"}
+        values: 1x15
+      - series: hearsay_gossip_peer_connected{job="hearsay",namespace="mq",instance="a",peer="c"}
+        values: 1x5 0x10
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{alertname="HearsayNodesMissing", severity="critical", namespace="mq"}', value: 1}
+  - name: a cluster is scaled down
+    interval: 1m
+    input_series:
+      - series: up{job="hearsay",namespace="mq",instance="a"}
+        values: 1x15
+      - series: up{job="hearsay",namespace="mq",instance="b"}
+        values: 1x15
+      - series: up{job="hearsay",namespace="mq",instance="c"}
+        values: 1x5 stale
+      - series: hearsay_gossip_peer_connected{job="hearsay",namespace="mq",instance="a",peer="b"}
+        values: 1x15
+      - series: hearsay_gossip_peer_connected{job="hearsay",namespace="mq",instance="a",peer="c"}
+        values: 1x5 0 0 0 stale
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples: []
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples: []
+  - name: a replaced pod has two addresses for a moment
+    interval: 1m
+    input_series:
+      - series: up{job="hearsay",namespace="mq",instance="a"}
+        values: 1x15
+      - series: up{job="hearsay",namespace="mq",instance="b"}
+        values: 1x15
+      - series: up{job="hearsay",namespace="mq",instance="c"}
+        values: 1x5 stale
+      - series: up{job="hearsay",namespace="mq",instance="d"}
+        values: _x5 1x10
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples: []
+  - name: the nodes have another job name
+    interval: 1m
+    input_series:
+      - series: up{job="kubernetes-pods",instance="a"}
+        values: 1x15
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 14m
+        exp_samples: []
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="HearsayNotScraped", severity="warning"}', value: 1}
+  - name: clusters that differ in the label namespace neither raise nor suppress the alerts of each other
+    interval: 1m
+    input_series:
+      - series: rocketmq_namesrv_active_brokers{job="hearsay",namespace="production",instance="a"}
+        values: 6x6
+      - series: hearsay_lost_brokers{job="hearsay",namespace="production",instance="a"}
+        values: 1x6
+      - series: hearsay_aside_brokers{job="hearsay",namespace="production",instance="a"}
+        values: 0x6
+      - series: hearsay_broker_problem{job="hearsay",namespace="production",instance="a",problem="lost",broker="b",id="1"}
+        values: 1x6
+      - series: rocketmq_namesrv_active_brokers{job="hearsay",namespace="staging",instance="a"}
+        values: 2x6
+      - series: hearsay_evictions_total{job="hearsay",namespace="staging",instance="a",cause="expired"}
+        values: 0+10x6
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="HearsayBrokerLost", severity="critical", namespace="production", broker="b", id="1"}', value: 1}
+          - {labels: '{alertname="HearsayMassEviction", severity="critical", namespace="staging"}', value: 1}
+  - name: clusters that differ in the label service neither raise nor suppress the alerts of each other
+    interval: 1m
+    input_series:
+      - series: rocketmq_namesrv_active_brokers{job="hearsay",service="production",instance="a"}
+        values: 6x6
+      - series: hearsay_lost_brokers{job="hearsay",service="production",instance="a"}
+        values: 1x6
+      - series: hearsay_aside_brokers{job="hearsay",service="production",instance="a"}
+        values: 0x6
+      - series: hearsay_broker_problem{job="hearsay",service="production",instance="a",problem="lost",broker="b",id="1"}
+        values: 1x6
+      - series: rocketmq_namesrv_active_brokers{job="hearsay",service="staging",instance="a"}
+        values: 2x6
+      - series: hearsay_evictions_total{job="hearsay",service="staging",instance="a",cause="expired"}
+        values: 0+10x6
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="HearsayBrokerLost", severity="critical", service="production", broker="b", id="1"}', value: 1}
+          - {labels: '{alertname="HearsayMassEviction", severity="critical", service="staging"}', value: 1}
+  - name: clusters that differ in the label cluster neither raise nor suppress the alerts of each other
+    interval: 1m
+    input_series:
+      - series: rocketmq_namesrv_active_brokers{job="hearsay",cluster="production",instance="a"}
+        values: 6x6
+      - series: hearsay_lost_brokers{job="hearsay",cluster="production",instance="a"}
+        values: 1x6
+      - series: hearsay_aside_brokers{job="hearsay",cluster="production",instance="a"}
+        values: 0x6
+      - series: hearsay_broker_problem{job="hearsay",cluster="production",instance="a",problem="lost",broker="b",id="1"}
+        values: 1x6
+      - series: rocketmq_namesrv_active_brokers{job="hearsay",cluster="staging",instance="a"}
+        values: 2x6
+      - series: hearsay_evictions_total{job="hearsay",cluster="staging",instance="a",cause="expired"}
+        values: 0+10x6
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{alertname="HearsayBrokerLost", severity="critical", cluster="production", broker="b", id="1"}', value: 1}
+          - {labels: '{alertname="HearsayMassEviction", severity="critical", cluster="staging"}', value: 1}

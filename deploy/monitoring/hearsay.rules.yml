@@ -2,6 +2,9 @@
 # /metrics of every node under the job name `hearsay` (see prometheus.yml). Test them with
 # `promtool test rules hearsay.rules.test.yml`.
 #
+# Nodes belong to one cluster if their targets agree in the labels job, cluster, namespace and service. The last three are
+# optional. Every `by` and `on` lists all four, so that one cluster neither raises nor suppresses the alerts of another.
+#
 # One cause raises one alert. Alerts about brokers are therefore aggregated over the nodes. Up to five brokers get an alert
 # each, with the labels `broker` and `id`; more brokers share one alert.
 groups:
@@ -17,8 +20,38 @@ groups:
           description: >-
             Prometheus cannot scrape the node. Clients and brokers use the other nodes. Check the process, its log and the
             network from Prometheus to the node.
+      # A pod that is deleted or Pending has no `up` series. Nodes are counted, because a replaced pod has a new address. The
+      # inner minimum ignores the moment in which both addresses exist. After a scale-down, no node lists the removed peer.
+      - alert: HearsayNodesMissing
+        expr: max_over_time(min_over_time(count by (job, cluster, namespace, service) (up{job="hearsay"})[5m:1m])[1h:1m]) - count by (job, cluster, namespace, service) (up{job="hearsay"}) > 0 unless count by (job, cluster, namespace, service) (up{job="hearsay"}) > max by (job, cluster, namespace, service) (count by (job, cluster, namespace, service, instance) (hearsay_gossip_peer_connected))
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} NameServer(s) disappeared from service discovery"
+          description: >-
+            Look for pods that are Pending or evicted. The alert ends after one hour, or when the other nodes gossip and no
+            longer list these nodes.
+      - alert: HearsayAllNodesMissing
+        expr: group by (job, cluster, namespace, service) (max_over_time(up{job="hearsay"}[1d])) unless on (job, cluster, namespace, service) up{job="hearsay"}
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "All NameServers of a cluster disappeared from service discovery"
+          description: >-
+            Clients probably get no routes. Look for pods that are Pending or evicted. If you removed the cluster or changed
+            its labels, silence the alert; it ends after one day.
+      - alert: HearsayNotScraped
+        expr: absent_over_time(up{job="hearsay"}[1d])
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Prometheus has no target with the job name hearsay"
+          description: "A failed node raises no alert. Check that the nodes exist, and that their targets have this job name."
       - alert: HearsayNotReady
-        expr: hearsay_ready == 0 unless on (job, instance) hearsay_gossip_state{state="isolated"} == 1
+        expr: hearsay_ready == 0 unless on (job, cluster, namespace, service, instance) hearsay_gossip_state{state="isolated"} == 1
         for: 5m
         labels:
           severity: warning
@@ -28,7 +61,7 @@ groups:
             The node is warming up, shutting down or without brokers. Read the reason at
             http://{{ $labels.instance }}/readyz.
       - alert: HearsayLoopLag
-        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(hearsay_loop_lag_seconds_bucket[5m]))) > 0.1
+        expr: histogram_quantile(0.99, sum by (job, cluster, namespace, service, instance, le) (rate(hearsay_loop_lag_seconds_bucket[5m]))) > 0.1
         for: 5m
         labels:
           severity: warning
@@ -37,7 +70,7 @@ groups:
           description: "The node answers late. Give it more CPU, and check whether its host is throttled or paused."
       # The histogram is in microseconds.
       - alert: HearsayLookupsSlow
-        expr: histogram_quantile(0.99, sum by (job, instance, le) (rate(rocketmq_namesrv_route_end_to_end_latency_bucket[5m]))) > 50000
+        expr: histogram_quantile(0.99, sum by (job, cluster, namespace, service, instance, le) (rate(rocketmq_namesrv_route_end_to_end_latency_bucket[5m]))) > 50000
         for: 5m
         labels:
           severity: warning
@@ -90,7 +123,7 @@ groups:
             network, and keep clients away from it.
       # A late broker proves the partition, so there is no `for`. The alert continues after the node has removed the brokers.
       - alert: HearsayLinkCut
-        expr: max by (job, instance) (sum by (job, instance, peer) (hearsay_divergences{kind=~"lateHere|missingHere"})) > 0 and on (job, instance) (hearsay_divergences{kind="lateHere"} > 0 or max_over_time(ALERTS{alertname="HearsayLinkCut"}[1m])) unless on (job, instance) ALERTS{alertname="HearsayIsolated"}
+        expr: max by (job, cluster, namespace, service, instance) (sum by (job, cluster, namespace, service, instance, peer) (hearsay_divergences{kind=~"lateHere|missingHere"})) > 0 and on (job, cluster, namespace, service, instance) (hearsay_divergences{kind="lateHere"} > 0 or max_over_time(ALERTS{alertname="HearsayLinkCut"}[1m])) unless on (job, cluster, namespace, service, instance) ALERTS{alertname="HearsayIsolated"}
         labels:
           severity: critical
         annotations:
@@ -99,10 +132,11 @@ groups:
             Other nodes receive these heartbeats, so check the network from the brokers to this node. In gossip modes off and
             observe, the node removes the brokers from its routes after their timeout. hearsay diff lists all of them.
           brokers: >-
-            {{ range $index, $series := printf "hearsay_broker_problem{problem='cut',job=%q,instance=%q}" $labels.job $labels.instance
+            {{ range $index, $series := printf "hearsay_broker_problem{problem='cut',job=%q,cluster=%q,namespace=%q,service=%q,instance=%q}"
+            $labels.job $labels.cluster $labels.namespace $labels.service $labels.instance
             | query | sortByLabel "broker" }}{{ if $index }}, {{ end }}{{ $series.Labels.broker }}:{{ $series.Labels.id }}{{ end }}
       - alert: HearsayDivergence
-        expr: (max by (job, instance, kind) (hearsay_divergences{kind="missingHere"}) > 0 unless on (job, instance) ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated"}) or max by (job, kind) (hearsay_divergences{kind=~"content|permission|keyValue"}) > 0
+        expr: (max by (job, cluster, namespace, service, instance, kind) (hearsay_divergences{kind="missingHere"}) > 0 unless on (job, cluster, namespace, service, instance) ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated"}) or max by (job, cluster, namespace, service, kind) (hearsay_divergences{kind=~"content|permission|keyValue"}) > 0
         for: 2m
         labels:
           severity: warning
@@ -111,7 +145,7 @@ groups:
           description: >-
             Clients get different answers from different nodes. Run hearsay diff to see what differs and how to fix it.
       - alert: HearsayGroupWithoutMaster
-        expr: (max by (job, broker, id) (hearsay_broker_problem{problem="masterless"} and on (job, instance) hearsay_masterless_groups <= 5 unless on (job, instance) ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated"})) or on (job) max by (job) (hearsay_masterless_groups unless on (job, instance) ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated"}) > 0
+        expr: (max by (job, cluster, namespace, service, broker, id) (hearsay_broker_problem{problem="masterless"} and on (job, cluster, namespace, service, instance) hearsay_masterless_groups <= 5 unless on (job, cluster, namespace, service, instance) ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated"})) or on (job, cluster, namespace, service) max by (job, cluster, namespace, service) (hearsay_masterless_groups unless on (job, cluster, namespace, service, instance) ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated"}) > 0
         for: 1m
         labels:
           severity: critical
@@ -121,7 +155,7 @@ groups:
             Producers cannot send to a group without a master. Start the broker with id 0, or promote a slave. hearsay status
             lists the groups.
       - alert: HearsayMassEviction
-        expr: max by (job) (sum by (job, instance) (increase(hearsay_evictions_total{cause=~"expired|connectionClosed"}[5m])) unless on (job, instance) max_over_time(ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated"}[5m])) > 5
+        expr: max by (job, cluster, namespace, service) (sum by (job, cluster, namespace, service, instance) (increase(hearsay_evictions_total{cause=~"expired|connectionClosed"}[5m])) unless on (job, cluster, namespace, service, instance) max_over_time(ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated"}[5m])) > 5
         labels:
           severity: critical
         annotations:
@@ -131,7 +165,7 @@ groups:
             affected.
       # A lost master whose slaves still run is reported by HearsayGroupWithoutMaster.
       - alert: HearsayBrokerLost
-        expr: ((max by (job, broker, id) (hearsay_broker_problem{problem=~"lost|excluded"} and on (job, instance) hearsay_lost_brokers + hearsay_aside_brokers <= 5 unless on (job, instance) ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated"}) unless on (job, broker, id) hearsay_broker_problem{problem="masterless"}) or on (job) max by (job) (hearsay_lost_brokers + hearsay_aside_brokers - hearsay_masterless_groups unless on (job, instance) ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated"}) > 0) unless on (job) ALERTS{alertname="HearsayMassEviction"}
+        expr: ((max by (job, cluster, namespace, service, broker, id) (hearsay_broker_problem{problem=~"lost|excluded"} and on (job, cluster, namespace, service, instance) hearsay_lost_brokers + hearsay_aside_brokers <= 5 unless on (job, cluster, namespace, service, instance) ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated"}) unless on (job, cluster, namespace, service, broker, id) hearsay_broker_problem{problem="masterless"}) or on (job, cluster, namespace, service) max by (job, cluster, namespace, service) (hearsay_lost_brokers + hearsay_aside_brokers - hearsay_masterless_groups unless on (job, cluster, namespace, service, instance) ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated"}) > 0) unless on (job, cluster, namespace, service) ALERTS{alertname="HearsayMassEviction"}
         for: 2m
         labels:
           severity: critical
@@ -141,7 +175,7 @@ groups:
             The broker crashed or cannot be reached. Check its process, its log and the network. If it was removed on purpose,
             the alert ends after one hour; stop brokers with SIGTERM, so that they unregister.
       - alert: HearsayBrokerPortSilent
-        expr: count by (job, broker, id) (hearsay_broker_problem{problem="silentPort"}) > on (job) group_left count by (job) (hearsay_unprobed_brokers) / 2
+        expr: count by (job, cluster, namespace, service, broker, id) (hearsay_broker_problem{problem="silentPort"}) > on (job, cluster, namespace, service) group_left count by (job, cluster, namespace, service) (hearsay_unprobed_brokers) / 2
         for: 1m
         labels:
           severity: critical
@@ -150,7 +184,7 @@ groups:
           description: >-
             Sends to it probably fail. Check its listen port and its firewall, or run hearsay drain.
       - alert: HearsayBrokersUnprobed
-        expr: min by (job) (hearsay_unprobed_brokers) > 0
+        expr: min by (job, cluster, namespace, service) (hearsay_unprobed_brokers) > 0
         for: 10m
         labels:
           severity: warning
@@ -160,7 +194,7 @@ groups:
             A failure of their hosts is noticed only at their timeout. Let the nodes reach their listen ports; behind a NAT, set
             probes.advertisedNetworks. hearsay status names them.
       - alert: HearsayBrokersProtected
-        expr: hearsay_protected_brokers > 0 unless on (job, instance) ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated"}
+        expr: hearsay_protected_brokers > 0 unless on (job, cluster, namespace, service, instance) ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated"}
         for: 5m
         labels:
           severity: warning
@@ -169,7 +203,7 @@ groups:
           description: "Only other nodes receive their heartbeats. Fix the network from these brokers to this node."
       # Clients already avoid these brokers. If one stays away, HearsayGroupWithoutMaster or HearsayBrokerLost follows.
       - alert: HearsayBrokersAside
-        expr: (max by (job, broker, id) (hearsay_broker_problem{problem="excluded"} and on (job, instance) hearsay_aside_brokers <= 5 unless on (job, instance) ALERTS{alertname="HearsayIsolated"})) or on (job) max by (job) (hearsay_aside_brokers unless on (job, instance) ALERTS{alertname="HearsayIsolated"}) > 0
+        expr: (max by (job, cluster, namespace, service, broker, id) (hearsay_broker_problem{problem="excluded"} and on (job, cluster, namespace, service, instance) hearsay_aside_brokers <= 5 unless on (job, cluster, namespace, service, instance) ALERTS{alertname="HearsayIsolated"})) or on (job, cluster, namespace, service) max by (job, cluster, namespace, service) (hearsay_aside_brokers unless on (job, cluster, namespace, service, instance) ALERTS{alertname="HearsayIsolated"}) > 0
         labels:
           severity: warning
         annotations:
@@ -178,7 +212,7 @@ groups:
             The broker is excluded from routes until it answers again. Check whether its host is down or its process hangs.
             hearsay explain BROKER shows what each node observed.
       - alert: HearsayMassSilence
-        expr: max by (job) (hearsay_spared_brokers unless on (job, instance) ALERTS{alertname="HearsayIsolated"} unless on (job, instance) (max by (job, instance) (hearsay_gossip_peer_connected) == 0 and on (job) hearsay_gossip_peer_connected == 1)) > 0
+        expr: max by (job, cluster, namespace, service) (hearsay_spared_brokers unless on (job, cluster, namespace, service, instance) ALERTS{alertname="HearsayIsolated"} unless on (job, cluster, namespace, service, instance) (max by (job, cluster, namespace, service, instance) (hearsay_gossip_peer_connected) == 0 and on (job, cluster, namespace, service) hearsay_gossip_peer_connected == 1)) > 0
         labels:
           severity: critical
         annotations:
@@ -187,7 +221,7 @@ groups:
             A network failure is more likely than so many crashes, so the brokers stay in the routes until their timeout. Check
             the network between the nodes and the brokers first.
       - alert: HearsayBrokersContested
-        expr: (max by (job, broker, id) (hearsay_broker_problem{problem="contested"} and on (job, instance) hearsay_contested_brokers <= 5)) or on (job) max by (job) (hearsay_contested_brokers) > 0
+        expr: (max by (job, cluster, namespace, service, broker, id) (hearsay_broker_problem{problem="contested"} and on (job, cluster, namespace, service, instance) hearsay_contested_brokers <= 5)) or on (job, cluster, namespace, service) max by (job, cluster, namespace, service) (hearsay_contested_brokers) > 0
         labels:
           severity: critical
         annotations:
@@ -196,7 +230,7 @@ groups:
             The routes alternate between them. Give each broker its own brokerName or brokerId. hearsay diff shows their
             addresses.
       - alert: HearsayRegistrationsRefused
-        expr: sum by (job, kind) (increase(hearsay_table_events_total{kind=~"refused|conflict"}[10m])) > 0
+        expr: sum by (job, cluster, namespace, service, kind) (increase(hearsay_table_events_total{kind=~"refused|conflict"}[10m])) > 0
         for: 10m
         labels:
           severity: warning
@@ -205,20 +239,20 @@ groups:
           description: >-
             A limit is exceeded, or two brokers use the same id. Run hearsay events to see the broker and the reason.
       - alert: HearsayBrokerCountsDiffer
-        expr: max by (job) (rocketmq_namesrv_active_brokers) - min by (job) (rocketmq_namesrv_active_brokers) > 0 unless on (job) ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated|HearsayDivergence"}
+        expr: max by (job, cluster, namespace, service) (rocketmq_namesrv_active_brokers) - min by (job, cluster, namespace, service) (rocketmq_namesrv_active_brokers) > 0 unless on (job, cluster, namespace, service) ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated|HearsayDivergence"}
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "The nodes of {{ $labels.job }} have different numbers of brokers"
+          summary: "The nodes have different numbers of brokers"
           description: >-
             A broker does not register with every node. This alert also works without gossip. Run hearsay diff to find the
             broker, then check its namesrvAddr and the network.
   - name: hearsay-gossip
     rules:
-      # A node that is down or isolated has its own alert. A node that alone has lost all its peers gets one alert.
+      # A node that is down, missing or isolated has its own alert. A node that alone has lost all its peers gets one alert.
       - alert: HearsayPeerUnreachable
-        expr: ((max by (job, instance) (hearsay_gossip_peer_connected) == 0 and on (job) hearsay_gossip_peer_connected == 1) or on (job) hearsay_gossip_peer_connected == 0) unless on (job) up == 0 unless on (job) hearsay_gossip_state{state="isolated"} == 1
+        expr: ((max by (job, cluster, namespace, service, instance) (hearsay_gossip_peer_connected) == 0 and on (job, cluster, namespace, service) hearsay_gossip_peer_connected == 1) or on (job, cluster, namespace, service) hearsay_gossip_peer_connected == 0) unless on (job, cluster, namespace, service) up == 0 unless on (job, cluster, namespace, service) ALERTS{alertname="HearsayNodesMissing"} unless on (job, cluster, namespace, service) hearsay_gossip_state{state="isolated"} == 1
         for: 2m
         labels:
           severity: warning
@@ -228,7 +262,7 @@ groups:
             The two nodes neither compare their tables nor protect each other's brokers. Run hearsay status to see the reason,
             and check the network between their gossip ports.
       - alert: HearsayDuplicateNode
-        expr: max by (job, kind, peer) (hearsay_divergences{kind="duplicateID"}) > 0
+        expr: max by (job, cluster, namespace, service, kind, peer) (hearsay_divergences{kind="duplicateID"}) > 0
         labels:
           severity: critical
         annotations:

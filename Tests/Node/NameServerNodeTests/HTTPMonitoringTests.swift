@@ -57,6 +57,15 @@ import Testing
         #expect(rules.count >= 15 && alarmed.isSubset(of: metrics), "\(alarmed.subtracting(metrics))")
     }
 
+    @Test func everyRuleAndPanelSeparatesClusters() throws {
+        let lists = try file("hearsay.rules.yml").matches(of: /\s(?:by|on) \(([^)]*)\)/).map { String($0.1) }
+        #expect(lists.count > 40)
+        #expect(lists.filter { !$0.hasPrefix("job, cluster, namespace, service") } == [])
+        let selector = #"cluster=~"$cluster",namespace=~"$namespace",service=~"$service""#
+        let panels = try expressions()
+        #expect(panels.filter { !$0.contains(selector) } == [])
+    }
+
     @Test func theMemoryAlertFiresBelowTheLimitOfTheManifests() throws {
         let rule = try #require(try file("hearsay.rules.yml").firstMatch(of: /resident_memory_bytes\S* > (\d+)/))
         let threshold = try #require(Int(rule.1))
