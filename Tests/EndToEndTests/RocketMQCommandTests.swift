@@ -43,6 +43,38 @@ import Testing
         #expect(process.outputLines.contains("listenPort=9876"))
     }
 
+    /// Runs `command` in a directory like the image's, with the entry point that the Containerfile writes as `enter`.
+    private static func inImage(_ command: String) throws -> NodeProcess {
+        let file = Repository.path("deploy/container/Containerfile")
+        let script = """
+            sed -n '/^RUN printf/,/chmod/{s/^RUN //;p;}' \(file) | sh
+            mv hearsay-container enter && cp \(folder)mqnamesrv . && echo listenPort=1234 >file
+            PATH=$PWD:$PATH
+            \(command)
+            """
+        return try shell(["-ec", script])
+    }
+
+    @Test(arguments: [
+        "enter serve -c file -p", "enter nameserver -c file -p", "enter sh mqnamesrv -c file -p",
+        "NODE_ROLE=nameserver enter dummy -c file -p", "NODE_ROLE=nameserver enter -c file -p",
+        "NODE_ROLE=nameserver enter serve -c file -p", "NODE_ROLE=nameserver enter sh mqnamesrv -c file -p",
+        "enter /home/rocketmq/rocketmq-5.3.3/bin/mqnamesrv -c file -p",
+        "enter sh /opt/rocketmq-4.9.7/bin/mqnamesrv -c file -p", "enter '$ROCKETMQ_HOME/bin/mqnamesrv' -c file -p",
+        "ROCKETMQ_HOME=/absent enter sh -c 'true && ${ROCKETMQ_HOME}/bin/mqnamesrv -c file -p'",
+    ])
+    func theImageAcceptsTheCommandsOfRocketMQsImage(command: String) throws {
+        let process = try Self.inImage(command)
+        #expect(try process.waitForExit() == .exit(0), "\(process.errorText)")
+        #expect(process.outputLines.contains("listenPort=1234"))
+    }
+
+    @Test(arguments: ["broker", "controller"]) func theImageRefusesOtherRoles(role: String) throws {
+        let process = try Self.inImage("NODE_ROLE=\(role) enter serve -p")
+        #expect(try process.waitForExit() == .exit(2))
+        #expect(process.errorText.contains("this image has only a NameServer"))
+    }
+
     @Test func watchdogsFindTheNodeByApachesName() throws {
         let process = try Self.shell([Self.folder + "mqnamesrv", "--listen", "127.0.0.1:0"])
         try process.line { $0.contains("boot success") ? () : nil }
