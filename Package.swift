@@ -207,7 +207,7 @@ let package = Package(
                 "Arguments",
             ], path: "bench",
             exclude: ["results", "experiments", "workloads", "Gossip", "Load", "LimitServer", "CMachine"],
-            swiftSettings: strict),
+            swiftSettings: strict, linkerSettings: [.unsafeFlags(lean, .when(configuration: .release))]),
         // The load tool: knows the protocol and no server's inside, but for its micro-benchmarks of our cores.
         .target(
             name: "Load",
