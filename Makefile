@@ -4,8 +4,10 @@
 # make check        run the linters, and check imports and the API
 # make api          compare the libraries' public API with api/; ARGS=--update records new declarations
 # make bench        measure how many brokers a node carries, then run the other benchmarks (ARGS="--help")
+# make compare      measure Hearsay beside Apache's NameServer; needs ROCKETMQ_HOME=DIRECTORY (ARGS="--help")
 # make experiments  run every shipped experiment in virtual time, and one on real processes; reports go to experiment-results/
 # make package      build a tarball, an .rpm and a Debian package into .build/package
+# make rehearse     as root: install the packages in chroots, and run the image and the pods of the manifest
 # make clean        remove all build output
 # make sanitize, make fuzz SECONDS=60, make format, make lint
 
@@ -25,7 +27,7 @@ RELEASE := env HEARSAY_COMMIT=$(COMMIT) swift build --build-system native -c rel
     -Xswiftc -gline-tables-only
 TEST = scripts/test $(if $(ONLY),--filter "$$ONLY") $(if $(LIMIT),--limit $(LIMIT))
 
-.PHONY: run build programs test check api bench experiments package clean sanitize fuzz format lint install install-package
+.PHONY: run build programs test check api bench compare experiments package rehearse clean sanitize fuzz format lint install install-package
 
 run: install
 	@test -x .build/release/hearsay || echo "The first build takes about 5 minutes on two cores. Later ones compile only what changed."
@@ -35,7 +37,7 @@ run: install
 build: programs
 	@scripts/quiet "building hearsay-bench" $(RELEASE) --product hearsay-bench
 
-# What the packages ship. hearsay-lab needs nearly all modules, so with it first the cores have the most to do side by side.
+# What the experiments need. hearsay-lab needs nearly all modules, so with it first the cores have the most to do side by side.
 programs: install
 	@scripts/quiet "building hearsay-lab" $(RELEASE) --product hearsay-lab
 	@scripts/quiet "building hearsay" $(RELEASE) --product hearsay
@@ -57,15 +59,26 @@ bench: install
 	-@$(if $(ARGS),,.build/release/hearsay-bench capacity)
 	@exec .build/release/hearsay-bench $(ARGS)
 
+# make passes ROCKETMQ_HOME from its command line or its environment to the script.
+compare: build
+	@exec scripts/compare $(ARGS)
+
 # LIVE is run on real processes, too, in the two arms that differ most: a minute and a half. LIVE= leaves that out.
 experiments: programs
 	@.build/release/hearsay experiment run $(notdir $(basename $(wildcard bench/experiments/*.yaml))) --driver simulated \
 	    --quiet --output experiment-results/simulated
 	@$(if $(LIVE),.build/release/hearsay experiment run $(LIVE) --arms off$(comma)protect --output experiment-results/live)
 
-package: install-package programs
+package: install-package build
 	@deploy/package/build
 	@deploy/package/check
+
+# The first script makes the Debian root that the second uses as its base image.
+rehearse: package
+	@scripts/install rehearse
+	@deploy/package/rehearse
+	@deploy/container/rehearse
+	@deploy/kubernetes/rehearse
 
 sanitize: LIMIT ?= 1800
 sanitize:

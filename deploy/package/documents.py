@@ -15,6 +15,7 @@ LINK = re.compile(r"\]\(([^)#\s]+)[^)]*\)|src(?:set)?=\"([^\"]+)\"")
 SHARED = {
     "cluster.yaml": "demonstration.yaml",
     "bench/experiments": "experiments",
+    "bench/workloads": "workloads",
     "deploy/kubernetes": "kubernetes",
     "deploy/monitoring": "monitoring",
 }

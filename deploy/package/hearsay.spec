@@ -12,7 +12,7 @@ Requires(pre): /usr/sbin/useradd
 # Nothing of the machine that packs gets in, and what is packed stays as it is.
 %define _buildhost localhost
 %define use_source_date_epoch_as_buildtime 1
-%define _binary_payload w6.xzdio
+%define _binary_payload w2.xzdio
 %define __os_install_post %{nil}
 %define debug_package %{nil}
 %define _build_id_links none
