@@ -156,7 +156,7 @@ spec:
             timeoutSeconds: 2
           resources:
             requests: {cpu: 100m, memory: 64Mi}
-            # Bounded by limits in cluster.yaml; measured: 15 MiB empty, see docs/benchmarks.md for more.
+            # Bounded by limits in cluster.yaml; docs/benchmarks.md has the memory per topic.
             limits: {memory: 2Gi}
           securityContext:
             allowPrivilegeEscalation: false

@@ -112,12 +112,11 @@ package struct ServingState {
     /// When `ServingEvent.timer` is due; nil for never.
     package var nextTimer: Instant? {
         guard isStarting else { return nextInquiry }
-        var times = [settings.timeouts.handover, settings.timeouts.firstStart].map { startedAt + $0 }.filter {
-            $0 > updatedAt
-        }
-        if !expected.missing.isEmpty { times += [startedAt + expected.nextDue, storesAt] }
-        if let nextInquiry { times.append(nextInquiry) }
-        return times.min()
+        func upcoming(_ wait: Duration) -> Instant { startedAt + wait > updatedAt ? startedAt + wait : .distantFuture }
+        var next = min(upcoming(settings.timeouts.handover), upcoming(settings.timeouts.firstStart))
+        if !expected.missing.isEmpty { next = min(next, min(startedAt + expected.nextDue, storesAt)) }
+        if let nextInquiry { next = min(next, nextInquiry) }
+        return next == .distantFuture ? nil : next
     }
 
     private mutating func expire(_ now: Instant, _ effects: inout [ServingEffect]) {

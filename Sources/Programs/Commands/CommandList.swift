@@ -12,7 +12,7 @@ package func commandList(
         commandName: "hearsay",
         abstract: "A NameServer cluster for Apache RocketMQ.",
         discussion: """
-            Brokers and clients of RocketMQ 4.9 and 5.3 use it unchanged: give them the addresses of all nodes, for \
+            Brokers and clients of RocketMQ 4.x and 5.x use it unchanged: give them the addresses of all nodes, for \
             example namesrvAddr=host1:9876;host2:9876;host3:9876.
             """,
         version: softwareVersion,

@@ -114,8 +114,13 @@ struct NodeSource {
     /// Every setting of the node with the value in force, and where that was given.
     var values: [(key: String, value: String, source: String)] {
         var translated = Dictionary(uniqueKeysWithValues: (rocketMQ?.translated ?? []).map { ($0.key, $0) })
-        if hasNodeList { translated["nodes.listen"] = nil }
-        let sources = settings.sources.filter { $0.value != "default" }
+        var sources = settings.sources.filter { $0.value != "default" }
+        // The entry in a list of peers stands in only if nothing says where the node listens.
+        if translated["nodes.listen"]?.source != nil {
+            sources["nodes.listen"] = nil
+        } else if hasNodeList {
+            translated["nodes.listen"] = nil
+        }
         return Setting.ofNode.map { setting in
             let key = setting.key
             if let own = translated[key] { return (key, own.value, sources[key] ?? own.source ?? "default") }
