@@ -82,15 +82,22 @@ extension AdminCommand.KeyValues {
     struct Import: ParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Set all key-values from an export or a kvConfig.json on every node.",
-            discussion: "Keys that are not in the file are unchanged. It is safe to repeat an import.")
+            discussion: """
+                Keys that are not in the file are unchanged. It is safe to repeat an import. A file that was exported while \
+                a broker was drained drains that broker again; the command names each one.
+                """)
         @Argument(help: "The file; - for standard input.", completion: .file) var file: String
+        @Flag(help: "Omit the drains in the file (the namespace HEARSAY_DRAIN).") var skipDrains = false
         @OptionGroup var admin: AdminOptions
 
         /// As large as a node reads its own.
         private static let byteLimit = 64 << 20
 
         func run() throws {
-            let requests = try read().sorted { $0.key < $1.key }.flatMap { namespace, values in
+            var table = try read()
+            let drains = (table[DrainMark.namespace] ?? [:]).sorted { $0.key < $1.key }
+            if skipDrains { table[DrainMark.namespace] = nil }
+            let requests = table.sorted { $0.key < $1.key }.flatMap { namespace, values in
                 values.sorted { $0.key < $1.key }.map {
                     RemotingCommand(
                         request: RequestCode.putKVConfig,
@@ -98,7 +105,17 @@ extension AdminCommand.KeyValues {
                 }
             }
             let target = try admin.target()
+            for (broker, value) in drains {
+                let line = printable(notice(about: broker, DrainMark(value: value)))
+                if admin.json { printError(line) } else { printLine(line) }
+            }
             try admin.send(requests, to: target, counting: "keys")
+        }
+
+        private func notice(about broker: String, _ mark: DrainMark) -> String {
+            if skipDrains { return "the drain of \(broker) is not imported" }
+            return "this import drains \(broker)\(mark.isForced ? " with --force" : ""), which --skip-drains avoids. "
+                + "To undo it, run hearsay undrain \(broker)"
         }
 
         private func read() throws -> [String: [String: String]] {
