@@ -127,7 +127,8 @@ public final class NameServerNode {
         hot.pointee.core.commit = options.commit
         if let gossip = options.gossip { prepare(gossip, &files) }
         if let history = options.history { self.history = HistoryKeeper(node: self, history) }
-        if let files { keyValues = KeyValueKeeper(node: self, files, stamps: gossip?.core.pointee.keyValueStamps) }
+        let stamps = gossip?.core.pointee.keyValueStamps ?? files?.unsavedStamps(on: platform, log)
+        if let files { keyValues = KeyValueKeeper(node: self, files, stamps: stamps) }
     }
 
     private func prepare(_ options: GossipOptions, _ files: inout KeyValueFiles?) {

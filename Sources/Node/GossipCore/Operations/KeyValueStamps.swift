@@ -19,23 +19,28 @@ public struct KeyValueStamps: Hashable, Sendable {
     /// Stamp of the latest deletion that was forgotten.
     fileprivate(set) var forgotten: UInt64 = 0
 
-    /// The only namespace that is recorded; nil for all.
-    private var onlyNamespace: String?
+    /// The namespaces whose writes are recorded; nil for all. The stamps of others are kept for when they are replicated again.
+    package var recordedNamespaces: Set<String>?
 
     /// None.
     public init() {}
 
     /// Whether they need a file. Where only one namespace is replicated, there is none until that is written to.
-    public var needFile: Bool { onlyNamespace == nil || !entries.isEmpty }
+    public var needFile: Bool { recordedNamespaces == nil || forgotten > 0 || !entries.isEmpty }
 
-    mutating func limit(to namespace: String?) {
-        onlyNamespace = namespace
-        if let namespace { entries = entries.filter { $0.key.namespace == namespace } }
+    /// Removes and returns the stamps of the namespaces that match.
+    mutating func take(where matches: (_ namespace: String) -> Bool) -> KeyValueStamps {
+        var taken = KeyValueStamps()
+        taken.entries = entries.filter { matches($0.key.namespace) }
+        for key in taken.entries.keys { entries[key] = nil }
+        return taken
     }
+
+    mutating func add(_ other: KeyValueStamps) { entries.merge(other.entries) { own, _ in own } }
 
     /// A write with its stamp; 0 for a peer's value from before replication.
     public mutating func record(namespace: String, key: String, value: String?, stamp: UInt64, node: String) {
-        guard onlyNamespace == nil || onlyNamespace == namespace else { return }
+        guard recordedNamespaces?.contains(namespace) ?? true else { return }
         let key = OperationLog.Key(namespace: namespace, key: key)
         if let known = entries[key]?.stamp, stamp > 0, known < HybridClock.highest, stamp < known { return }
         let entry = Entry(stamp: stamp, node: node, valueHash: value.map(Self.hash))

@@ -15,6 +15,8 @@ struct WriteReplication {
     private let settings: GossipSettings
     private var operations = OperationLog()
     private var clock = HybridClock()
+    /// The stamps of keys that were replicated in an earlier mode, and are not now.
+    private var unusedStamps = KeyValueStamps()
 
     init(_ settings: GossipSettings) {
         self.settings = settings
@@ -30,9 +32,6 @@ struct WriteReplication {
         replicatesKeyValues || isEnabled && namespace == DrainMark.namespace
     }
 
-    /// The only namespace that has stamps; nil if all have.
-    private var stampedNamespace: String? { replicatesKeyValues ? nil : DrainMark.namespace }
-
     /// Copies, for checks.
     var inspectedLog: OperationLog { operations }
     var inspectedClock: HybridClock { clock }
@@ -44,7 +43,7 @@ struct WriteReplication {
     ) -> [String] {
         guard isEnabled else { return [] }
         var stamps = stamps
-        stamps.stamps.limit(to: stampedNamespace)
+        unusedStamps = stamps.stamps.take { !replicates($0) }
         let values = values.filter { replicates($0.key) }
         let (highest, lost) = operations.restore(values, node: settings.node, stamps: stamps, at: wallTime)
         _ = clock.observe(highest, at: wallTime)
@@ -54,7 +53,8 @@ struct WriteReplication {
     var keyValueStamps: KeyValueStamps? {
         guard isEnabled else { return nil }
         var stamps = operations.stamps
-        stamps.limit(to: stampedNamespace)
+        stamps.add(unusedStamps)
+        if !replicatesKeyValues { stamps.recordedNamespaces = [DrainMark.namespace] }
         return stamps
     }
 

@@ -89,6 +89,14 @@ struct KeyValueFiles {
         log.stampsLost(of: lost, aside: aside.count > asideCount ? aside.last?.path : nil)
     }
 
+    /// For a node that replicates nothing: all stamps, if a crash has left some in the journal, which is about to be emptied.
+    mutating func unsavedStamps(on platform: any Platform, _ log: NodeLog) -> KeyValueStamps? {
+        guard found.forgotten > 0 || found.changes.contains(where: { !$0.node.isEmpty }) else { return nil }
+        var stamps = stamps(on: platform, log).stamps
+        stamps.recordedNamespaces = []
+        return stamps
+    }
+
     /// The stamps that belong to the values; of a damaged file the one before it is used.
     private mutating func stamps(on platform: any Platform, _ log: NodeLog) -> KeptStamps {
         let path = Self.stamps(of: path)
