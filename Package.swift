@@ -252,7 +252,7 @@ let package = Package(
             "Tools/ClusterPageTests",
             [
                 "Basics", "ProblemCatalogue", "Platform", "EventLoop", "HTTPServer", "ClusterView", "ClusterPage",
-                "TestSupport", "hearsay",
+                "NameServerNode", "TestSupport", "hearsay",
             ]),
         tests(
             "Bench/LoadTests",

@@ -11,6 +11,7 @@
 import Basics
 import ClusterView
 import HTTPServer
+import NameServerNode
 import Platform
 import Remoting
 
@@ -68,7 +69,8 @@ public final class ClusterPage {
             guard let topic = named("topic", request, reply) else { return }
             let view = request.parameter("view")
             if view != nil, named("view", request, reply) == nil { return }
-            questions.route(of: topic, inView: view, reply)
+            questions.route(
+                of: topic, inView: view, showsValues: ValueReaders.admits(request, from: reply.remoteAddress), reply)
         case "clients":
             guard let topic = named("topic", request, reply) else { return }
             questions.clients(of: topic, reply)
@@ -94,7 +96,7 @@ public final class ClusterPage {
     }
 
     private func keyValues(_ request: HTTPRequest, _ reply: HTTPReply) {
-        guard KeyValueListing.admits(request, from: reply.remoteAddress) else {
+        guard ValueReaders.admits(request, from: reply.remoteAddress) else {
             return reply.send(
                 .failure(.forbidden, "key-values are shown only on this host; run hearsay admin kv export instead"))
         }

@@ -1,5 +1,4 @@
 import Basics
-import HTTPServer
 import Remoting
 import RemotingTransport
 
@@ -9,10 +8,6 @@ struct KeyValueListing {
     static let keyLimit = 200
     /// Bytes shown of one value. A value can be as large as a request.
     static let valueBytes = 2_048
-    /// Header fields that show that a proxy on this host forwards the request of another host.
-    private static let proxyFields = [
-        "forwarded", "via", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip",
-    ]
 
     private struct Key: Hashable {
         var namespace: String
@@ -22,17 +17,6 @@ struct KeyValueListing {
     private var tables: [(node: String, table: [String: [String: String]])] = []
     /// Why a node is missing from `tables`, one sentence for each.
     private var notes: [String] = []
-
-    /// Whether a reader may see key-values.
-    ///
-    /// The HTTP port has no access control, and values can be secrets. Only a reader on this host is known to reach the nodes
-    /// from the same address as the page does, so only then do the nodes' access rules apply to the reader.
-    static func admits(_ request: HTTPRequest, from remote: Address?) -> Bool {
-        let named = Address(request.field("host") ?? "", defaultPort: 80)
-        // Browsers do not speak HTTP/1.0. nginx does by default, and then adds no field that shows the proxy.
-        return remote?.isLoopback == true && named?.isLoopback == true && !request.isVersion10
-            && proxyFields.allSatisfy { request.field($0) == nil }
-    }
 
     /// Decodes the nodes' responses to GET_ALL_KV_CONFIG.
     init(_ answers: [NodeConnections.Answer]) {

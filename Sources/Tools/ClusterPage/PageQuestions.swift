@@ -1,6 +1,7 @@
 import Basics
 import ClusterView
 import HTTPServer
+import NameServerNode
 import Platform
 import Remoting
 import RemotingTransport
@@ -134,7 +135,7 @@ final class PageQuestions {
     // MARK: Routes
 
     /// A topic's route as the clients of a view or of the main port get it, and what it lacks, from every node.
-    func route(of topic: String, inView view: String?, _ reply: HTTPReply) {
+    func route(of topic: String, inView view: String?, showsValues: Bool, _ reply: HTTPReply) {
         var explain = TopicState.request(topic)
         var lookup = RemotingCommand(
             request: view == nil ? RequestCode.getRouteInfoByTopic : RequestCode.getRouteInView,
@@ -150,7 +151,9 @@ final class PageQuestions {
         nodes.askAll(lookup) { answers in
             let body = JSONWriter.object { json in
                 json.member("topic", topic)
-                json.member("nodes", answers) { Self.add($1.node, $1.result, states[$1.node], to: &$0) }
+                json.member("nodes", answers) {
+                    Self.add($1.node, $1.result, states[$1.node], showsValues: showsValues, to: &$0)
+                }
             }
             reply.send(.json(body))
         }
@@ -250,7 +253,7 @@ final class PageQuestions {
 
     private static func add(
         _ node: String, _ answer: Result<RemotingCommand, RemotingCallError>, _ state: TopicState?,
-        to json: inout JSONWriter
+        showsValues: Bool, to json: inout JSONWriter
     ) {
         json.object { json in
             json.member("node", node)
@@ -260,7 +263,7 @@ final class PageQuestions {
                 guard let route = try? TopicRouteData.decode(answer.body) else {
                     return json.member("error", "the response is not a valid route")
                 }
-                add(route, to: &json)
+                add(showsValues ? route : ValueReaders.hidingValues(in: route), to: &json)
             case .success(let answer):
                 json.member("code", answer.code)
                 json.member("error", answer.remark ?? "code \(answer.code)")

@@ -1,4 +1,5 @@
 import FoundationEssentials
+import ProblemCatalogue
 
 /// One node's answer to GET_HISTORY (29003), a request only Hearsay's nodes serve.
 public struct NodeHistory: Decodable, Sendable {
@@ -128,7 +129,10 @@ public struct ClusterHistory: Sendable, Encodable {
         var latest: [String: Int] = [:]
         // The latest start or stop of each node. Merging moves no event before it, and no start or stop before another one.
         var restarts: [String: Int] = [:]
-        let all = told.enumerated().flatMap { place, one in one.events.map { (place, one.node, $0) } }
+        var all = told.enumerated().flatMap { place, one in one.events.map { (place, one.node, $0) } }
+        for index in all.indices where all[index].2.kind == "diverged" {
+            all[index].2.text = withoutQuotedValues(all[index].2.text)
+        }
         for (_, node, event) in all.sorted(by: { ($0.2.wallMillis, $0.0) < ($1.2.wallMillis, $1.0) }) {
             let words = "\(event.kind) \(event.cause ?? "") \(event.subject ?? "") \(event.text)"
             let isStartOrStop = EventGroup.startsAndStops.contains(event.kind)

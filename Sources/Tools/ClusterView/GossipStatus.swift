@@ -1,3 +1,5 @@
+import ProblemCatalogue
+
 /// What a node tells of its peers: the answer to GET_GOSSIP_STATUS (29002).
 ///
 /// Every member may be missing, since nodes of other versions answer too; it then has the value of an idle node.
@@ -228,6 +230,7 @@ extension GossipStatus.Divergence {
         members.read("sinceMillis", into: &sinceMillis)
         members.read("reported", into: &isReported)
         members.read("text", into: &text)
+        text = withoutQuotedValues(text)
         members.read("advice", into: &advice)
         members.read("parameters", into: &parameters)
     }

@@ -214,7 +214,8 @@ struct GossipOperationsTests {
         #expect(values(cluster) == [["n/k": "1"], ["n/k": long]])
         for node in cluster.nodes {
             let found = node.core.status(tables: node.tables, now: cluster.clock(node)).divergences.filter {
-                $0.kind == .keyValue && $0.isReported && ["n/k", "'1'", "'xxx"].allSatisfy($0.text.contains)
+                $0.kind == .keyValue && $0.isReported && $0.text.hasPrefix("n/k had different values at ")
+                    && !$0.text.contains("xxx")
             }
             let divergence = try #require(found.first, "\(node.name)")
             #expect(found.count == 1 && divergence.text.utf8.count < 300)
@@ -245,7 +246,7 @@ struct GossipOperationsTests {
         #expect(a.tables.keyValues == ["n/l": "w"])
         #expect(b.tables.keyValues == ["n/k": "v", "n/l": "w"])
         let shown = a.core.status(tables: a.tables, now: cluster.clock(a)).divergences
-        #expect(shown.contains { $0.kind == .keyValue && $0.isReported && $0.text.contains("b has n/k = 'v'") })
+        #expect(shown.contains { $0.kind == .keyValue && $0.isReported && $0.text.contains("b has n/k, which") })
         cluster.put(nil, at: "k", b)
         cluster.run(.seconds(5))
         #expect(agree(cluster))

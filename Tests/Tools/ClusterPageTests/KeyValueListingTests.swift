@@ -1,4 +1,5 @@
 import Basics
+import NameServerNode
 import Remoting
 import RemotingTransport
 import TestSupport
@@ -23,13 +24,13 @@ import Testing
     @Test func refusesAProxyWithTheDefaultsOfNginx() {
         var request = HTTPRequest(post: ["page", "key-values"], query: [], fields: ["host": "127.0.0.1:9878"])
         request.isVersion10 = true
-        #expect(!KeyValueListing.admits(request, from: Address(host: "127.0.0.1", port: 1)))
+        #expect(!ValueReaders.admits(request, from: Address(host: "127.0.0.1", port: 1)))
     }
 
     @Test(arguments: Self.readers.indices) func admitsOnlyReadersOnThisHost(index: Int) {
         let (remote, fields, isAdmitted) = Self.readers[index]
         let request = HTTPRequest(post: ["page", "key-values"], query: [], fields: fields)
-        #expect(KeyValueListing.admits(request, from: remote.map { Address(host: $0, port: 1) }) == isAdmitted)
+        #expect(ValueReaders.admits(request, from: remote.map { Address(host: $0, port: 1) }) == isAdmitted)
     }
 
     private func answer(_ node: String, _ values: [String: String]) -> NodeConnections.Answer {

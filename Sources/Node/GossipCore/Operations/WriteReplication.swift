@@ -207,7 +207,7 @@ struct WriteReplication {
 
     // MARK: Conflicts
 
-    /// A key that differs from a peer's until an operator writes it again.
+    /// A key that differs from a peer's until an operator writes it again. The texts reach HTTP readers, so they have no values.
     typealias Conflict = (key: OperationLog.Key, text: String, advice: String)
 
     func conflicts(with peer: Peer) -> [Conflict] {
@@ -220,15 +220,16 @@ struct WriteReplication {
     }
 
     private static let settingAdvice =
-        "Set the key once more with hearsay admin kv put, at any node. Until then each node keeps its own value"
+        "Set the key once more with hearsay admin kv put, at any node; hearsay diff shows the values. Until then each "
+        + "node keeps its own value"
 
     private func conflict(contested key: OperationLog.Key) -> Conflict? {
         guard case .unstamped(let lowest, let highest) = operations[key] else { return nil }
         let name = shown("\(key.namespace)/\(key.key)")
         return (
             key,
-            text: "\(name) was '\(shown(lowest.value ?? ""))' at \(lowest.node) and '\(shown(highest.value ?? ""))' at "
-                + "\(highest.node) before replication began, and neither is known to be newer",
+            text: "\(name) had different values at \(lowest.node) and \(highest.node) before replication began, and "
+                + "neither is known to be newer",
             advice: Self.settingAdvice
         )
     }
@@ -236,8 +237,9 @@ struct WriteReplication {
     private func conflict(quarantined key: OperationLog.Key, _ operation: KVOperation, at owner: String) -> Conflict {
         let name = shown("\(key.namespace)/\(key.key)")
         if operations.lost[key] != nil {
-            func state(_ value: String?) -> String { value.map { "'\(shown($0))'" } ?? "deleted" }
-            let (own, other) = (state(operations[key]?.winner?.value), state(operation.value))
+            let isSet = operations[key]?.winner?.value != nil
+            let own = isSet ? "set" : "deleted"
+            let other = operation.value == nil ? "deleted" : isSet ? "different" : "set"
             return (
                 key,
                 text:
@@ -247,14 +249,14 @@ struct WriteReplication {
         }
         return (
             key,
-            text: "\(owner) has \(name) = '\(shown(operation.value ?? ""))', which this node does not have. It is "
+            text: "\(owner) has \(name), which this node does not have. It is "
                 + "not replicated, because it is older than the 7 days for which deletions are remembered",
             advice: "Delete the key with hearsay admin kv delete at \(owner), or set it there once more to keep it"
         )
     }
 }
 
-/// Characters of a value that a divergence shows.
+/// Characters of a key that a divergence shows.
 private let shownCharacters = 48
 
 /// A text of bounded length, on one line.

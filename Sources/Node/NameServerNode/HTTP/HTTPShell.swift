@@ -101,7 +101,7 @@ final class HTTPShell: HTTPHandler {
             reply.send(addressList(askedAt: reply.localAddress))
         case ("api", 2) where request.path[1] == "stream": feed.open(request, reply)
         case ("api", 2) where request.path[1] == "brokers" && request.parameter("name") == nil: sendBrokers(reply)
-        case ("api", 2...): reply.send(answer(api: request))
+        case ("api", 2...): reply.send(answer(api: request, from: reply.remoteAddress))
         default: reply.send(.notFound)
         }
     }
