@@ -31,7 +31,7 @@ RULES
 [ "$1" != probe ] || exit 0
 hearsay=$1 python=$2 client=$3
 
-HEARSAY_VIEWS='[{name: outside, port: 19876, addresses: {"a:0": "203.0.113.1:30911", "10.77.0.3:10911": "203.0.113.1:30921"}}]' \
+HEARSAY_VIEWS='[{name: outside, port: 19876, clientsOnly: true, addresses: {"a:0": "203.0.113.1:30911", "10.77.0.3:10911": "203.0.113.1:30921"}}]' \
     "$hearsay" serve --listen 10.77.0.1:9876 >node.log 2>&1 &
 "$hearsay" broker --name a --listen 10.77.0.2:10911 -n 10.77.0.1:9876 --topic orders --heartbeat 1s >a.log 2>&1 &
 "$hearsay" broker --name b --listen 10.77.0.3:10911 -n 10.77.0.1:9876 --topic orders --heartbeat 1s >b.log 2>&1 &

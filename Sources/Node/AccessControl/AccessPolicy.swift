@@ -13,6 +13,9 @@ public struct AccessPolicy: Sendable {
     /// Who may sign.
     public var accounts: Accounts
 
+    /// What RocketMQ's producers, consumers and proxy send to a NameServer.
+    private static let clientCodes = [RequestCode.getRouteInfoByTopic, RequestCode.getBrokerClusterInfo]
+
     /// Puts the two together.
     public init(rules: AccessRules = AccessRules(), accounts: Accounts = Accounts()) {
         (self.rules, self.accounts) = (rules, accounts)
@@ -36,6 +39,11 @@ public struct AccessPolicy: Sendable {
         _ header: borrowing CommandHeader, body: UnsafeRawBufferPointer, from origin: RequestOrigin
     ) -> AccessVerdict {
         let requestClass = RequestClass(of: header.code)
+        if origin.isClientsOnly, !Self.clientCodes.contains(header.code) {
+            return refused(
+                requestClass, .network,
+                "this port is an address view that serves only producers and consumers: see views.clientsOnly")
+        }
         guard origin.portClasses.contains(RequestClasses(requestClass)) else {
             return refused(
                 requestClass, .network,

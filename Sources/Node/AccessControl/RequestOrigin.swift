@@ -19,6 +19,8 @@ public struct RequestOrigin: Hashable, Sendable, CustomStringConvertible {
     public var isOwnHost = false
     /// The classes that the port it came through takes at all.
     public var portClasses = RequestClasses.all
+    /// Whether that port takes only the requests of RocketMQ's producers and consumers.
+    package var isClientsOnly = false
 
     /// Puts the two together.
     public init(peer: Address, forwarding: Forwarding = .direct) {

@@ -44,6 +44,8 @@ final class ClientConnection: StreamHandler {
     private var isProbed = false
     /// Requests of these classes are served without a look at who sends them.
     private var unconditional: RequestClasses
+    /// Whether its view has `clientsOnly`. Then only route lookups are served without that look.
+    private var isClientsOnly = false
     /// Whether its first lookup will make it a caller. Hearsay's own tools, which ask for every topic, are none.
     private var awaitsFirstLookup = true
     /// The port of its address view; 0 for the main port.
@@ -176,7 +178,10 @@ final class ClientConnection: StreamHandler {
             isProbed = false
             node.probeAnswered(on: id)
         }
-        if unconditional.isSuperset(of: hot.pointee.classes[hot.pointee.header.code]) {
+        let code = hot.pointee.header.code
+        if unconditional.isSuperset(of: hot.pointee.classes[code]),
+            code == RequestCode.getRouteInfoByTopic || !isClientsOnly
+        {
             return serve(frame, &turn, &output)
         }
         return serveIfAllowed(frame, &turn, &output)
@@ -216,6 +221,7 @@ final class ClientConnection: StreamHandler {
         origin.isOwnHost = stream.localAddress?.host == origin.peer.host
         if caller.view != .mainPort { origin.portClasses = hot.pointee.core.views[Int(caller.view)].classes }
         if caller.view == .mainPort, viewPort != 0 { origin.portClasses = [] }
+        origin.isClientsOnly = isClientsOnly
         return origin
     }
 
@@ -223,6 +229,7 @@ final class ClientConnection: StreamHandler {
     func policyChanged() {
         let view = hot.pointee.core.views.firstIndex { $0.port == viewPort }
         caller.view = view.map { ViewIndex($0) } ?? .mainPort
+        isClientsOnly = view.map { hot.pointee.core.views[$0].clientsOnly } ?? false
         unconditional = node.access.policy.unconditional(for: origin)
         if view == nil, viewPort != 0 { abandon() }
     }

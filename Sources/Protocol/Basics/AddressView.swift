@@ -12,6 +12,8 @@ public struct AddressView: Hashable, Sendable {
     public var allowsRegistration = false
     /// Whether it takes administrative requests.
     public var allowsAdministration = false
+    /// Whether it takes only the requests of RocketMQ's producers and consumers.
+    package var clientsOnly = false
 
     /// A view that only reads.
     public init(name: String, port: UInt16, addresses: [String: Address] = [:], template: String? = nil) {
@@ -49,7 +51,7 @@ public struct AddressView: Hashable, Sendable {
         let entries = addresses.map { "\($0.key) -> \($0.value)" }.sorted() + (template.map { ["default \($0)"] } ?? [])
         let allowed =
             (allowsRegistration ? ["allows register"] : []) + (allowsAdministration ? ["allows administer"] : [])
-        return (entries + allowed).joined(separator: ", ")
+        return (entries + allowed + (clientsOnly ? ["clients only"] : [])).joined(separator: ", ")
     }
 
     /// One sentence for each pair of brokers whose outer addresses would lead a client to the wrong one.

@@ -7,6 +7,9 @@ public struct ViewConfiguration: Hashable, Sendable {
     private var view: AddressView
     private var portOffset = 0
 
+    /// Whether the port takes only the requests of RocketMQ's producers and consumers.
+    package var clientsOnly: Bool { view.clientsOnly }
+
     /// The view as one node serves it.
     public func view(at node: NodeConfiguration) -> AddressView {
         var view = view
@@ -15,7 +18,7 @@ public struct ViewConfiguration: Hashable, Sendable {
     }
 
     enum Key: String, SectionKey {
-        case name, port, portOffset, addresses, `default`, allow
+        case name, port, portOffset, addresses, `default`, allow, clientsOnly
         static let section = "views"
     }
 
@@ -52,6 +55,10 @@ public struct ViewConfiguration: Hashable, Sendable {
         (view.allowsRegistration, view.allowsAdministration) = (
             allowed.contains(.register), allowed.contains(.administer)
         )
+        view.clientsOnly = reader.boolean(.clientsOnly, default: false)
+        if view.clientsOnly, view.allowsRegistration || view.allowsAdministration {
+            reader.report(.allow, "cannot be combined with clientsOnly; use a second view for brokers and tools")
+        }
         view.port = UInt16(reader.integer(.port, in: 1...65_535, default: 0))
         let highest = nodes.map { Int($0.listen.port) }.max() ?? 0
         portOffset = reader.integer(.portOffset, in: 1...max(1, 65_535 - highest), default: 0)

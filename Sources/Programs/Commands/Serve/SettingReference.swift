@@ -64,7 +64,7 @@ struct SettingReference {
         "views": .init(
             """
             Up to 16 address views: additional ports that return other broker addresses. Outside cluster.yaml, give \
-            the same YAML on one line
+            the same YAML on one line. Set `clientsOnly: true` in a view that faces outside
             """),
         "log.level": .init("`trace`, `debug`, `info`, `notice`, `warning`, `error` or `critical`", flag: "--log-level"),
         "log.format": .init("`text`, or `json` with one object per line", flag: "--log-format"),
