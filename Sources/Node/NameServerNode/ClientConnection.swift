@@ -260,9 +260,12 @@ final class ClientConnection: StreamHandler {
             if awaitsFirstLookup { becomeCaller(now: turn.now) }
         } else if code >= RequestCode.getNodeStatus {
             awaitsFirstLookup = false
+            if node.refusesWithoutStore(&output) { return true }
             if !hot.pointee.header.isResponse, !hot.pointee.header.isOneway, node.answerStatus(&output) { return true }
-        } else if code <= RequestCode.deleteKVConfig || hot.pointee.replicatesPermissions {
-            if node.refusesUnorderedWrite(of: self, &output) { return true }
+        } else if code <= RequestCode.deleteKVConfig || code == RequestCode.getKVListByNamespace
+            || hot.pointee.replicatesPermissions
+        {
+            if node.refusesWithoutStore(&output) || node.refusesUnorderedWrite(of: self, &output) { return true }
         }
         let answerStart = output.count
         let handled = hot.pointee.core.handle(

@@ -64,6 +64,18 @@ extension NameServerNode {
             about: "\(peer.host) \(text.filter { !$0.isNumber })")
     }
 
+    /// Refuses the request in `hot.header` if it needs a store that the node may not open, and returns whether it did.
+    func refusesWithoutStore(_ output: inout ByteWriter) -> Bool {
+        guard let path = options.forbiddenStore, !hot.pointee.header.isResponse else { return false }
+        switch hot.pointee.header.code {
+        case RequestCode.putKVConfig, RequestCode.getKVConfig, RequestCode.deleteKVConfig,
+            RequestCode.getKVListByNamespace, RequestCode.getAllKVConfig:
+            refuse("key-values are not available: this node may not enter the directory of \(path)", &output)
+            return true
+        default: return false
+        }
+    }
+
     /// Refuses the request in `hot.header` if it is a replicated write that cannot be ordered, and says whether it did.
     func refusesUnorderedWrite(of connection: ClientConnection, _ output: inout ByteWriter) -> Bool {
         switch hot.pointee.header.code {
@@ -84,10 +96,14 @@ extension NameServerNode {
         log.write(
             .warning, "writeRefused", "refused a write from \(connection.remoteAddress): \(text)",
             ["event": "writeRefused"], platform.now, about: "")
-        guard !hot.pointee.header.isOneway else { return true }
+        refuse(text, &output)
+        return true
+    }
+
+    private func refuse(_ text: String, _ output: inout ByteWriter) {
+        guard !hot.pointee.header.isOneway else { return }
         let mark = ResponseFrame.begin(
             &output, code: ResponseCode.systemError, opaque: hot.pointee.header.opaque, remark: text)
         ResponseFrame.end(&output, mark)
-        return true
     }
 }

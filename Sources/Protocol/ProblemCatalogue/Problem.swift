@@ -15,7 +15,7 @@ package enum Problem: String, CaseIterable, Sendable {
     case viewDiffers, other
     // Routes are right, but the next failure does more harm.
     case noLink, unseenPeer, shutOut, nodeMisfit, otherLabel, otherKey, unlistedNode, otherProtocol, duplicateNode
-    case otherTimings, storage, unsavedKeyValues, unsavedHistory, oldNodeList, clock, versionOnly
+    case otherTimings, storage, forbiddenStore, unsavedKeyValues, unsavedHistory, oldNodeList, clock, versionOnly
     // Notices.
     case actingMaster, unprobedBroker, drained, wiped, missingTopic
 
@@ -448,6 +448,15 @@ package enum Problem: String, CaseIterable, Sendable {
                 advice: Text(
                     "free disk space, or make its data directory writable; the node recovers by itself",
                     "请释放磁盘空间，或使其数据目录可写。之后节点会自动恢复。"))
+        case .forbiddenStore:
+            Entry(
+                kind: .storage, alert: "HearsayStorageFailing",
+                sentence: Text(
+                    "{subject} may not enter the directory of its key-value file, so it refuses key-value requests[: {detail}]",
+                    "节点 {subject} 无权进入 KV 配置文件所在的目录，因此拒绝 KV 请求[：{detail}]"),
+                advice: Text(
+                    "give its user access, or change kvConfigPath or nodes.dataDirectory; then restart it",
+                    "请为其运行用户授权，或修改 kvConfigPath 或 nodes.dataDirectory，然后重启该节点。"))
         case .unsavedKeyValues:
             Entry(
                 kind: .storage, alert: "HearsayStorageFailing",

@@ -150,7 +150,8 @@ extension HTTPShell {
             "hearsay_route_cache_limit_bytes", .gauge, figures.routeCacheLimit, "The size limit of the route cache.")
         text.single("hearsay_key_value_bytes", .gauge, figures.keyValueBytes, "Bytes of the key-value configuration.")
         text.single(
-            "hearsay_storage_failing", .gauge, node.keyValues?.trouble != nil || node.history?.isDiskFailing == true,
+            "hearsay_storage_failing", .gauge,
+            node.options.forbiddenStore != nil || node.keyValues?.trouble != nil || node.history?.isDiskFailing == true,
             "1 if the node cannot write to its disk. /readyz gives the error.")
         text.single(
             "hearsay_unsaved_key_values", .gauge, node.keyValues?.unsavedCount ?? 0,

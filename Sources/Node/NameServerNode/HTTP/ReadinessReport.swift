@@ -25,7 +25,9 @@ struct ReadinessReport {
         if node.inspectGossip({ $0.isShutOut(at: now) }) == true {
             warnings.append(NodeWarning(.shutOut, Statement(.shutOut, name)))
         }
-        if let trouble = node.keyValues?.trouble {
+        if let path = node.options.forbiddenStore {
+            warnings.append(NodeWarning(.storage, Statement(.forbiddenStore, name, [.detail: path])))
+        } else if let trouble = node.keyValues?.trouble {
             let count = node.keyValues?.unsavedCount ?? 0
             let statement = Statement(
                 .unsavedKeyValues, name, [.number: count == 0 ? nil : "\(count)", .detail: "\(trouble)"])

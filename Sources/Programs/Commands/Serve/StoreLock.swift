@@ -100,6 +100,14 @@ extension NodeOptions {
                 "this user may not read \(usual): the node keeps key-values in memory and loses them when it "
                     + "stops. Set HEARSAY_NODES_DATA_DIRECTORY to a writable directory")
         }
+        // A file that is visible but unreadable still aborts startup, because it is known to exist.
+        if Glibc.access(usual, F_OK) != 0, errno == EACCES {
+            (forbiddenStore, properties.kvConfigPath) = (usual, "")
+            return logger.error(
+                "this user may not enter the directory of \(usual): the node serves routes, but refuses key-value "
+                    + "requests. Give it access, or change kvConfigPath or nodes.dataDirectory; then restart it",
+                metadata: ["event": "storage"])
+        }
         guard let holder = try lock(logger) else { return }
         let advice =
             "give each node its own directory (nodes.dataDirectory in a cluster.yaml, or kvConfigPath in the "
