@@ -54,6 +54,12 @@ extension TLSContext {
     public convenience init(server credentials: ServerCredentials) throws(SecureTransportError) {
         try self.init(side: .server, oldest: TLS1_2_VERSION)
         try credentials.ciphers.apply(to: raw)
+        SSL_CTX_set_alpn_select_cb(
+            raw,
+            { ssl, _, _, offered, length, _ in
+                Transit.of(ssl!).pointee.note(protocols: UnsafeBufferPointer(start: offered, count: Int(length)))
+                return SSL_TLSEXT_ERR_NOACK
+            }, nil)
         switch credentials.identity {
         case .files(let certificate, let privateKey, let password):
             try show(certificate, privateKey, password: password, allowsShortKeys: true)

@@ -121,6 +121,9 @@ public final class SecureStream: ByteStream {
     /// What was agreed on; nil until open and once closed.
     public var session: SecureSession? { phase == .open || phase == .draining ? engine.session : nil }
 
+    /// Whether the client has asked for HTTP/2 in the handshake, as gRPC does, and has sent no data.
+    package var wantsHTTP2: Bool { engine.transit.pointee.wantsHTTP2 }
+
     // MARK: Opening
 
     fileprivate func outerOpened() {

@@ -64,7 +64,10 @@ struct TLSEngine: ~Copyable {
         ERR_clear_error()
         var count = 0
         let status = SSL_read_ex(ssl, room.baseAddress, room.count, &count)
-        if status == 1 { return .bytes(count) }
+        if status == 1 {
+            transit.pointee.wantsHTTP2 = false
+            return .bytes(count)
+        }
         switch SSL_get_error(ssl, status) {
         case SSL_ERROR_WANT_READ: return .nothing
         case SSL_ERROR_ZERO_RETURN: return .ended

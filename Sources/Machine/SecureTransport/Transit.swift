@@ -15,6 +15,8 @@ struct Transit {
     var key: Int?
     /// Ids of keys that the peer offered and that are none of ours.
     var unknownKeys: [String] = []
+    /// Whether the client has asked for HTTP/2 but not HTTP/1.1, and has sent no data since; servers only.
+    var wantsHTTP2 = false
 
     /// Ids that are worth showing; OpenSSL itself offers one.
     private static let unknownKeyLimit = 4
@@ -24,6 +26,16 @@ struct Transit {
         guard unknownKeys.count < Transit.unknownKeyLimit else { return }
         let isID = identity.count == 16 && identity.allSatisfy { hexadecimalDigit($0) != nil }
         unknownKeys.append(isID ? String(decoding: identity, as: UTF8.self) : "of another program")
+    }
+
+    /// Notes the protocols that a client offers with ALPN: names, each after a byte with its length.
+    mutating func note(protocols: UnsafeBufferPointer<UInt8>) {
+        var (rest, names) = (protocols[...], [String]())
+        while let length = rest.popFirst() {
+            names.append(String(decoding: rest.prefix(Int(length)), as: UTF8.self))
+            rest = rest.dropFirst(Int(length))
+        }
+        wantsHTTP2 = names.contains("h2") && !names.contains("http/1.1")
     }
 
     /// The transit of a connection, in a callback.

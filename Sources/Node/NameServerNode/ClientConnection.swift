@@ -380,12 +380,14 @@ final class ClientConnection: StreamHandler {
             // Its own close comes back here.
             return secured.streamClosed(stream, reason: reason)
         }
+        let isGRPC = secured?.wantsHTTP2 == true
         secured = nil
         isClosed = true
         hot.pointee.core.callerClosed(caller)
         if waitCount > 0 { hot.pointee.latency.leaves(id, now: node.platform.now) }
         node.connectionCounts.closed(for: reason)
         switch reason {
+        case _ where isGRPC: node.logRefusal(.grpc, of: proxied?.address ?? stream.remoteAddress)
         case .slowPeer: node.logRefusal(.slowReader, of: stream.remoteAddress)
         case .secure(let failure): node.logRefusal(.tlsFailed(failure), of: stream.remoteAddress)
         default: break

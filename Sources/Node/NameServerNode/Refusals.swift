@@ -20,6 +20,9 @@ enum ConnectionRefusal {
     case tlsFailed(SecureFailure)
     case slowReader
 
+    /// Without a handshake the node does not learn which protocol a TLS client wants.
+    private static let grpcHint = ". If it is a gRPC client, give it the address of a proxy instead"
+
     /// The protocol that these first bytes belong to; nil if it is none that people send to port 9876 by mistake.
     init?(foreignBytes bytes: UnsafeRawBufferPointer) {
         let methods = ["GET ", "POST", "HEAD", "PUT ", "OPTI", "DELE", "PATC", "CONN"]
@@ -46,8 +49,9 @@ enum ConnectionRefusal {
             "it uses HTTP. Health checks and metrics have their own port (nodes.http, serve --http), and "
                 + "RocketMQ's gRPC clients need a proxy"
         case .plainText: "it does not use TLS, and tls.mode (tls.server.mode) is enforcing"
-        case .tlsDisabled: "it uses TLS, and tls.mode (tls.server.mode) is disabled"
-        case .noCertificate: "it uses TLS, and this node has no certificate: set tls.certificate (tls.server.certPath)"
+        case .tlsDisabled: "it uses TLS, and tls.mode (tls.server.mode) is disabled" + Self.grpcHint
+        case .noCertificate:
+            "it uses TLS, and this node has no certificate: set tls.certificate (tls.server.certPath)" + Self.grpcHint
         case .tlsFailed(let failure): "TLS failed: \(failure)"
         case .slowReader:
             "it left more than \(options.stream.unsentLimit) bytes of responses unread (limits.unsentBytes)"
