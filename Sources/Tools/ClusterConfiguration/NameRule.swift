@@ -58,16 +58,19 @@ extension Address {
     /// Whether it stands for every address of a machine.
     public var isEveryAddress: Bool { host == "0.0.0.0" || host == "::" || host == "*" }
 
+    /// The host for comparisons. A final dot only keeps the resolver from trying its search domains.
+    package var hostWithoutFinalDot: String { host.hasSuffix(".") ? String(host.dropLast()) : host }
+
     private var hasWellFormedHost: Bool {
         let bytes = Array(host.utf8)
         if bytes.contains(0x3A) {
             return bytes.count >= 2 && bytes.allSatisfy { $0.isHexDigit || $0 == 0x3A || $0 == 0x2E }
         }
-        let labels = host.split(separator: ".", omittingEmptySubsequences: false)
+        let labels = hostWithoutFinalDot.split(separator: ".", omittingEmptySubsequences: false)
         if bytes.allSatisfy({ $0.isDigit || $0 == 0x2E }) {
-            return labels.count == 4 && labels.allSatisfy { UInt8($0) != nil }
+            return !host.hasSuffix(".") && labels.count == 4 && labels.allSatisfy { UInt8($0) != nil }
         }
-        return bytes.count <= 253
+        return hostWithoutFinalDot.utf8.count <= 253
             && labels.allSatisfy { label in
                 (1...63).contains(label.utf8.count) && label.first != "-" && label.last != "-"
                     && label.utf8.allSatisfy { $0.isLetterOrDigit || $0 == 0x2D || $0 == 0x5F }
@@ -75,5 +78,7 @@ extension Address {
     }
 
     /// The same for addresses that clash on one machine.
-    var clashKey: Address { Address(host: host == "localhost" ? "127.0.0.1" : host.lowercased(), port: port) }
+    var clashKey: Address {
+        Address(host: host == "localhost" ? "127.0.0.1" : hostWithoutFinalDot.lowercased(), port: port)
+    }
 }

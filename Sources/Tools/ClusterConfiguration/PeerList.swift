@@ -19,7 +19,9 @@ package struct PeerList {
             if let fault = address.dialingFault(for: "the other nodes") {
                 throw ConfigurationErrors(source, "\(quoted(item)) \(fault)")
             }
-            if !nodes.contains(where: { $0.address == address }) { nodes.append((Self.name(of: address), address)) }
+            if !nodes.contains(where: { $0.address.isSame(as: address) }) {
+                nodes.append((Self.name(of: address), address))
+            }
         }
         if nodes.isEmpty { throw ConfigurationErrors(source, "the list is empty") }
     }
@@ -31,7 +33,9 @@ package struct PeerList {
 
     /// The host, with the port unless that is 9876: `host1`, `10.0.0.1-9886`, `fd00--1`.
     package static func name(of address: Address) -> String {
-        let host = (address.host.hasPrefix(":") ? "0" : "") + address.host.lowercased().map { $0 == ":" ? "-" : $0 }
+        let host =
+            (address.host.hasPrefix(":") ? "0" : "")
+            + address.hostWithoutFinalDot.lowercased().map { $0 == ":" ? "-" : $0 }
         let name = address.port == usualPort ? host : "\(host)-\(address.port)"
         if NameRule.label.allows(name) { return name }
         // Too long, as some names in Kubernetes are.
@@ -42,7 +46,14 @@ package struct PeerList {
     /// The node that a name, an entry of the list or a host that occurs once stands for.
     package func node(called word: String) -> (name: String, address: Address)? {
         let (word, address) = (word.lowercased(), Address(word.lowercased()))
-        let onHost = nodes.filter { $0.address.host == word }
-        return nodes.first { $0.name == word || $0.address == address } ?? (onHost.count == 1 ? onHost[0] : nil)
+        let onHost = nodes.filter { $0.address.isSame(as: Address(host: word, port: $0.address.port)) }
+        return nodes.first { $0.name == word || $0.address.isSame(as: address) }
+            ?? (onHost.count == 1 ? onHost[0] : nil)
+    }
+}
+
+extension Address {
+    fileprivate func isSame(as other: Address?) -> Bool {
+        port == other?.port && hostWithoutFinalDot == other?.hostWithoutFinalDot
     }
 }
