@@ -18,7 +18,7 @@ final class Connector {
 
     private unowned let stream: TCPStream
     private let deadline: Instant
-    private var lookup: Lookup?
+    private(set) var lookup: Lookup?
     /// Not yet tried.
     private var addresses: ArraySlice<SocketAddress> = []
     /// Why the last attempt failed; nil = it took too long.
@@ -41,10 +41,13 @@ final class Connector {
     func start() {
         startTimer(at: deadline)
         if let address = SocketAddress(numeric: stream.remoteAddress) { return attempt([address]) }
+        let host = stream.remoteAddress.host
+        if let (answer, age) = NameAnswers.last(for: host) {
+            if age >= NameAnswers.renewal { _ = try? NameQuery.running(for: host, on: stream.loop) }
+            return resolved(answer)
+        }
         do throws(PlatformError) {
-            lookup = try Lookup(stream.remoteAddress, limit: Connector.addressLimit, on: stream.loop) {
-                [unowned self] in resolved($0)
-            }
+            lookup = try Lookup(host, on: stream.loop) { [unowned self] in resolved($0) }
         } catch {
             stream.finish(.system(error))
         }
@@ -53,10 +56,11 @@ final class Connector {
     /// The stream has ended; an attempt under way ends with its handle.
     func abandon() { lookup?.abandon() }
 
-    private func resolved(_ result: Result<[SocketAddress], PlatformError>) {
+    private func resolved(_ result: NameAnswer) {
         lookup = nil
         switch result {
-        case .success(let addresses): attempt(addresses[...])
+        case .success(let addresses):
+            attempt(addresses.prefix(Self.addressLimit).map { $0.with(port: stream.remoteAddress.port) }[...])
         case .failure(let error): stream.finish(.system(error))
         }
     }
@@ -111,6 +115,7 @@ final class Connector {
     }
 
     private func timedOut() {
+        if lookup != nil { return stream.finish(.system(PlatformError(slowLookupOf: stream.remoteAddress.host))) }
         guard !stream.isHandleClosing else { return stream.finish(.connectTimeout) }
         lastError = nil
         nextAttempt()
@@ -140,4 +145,8 @@ final class Connector {
         early.free()
         stream.loop.core.pointee.liveBlocks -= 1
     }
+}
+
+extension TCPStream: ResolvingStream {
+    var isResolving: Bool { state.pointee.phase == .connecting && transition.connector?.lookup != nil }
 }

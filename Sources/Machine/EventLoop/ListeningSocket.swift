@@ -7,16 +7,8 @@ extension SocketAddress {
     /// Addresses to listen at; a name is looked up at once, blocking.
     static func toListen(at address: Address) throws(PlatformError) -> SocketAddress {
         if let numeric = SocketAddress(numeric: address) { return numeric }
-        var hints = addrinfo()
-        hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
-        var answers: UnsafeMutablePointer<addrinfo>?
-        let status = getaddrinfo(address.host, nil, &hints, &answers)
-        defer { if answers != nil { freeaddrinfo(answers) } }
-        guard status == 0, let answer = answers?.pointee, let found = SocketAddress(answer, port: address.port) else {
-            throw PlatformError(
-                operation: "look up \(address.host)", name: "EAI", message: String(cString: gai_strerror(status)))
-        }
-        return found
+        let kept = (try? NameAnswers.last(for: address.host)?.answer.get()).map(NameAnswer.success)
+        return try (kept ?? NameAnswers.lookUp(address.host)).get()[0].with(port: address.port)
     }
 
     /// Our end of a connected stream.

@@ -3,57 +3,77 @@ import CLibuv
 import Glibc
 import Platform
 
-/// One name being looked up on a worker thread. It cannot be hurried, only abandoned.
+/// One caller's wait for the addresses of a name.
 final class Lookup {
-    private let address: Address
-    private let limit: Int
-    private var completion: ((Result<[SocketAddress], PlatformError>) -> Void)?
+    private let query: NameQuery
+
+    /// Starts; `completion` is called once on the loop, unless the lookup is abandoned.
+    init(_ host: String, on loop: EventLoop, completion: @escaping (NameAnswer) -> Void) throws(PlatformError) {
+        query = try NameQuery.running(for: host, on: loop)
+        query.callers.append((self, completion))
+    }
+
+    func abandon() { query.remove(self) }
+}
+
+/// One name being looked up on a worker thread, for all callers of a loop. It outlasts them, so that `NameAnswers` gets a slow answer.
+final class NameQuery {
+    /// Above this number, a query without callers is cancelled. It is twice the largest number of nodes.
+    private static let queueLimit = 128
+
+    fileprivate var callers: [(lookup: Lookup, completion: (NameAnswer) -> Void)] = []
+    private let host: String
+    private let start = Clock.monotonic()
+    private weak var owner: Resolutions?
     private let request = UnsafeMutablePointer<uv_getaddrinfo_t>.allocate(capacity: 1)
 
-    /// Starts; `completion` is called once on the loop, unless the lookup is abandoned. It hears at most `limit`
-    /// addresses, in the resolver's order.
-    init(
-        _ address: Address, limit: Int, on loop: EventLoop,
-        completion: @escaping (Result<[SocketAddress], PlatformError>) -> Void
-    ) throws(PlatformError) {
-        self.address = address
-        self.limit = limit
-        self.completion = completion
+    static func running(for host: String, on loop: EventLoop) throws(PlatformError) -> NameQuery {
+        if let query = loop.resolutions.queries[host] { return query }
+        return try NameQuery(host, on: loop)
+    }
+
+    private init(_ host: String, on loop: EventLoop) throws(PlatformError) {
+        self.host = host
         var hints = addrinfo()
         hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
         request.pointee.data = Unmanaged.passRetained(self).toOpaque()
         let status = uv_getaddrinfo(
             loop.uv, request,
             { request, status, answers in
-                let lookup = Unmanaged<Lookup>.fromOpaque(request!.pointee.data).takeRetainedValue()
-                lookup.finished(status, answers)
+                Unmanaged<NameQuery>.fromOpaque(request!.pointee.data).takeRetainedValue().finished(status, answers)
                 uv_freeaddrinfo(answers)
-            }, address.host, nil, &hints)
+            }, host, nil, &hints)
         guard status == 0 else {
             Unmanaged.passUnretained(self).release()
-            throw PlatformError("look up \(address.host)", status: status)
+            throw PlatformError("look up \(host)", status: status)
         }
+        owner = loop.resolutions
+        owner?.queries[host] = self
     }
 
     deinit { request.deallocate() }
 
-    /// Nobody waits any more. One that has not begun is taken off the queue.
-    func abandon() {
-        completion = nil
+    fileprivate func remove(_ lookup: Lookup) {
+        callers.removeAll { $0.lookup === lookup }
+        if callers.isEmpty, let owner, owner.queries.count > Self.queueLimit { cancel() }
+    }
+
+    /// Takes the query off the queue, if it has not begun.
+    func cancel() {
+        leave()
         uv_cancel(UnsafeMutableRawPointer(request).assumingMemoryBound(to: uv_req_t.self))
     }
 
-    private func finished(_ status: Int32, _ answers: UnsafeMutablePointer<addrinfo>?) {
-        guard let completion else { return }
-        self.completion = nil
-        var addresses: [SocketAddress] = []
-        var next = answers
-        while let answer = next?.pointee, addresses.count < limit {
-            if let found = SocketAddress(answer, port: address.port) { addresses.append(found) }
-            next = answer.ai_next
-        }
-        if status == 0, !addresses.isEmpty { return completion(.success(addresses)) }
-        let failure = status == 0 ? UV_EAI_NODATA.rawValue : status
-        completion(.failure(PlatformError("look up \(address.host)", status: failure)))
+    private func leave() {
+        owner?.queries[host] = nil
+        owner = nil
+    }
+
+    private func finished(_ status: Int32, _ list: UnsafeMutablePointer<addrinfo>?) {
+        guard owner != nil else { return }
+        leave()
+        let answer = NameAnswers.take(list, status: status, for: host, since: start)
+        // One completion may abandon the lookup of another caller.
+        while !callers.isEmpty { callers.removeFirst().completion(answer) }
     }
 }

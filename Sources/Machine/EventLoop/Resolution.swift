@@ -13,6 +13,9 @@ extension EventLoop {
 final class Resolutions {
     private var waiting: [ObjectIdentifier: Resolution] = [:]
 
+    /// The running queries of `resolve` and `connect`, by name.
+    var queries: [String: NameQuery] = [:]
+
     /// How many wait.
     var count: Int { waiting.count }
 
@@ -28,6 +31,7 @@ final class Resolutions {
     func abandonAll() {
         for resolution in waiting.values { resolution.abandon() }
         waiting.removeAll()
+        for query in Array(queries.values) { query.cancel() }
     }
 
     fileprivate func remove(_ resolution: Resolution) { waiting[ObjectIdentifier(resolution)] = nil }
@@ -35,10 +39,6 @@ final class Resolutions {
 
 /// One call of `resolve`, kept by the loop until it is answered.
 final class Resolution {
-    /// More than fit into the largest answer of a name server, 64 KiB with 16 bytes for each IPv4 address: all of them
-    /// are known before the first sixteen are chosen.
-    private static let lookupLimit = 4096
-
     private let completion: (Result<[Address], PlatformError>) -> Void
     private var lookup: Lookup?
     /// For answers that are known at once but must not come at once.
@@ -49,8 +49,8 @@ final class Resolution {
     fileprivate func start(_ address: Address, on loop: EventLoop) {
         if let numeric = SocketAddress(numeric: address) { return answer(.success([numeric]), nextTurnOf: loop) }
         do throws(PlatformError) {
-            lookup = try Lookup(address, limit: Resolution.lookupLimit, on: loop) { [unowned self, unowned loop] in
-                answer($0, on: loop)
+            lookup = try Lookup(address.host, on: loop) { [unowned self, unowned loop] in
+                answer($0.map { $0.map { $0.with(port: address.port) } }, on: loop)
             }
         } catch {
             answer(.failure(error), nextTurnOf: loop)

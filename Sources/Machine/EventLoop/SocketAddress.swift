@@ -67,3 +67,14 @@ struct SocketAddress {
         }
     }
 }
+
+extension SocketAddress {
+    /// The same host with another port, which both families have at the same offset.
+    func with(port: UInt16) -> SocketAddress {
+        var copy = self
+        withUnsafeMutableBytes(of: &copy.storage) {
+            $0.storeBytes(of: port.bigEndian, toByteOffset: 2, as: UInt16.self)
+        }
+        return copy
+    }
+}

@@ -18,7 +18,7 @@ public protocol Platform: AnyObject {
 
     /// Starts connecting and returns at once; `handler` hears `streamOpened` or `streamClosed`, later and exactly once.
     ///
-    /// A DNS name is resolved first, within the same `timeout`.
+    /// A DNS name is resolved first, within the same `timeout`. An answer that comes too late is used by the next attempt.
     func connect(
         to address: Address, timeout: Duration, options: StreamOptions, handler: any StreamHandler
     ) -> any ByteStream

@@ -159,6 +159,9 @@ public final class RemotingConnection {
         let now = platform.now
         let overdue = calls.filter { $0.value.deadline <= now }.sorted { $0.key < $1.key }
         for (opaque, _) in overdue { calls[opaque] = nil }
+        let isResolving = (link?.stream as? any ResolvingStream)?.isResolving == true
+        let error: RemotingCallError =
+            isResolving ? .closed(.system(PlatformError(slowLookupOf: address.host))) : .timeout
         let ends = !overdue.isEmpty && options.closesOnTimeout
         // First the link, so that a call made in a completion starts on a fresh one.
         let others = ends ? calls.sorted { $0.key < $1.key } : []
@@ -169,8 +172,8 @@ public final class RemotingConnection {
         } else if let next = calls.values.map(\.deadline).min() {
             arm(next)
         }
-        for (_, call) in overdue { call.completion(.failure(.timeout)) }
-        for (_, call) in others { call.completion(.failure(.closed(.local))) }
+        for (_, call) in overdue { call.completion(.failure(error)) }
+        for (_, call) in others { call.completion(.failure(isResolving ? error : .closed(.local))) }
         if ends { onClose?(.local) }
     }
 }

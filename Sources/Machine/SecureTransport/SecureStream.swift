@@ -229,6 +229,10 @@ public final class SecureStream: ByteStream {
     }
 }
 
+extension SecureStream: ResolvingStream {
+    package var isResolving: Bool { (outer as? any ResolvingStream)?.isResolving == true }
+}
+
 extension SecureStream: StreamHandler {
     /// For the platform: the stream below is up.
     public func streamOpened(_ stream: any ByteStream) { outerOpened() }

@@ -102,6 +102,12 @@ final class NodeLog {
             about: "\(address?.host ?? "") \(Self.withoutDigits(problem))")
     }
 
+    func peerNotResolved(_ error: PlatformError, now: Instant) {
+        write(
+            .warning, "gossip-dns", "gossip with a peer waits for DNS: \(error)", ["event": "dns"], now,
+            about: error.operation)
+    }
+
     func discoveryFailed(_ name: Address, _ error: PlatformError, now: Instant) {
         write(
             .warning, "gossip-discovery",

@@ -236,6 +236,7 @@ final class GossipShell {
                 core.refused(contact: contact, problem: problem, now: now)
             }
         }
+        if case .system(let error) = reason, error.isLookupFailure { log.peerNotResolved(error, now: now) }
         if !connection.isOpen, case .secure = reason { log.gossipRefused(connection.remote, problem, now: now) }
     }
 
@@ -246,7 +247,7 @@ final class GossipShell {
         case .connectTimeout: "no connection within \(connectTimeout.wholeMilliseconds) ms"
         case .slowPeer: "it stopped reading"
         case .idle: "its connection was idle"
-        case .system(let error): error.message
+        case .system(let error): error.isLookupFailure ? error.description : error.message
         case .secure(let failure): "\(failure)"
         }
     }

@@ -2,7 +2,7 @@ import Arguments
 import Basics
 import ClusterConfiguration
 import ClusterView
-import Platform
+import EventLoop
 import Remoting
 import RemotingTransport
 import TerminalText
@@ -34,7 +34,8 @@ struct ClusterTarget {
         guard timeout.duration > .zero else { throw failUsage("--timeout must be above 0") }
         let named = try options.nameServers.named()
         (self.options, self.timeout, file) = (options, timeout.duration, named.file)
-        let resolved = file == nil ? try resolve(named.nodes) : named.nodes.map { [$0] }
+        let byAddress = resolve(named.nodes)
+        let resolved = file == nil ? byAddress : named.nodes.map { [$0] }
         var found = try introduce(Array(resolved.joined()), endsEarly: !willWiden && !options.allNodes)[...]
         membership = Membership(zip(named.nodes, resolved).map { ($0, $1.map { _ in found.removeFirst() }) })
         if options.allNodes { try follow() }
@@ -49,7 +50,9 @@ struct ClusterTarget {
     }
 
     private mutating func follow() throws {
-        if !hasFollowed { membership.add(try introduce(membership.candidates, endsEarly: false)) }
+        guard !hasFollowed else { return }
+        _ = resolve(membership.candidates)
+        membership.add(try introduce(membership.candidates, endsEarly: false))
         hasFollowed = true
     }
 
@@ -71,26 +74,14 @@ struct ClusterTarget {
     /// A signature can be replayed, so it goes to a reported address only if the user or a certificate vouches for that.
     var signsEverywhere: Bool { options.allNodes || options.nameServers.tls.tlsAuthority != nil }
 
-    /// One node for each address of each name.
-    private func resolve(_ named: [Membership.Node]) throws -> [[Membership.Node]] {
-        var resolved = named.map { [$0] }
-        var timer: (any PlatformTimer)?
-        try run { platform, finish in
-            var waiting = named.count
-            timer = platform.makeTimer(finish)
-            timer?.start(at: platform.now + timeout)
-            for (index, node) in named.enumerated() {
-                platform.resolve(node.address) { result in
-                    if case .success(let all) = result, all.count > 1 {
-                        resolved[index] = all.map { .init(address: $0) }
-                    }
-                    waiting -= 1
-                    if waiting == 0 { finish() }
-                }
-            }
+    /// One node for each address of each name. Slow answers are kept, so that connections need not wait for DNS again.
+    private func resolve(_ named: [Membership.Node]) -> [[Membership.Node]] {
+        let found = BlockingLookup.addresses(
+            of: named.map(\.address.host), within: max(timeout, BlockingLookup.timeout))
+        return named.map { node in
+            let hosts = found[node.address.host] ?? []
+            return hosts.count > 1 ? hosts.map { .init(address: Address(host: $0, port: node.address.port)) } : [node]
         }
-        timer?.cancel()
-        return resolved
     }
 
     /// Asks each address which node it is.
