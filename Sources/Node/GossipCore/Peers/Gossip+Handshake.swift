@@ -187,6 +187,7 @@ extension Gossip {
         if hello.node == settings.node { return .duplicate }
         guard let peer = member(named: hello.node) else {
             guard settings.acceptsUnlistedPeers else { return .unknownNode }
+            if peerIndex(named: hello.node) != nil { return nil }
             return peers.count < GossipLimits.peers || forgettablePeer(now: now) != nil ? nil : .unknownNode
         }
         guard let old = peers[peer].link, let current = links[old], peers[peer].incarnation == hello.incarnation else {
@@ -256,7 +257,7 @@ extension Gossip {
         peers[peer].tellsSigns = hello.protocols.contains(GossipFrame.signsVersion)
         peers[peer].reportsDoubts = hello.protocols.contains(GossipFrame.doubtsVersion)
         peers[peer].readsTargets = hello.protocols.contains(GossipFrame.targetsVersion)
-        peers[peer].problem = nil
+        (peers[peer].problem, peers[peer].isForgotten) = (nil, false)
         peers[peer].nextExchange = now + settings.period * 2
         links[link]?.peer = peer
         compareTimings(hello, peer, now: now)

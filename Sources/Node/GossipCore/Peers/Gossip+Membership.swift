@@ -30,11 +30,37 @@ extension Gossip {
         contacts[contact].phase = .idle(until: now)
     }
 
+    /// Stops dialling a contact whose address has left DNS, unless it carries a link. Returns whether it did.
+    package mutating func retire(_ contact: Int) -> Bool {
+        if case .linked = contacts[contact].phase { return false }
+        contacts[contact].isUnused = true
+        return true
+    }
+
+    /// The node that has answered at a contact that is not retired, which may be this node; nil if none has yet.
+    package func name(at contact: Int) -> String? {
+        contacts[contact].isUnused ? settings.node : contacts[contact].name
+    }
+
+    /// Forgets the unlisted peers that are disconnected and have no address any more, and returns their names.
+    package mutating func forgetPeersWithoutContact(now: Instant) -> [String] {
+        let names = contacts.filter { !$0.isUnused }.map(\.name)
+        var forgotten: [String] = []
+        for (index, peer) in peers.enumerated() where !peer.isListed && !peer.isForgotten && peer.link == nil {
+            // An address that has never answered may be this peer's.
+            if names.contains(peer.name) || names.contains(nil) && now - peer.downSince < settings.expiry { continue }
+            peer.isForgotten = true
+            for key in divergences.keys(peer: index) { _ = divergences.cleared(key, at: now) }
+            forgotten.append(peer.name)
+        }
+        return forgotten
+    }
+
     /// Why the link to a peer that was taken off the list has ended.
     static let unlisted = "it was removed from the list of nodes"
 
     /// Whether the peer may connect, and appears in the status.
-    func isMember(_ peer: Peer) -> Bool { peer.isListed || settings.acceptsUnlistedPeers }
+    func isMember(_ peer: Peer) -> Bool { peer.isListed || settings.acceptsUnlistedPeers && !peer.isForgotten }
 
     /// The number of the peer with this name, unless it was taken off the list.
     func member(named name: String) -> Int? { peerIndex(named: name).flatMap { isMember(peers[$0]) ? $0 : nil } }

@@ -46,6 +46,8 @@ final class Peer {
     let name: String
     /// Whether cluster.yaml lists it.
     var isListed: Bool
+    /// Whether it was found by DNS, and has left DNS and disconnected since.
+    var isForgotten = false
     /// All that hangs on the present link.
     var session = Session()
     var incarnation: UInt64?

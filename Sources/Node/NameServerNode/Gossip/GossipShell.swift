@@ -49,7 +49,7 @@ final class GossipShell {
     /// Something was handed in since that was last found out.
     private var isScheduleDue = false
     private lazy var timer = platform.makeTimer { [weak self] in self?.wake() }
-    private lazy var discoveryTimer = platform.makeTimer { [weak self] in self?.discover() }
+    private(set) lazy var discovery = options.discovery.map { PeerDiscovery($0, for: self) }
     /// As the failure detector last got it.
     private var doubtingPeers = 0
     /// Frames that were not sent because the peer did not read.
@@ -92,7 +92,7 @@ final class GossipShell {
         var streams = StreamOptions()
         streams.connectionLimit = 2 * GossipLimits.links
         listener = try platform.listen(at: options.listen, options: streams, handler: handler)
-        if options.discovery != nil { discover() }
+        discovery?.lookUp()
         wake()
     }
 
@@ -102,7 +102,7 @@ final class GossipShell {
         input { core, _, now in core.stop(now: now) }
         isStopped = true
         timer.cancel()
-        discoveryTimer.cancel()
+        discovery?.stop()
         tls?.stop()
         listener?.close()
         for link in connections.keys.sorted() { connections[link]?.close() }
@@ -276,7 +276,12 @@ final class GossipShell {
         case .send(let link, let frames): if connections[link]?.send(frames) != true { droppedSends += 1 }
         case .close(let link): connections[link]?.close()
         case .state: break
-        case .event(let event): node.report(event)
+        case .event(let event):
+            node.report(event)
+            guard event.kind == .peerUp, let discovery else { break }
+            for connection in connections.values where connection.contact == nil {
+                if let host = connection.remote?.host { discovery.connected(from: host) }
+            }
         case .forgotDeletions(let stamp): node.keyValues?.keep(forgotten: stamp)
         case .evidence(let replica, let evidence): node.detect(.broker(.firstHand(replica), .peer(evidence)))
         case .learnedEvidence(let replica, let evidence):
@@ -349,36 +354,21 @@ final class GossipShell {
         }
     }
 
-    // MARK: Finding peers by name
-
-    private func discover() {
-        guard let name = options.discovery, !isStopped else { return }
-        discoveryTimer.start(at: now + options.discoveryInterval)
-        platform.resolve(name) { [weak self] result in
-            guard let self, !isStopped else { return }
-            switch result {
-            case .success(let found): for address in found { add(address, among: found) }
-            case .failure(let error): log.discoveryFailed(name, error, now: now)
-            }
-        }
-    }
-
-    /// Peers that were found once are dialled on: a name may lose an address by mistake. One that it lost makes room for one
-    /// that it has won, as where pods come back under new addresses.
-    private func add(_ address: Address, among found: [Address]) {
-        guard !addresses.contains(address), address != options.listen, mayTalk(to: address.host) else { return }
-        let now = now
-        let lost = addresses.indices.first {
-            !listed.values.contains($0) && !found.contains(addresses[$0]) && core.pointee.replaceContact($0, now: now)
-        }
-        if let lost {
-            addresses[lost] = address
+    /// Begins to dial a discovered address, and returns its contact; nil if it needs none, or there is no room.
+    func addContact(_ address: Address, reusing retired: [Int]) -> Int? {
+        guard address != options.listen, mayTalk(to: address.host),
+            !listed.values.contains(where: { addresses[$0] == address })
+        else { return nil }
+        if let contact = retired.first(where: { core.pointee.replaceContact($0, now: now) }) {
+            addresses[contact] = address
             isScheduleDue = true
             schedule()
-        } else if addresses.count < GossipLimits.peers {
-            addresses.append(address)
-            input { core, _, now in core.addContact(now: now) }
+            return contact
         }
+        guard addresses.count < GossipLimits.peers else { return nil }
+        addresses.append(address)
+        input { core, _, now in core.addContact(now: now) }
+        return addresses.count - 1
     }
 }
 

@@ -10,13 +10,24 @@ import HTTPServer
 // nodes are.
 
 extension HTTPShell {
-    /// Every node that the configuration names, in its order.
+    /// Every node that the configuration names, in its order, and then those of `gossip.discovery`.
     ///
     /// - Parameter own: where this machine was asked. Whoever reaches a node there that was told no address to be dialled at
     ///   reaches its other port there, too.
     func addressList(askedAt own: Address?) -> HTTPResponse {
         var nodes = node.withOwnPort(options.nodes).map(\.address)
-        if nodes.isEmpty, let own { nodes = [Address(host: own.host, port: node.address.port)] }
+        let found = node.gossip?.discovery?.nodes ?? []
+        if nodes.isEmpty, let own, !found.contains(where: { $0.name == node.options.name }) {
+            nodes = [Address(host: own.host, port: node.address.port)]
+        }
+        var names = Set(options.nodes.map(\.name))
+        for (host, name) in found {
+            // Discovered nodes share the gossip port, so they are assumed to share the port for clients too.
+            let address = Address(host: host, port: node.address.port)
+            // An address that has not answered may belong to a listed peer.
+            let isNew = name.map { names.insert($0).inserted } ?? (options.nodes.count <= 1)
+            if isNew, !nodes.contains(address) { nodes.append(address) }
+        }
         // Without a line end: not every client cuts it off.
         let list = nodes.map(\.description).joined(separator: ";")
         return HTTPResponse(contentType: "text/plain; charset=utf-8", body: Array(list.utf8))

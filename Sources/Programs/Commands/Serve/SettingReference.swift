@@ -125,7 +125,8 @@ struct SettingReference {
             allows none
             """),
         "gossip.discovery": .init(
-            "`host:port`: every address of this DNS name is also a peer. It is resolved every 30 s"),
+            "`host:port`: every address of this DNS name is also a peer. It is resolved every 30 s. "
+                + "A disconnected peer whose address has left it is forgotten"),
         "gossip.replicate": .init(
             "What mode `replicate` copies besides registrations: `kv` (key-values), `perm` (write permissions)"),
         "gossip.applyUnregister": .init(
