@@ -27,7 +27,7 @@ public struct NameServer: ~Copyable {
     var requestCounters = Counters()
 
     var requests = RequestCounts()
-    let name: String
+    package var name: String
     let software: String
     /// The commit that the program was built from, for the status; nil if it is not known.
     public var commit: String?

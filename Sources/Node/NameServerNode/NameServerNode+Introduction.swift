@@ -8,8 +8,8 @@ extension NameServerNode {
     /// Adds the short answer to GET_GOSSIP_STATUS with the field `introduce`, by which commands find the cluster. A node without
     /// gossip gives it too. Earlier releases ignore the field, and their full answer has the same members except `nodeNames`.
     func encodeIntroduction(to json: inout JSONWriter) {
-        let listed = serving.listed.nodes + (options.listedAddress.map { [(name: options.name, address: $0)] } ?? [])
-        json.member("node", options.name)
+        let listed = serving.listed.nodes + (listedAddress.map { [(name: name, address: $0)] } ?? [])
+        json.member("node", name)
         json.member("nodeList", listed.map(\.address.description))
         json.member("nodeNames", listed.map(\.name))
         guard let gossip else { return json.member("incarnation", "\(hot.pointee.core.startedAt.nanoseconds)") }

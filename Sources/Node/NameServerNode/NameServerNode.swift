@@ -26,6 +26,9 @@ public final class NameServerNode {
 
     let platform: any Platform
     let options: NodeOptions
+    /// As in `options`, until `join` changes them.
+    var name: String
+    var listedAddress: Address?
     /// Behind a pointer: class properties would pay for dynamic exclusivity checks on each request (half of the user
     /// time of a plain design, measured before the project began).
     let hot: UnsafeMutablePointer<HotState>
@@ -109,6 +112,7 @@ public final class NameServerNode {
     public init(platform: any Platform, options: NodeOptions, logger: Logger) throws(PlatformError) {
         self.platform = platform
         self.options = options
+        (name, listedAddress) = (options.name, options.listedAddress)
         let log = NodeLog(logger: logger)
         self.log = log
         tls = try RemotingTLS.made(options.tls, platform: platform, log: log)

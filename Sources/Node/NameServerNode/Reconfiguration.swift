@@ -40,6 +40,15 @@ extension NameServerNode {
         for connection in connections.values { connection.policyChanged() }
     }
 
+    /// Takes the name and the peers of the node's entry in the list of nodes, which was not known at the start.
+    package func join(_ new: NodeOptions) {
+        guard shutdownPhase == .running else { return }
+        (name, listedAddress) = (new.name, new.listedAddress)
+        hot.pointee.core.name = new.name
+        serving.listed.nodes = new.otherNodes
+        if let gossip = new.gossip { self.gossip?.join(gossip) }
+    }
+
     /// A certificate that was made for testing stays, so that clients need not get used to another one.
     private func preparedTLS(_ new: RemotingTLSOptions?) throws(PlatformError) -> RemotingTLS? {
         if let tls, let new, tls.options == new, new.files == nil { return tls }

@@ -12,7 +12,7 @@ struct WriteReplication {
     /// Whether anything is replicated, which is at least the drain marks.
     let isEnabled: Bool
     let replicatesPermissions: Bool
-    private let settings: GossipSettings
+    var settings: GossipSettings
     private var operations = OperationLog()
     private var clock = HybridClock()
     /// The stamps of keys that were replicated in an earlier mode, and are not now.

@@ -24,6 +24,13 @@ extension Gossip {
         for key in divergences.keys(peer: peer) { _ = divergences.cleared(key, at: now) }
     }
 
+    /// Changes the name of this node, which must not have connected to a peer yet.
+    package mutating func rename(to name: String, now: Instant) {
+        settings.node = name
+        writes.settings.node = name
+        for contact in contacts.indices { redial(contact, now: now) }
+    }
+
     /// Dials a contact without waiting for its backoff, unless it is connected or being dialled.
     public mutating func redial(_ contact: Int, now: Instant) {
         guard case .idle = contacts[contact].phase else { return }

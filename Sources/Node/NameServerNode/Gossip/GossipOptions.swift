@@ -22,6 +22,8 @@ public struct GossipOptions: Sendable {
     public var nodes: [(name: String, address: Address)] = []
     /// A DNS name of which each address is a peer; asked for again every `discoveryInterval`.
     public var discovery: Address?
+    /// Whether `settings.node` is temporary. The node then connects to no peer until `NameServerNode.join`.
+    package var awaitsName = false
     /// Default 30 s.
     public var discoveryInterval: Duration = .seconds(30)
     /// How frames are kept from others. Default: plaintext between loopback addresses.

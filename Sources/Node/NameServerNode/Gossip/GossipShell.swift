@@ -108,6 +108,13 @@ final class GossipShell {
         for link in connections.keys.sorted() { connections[link]?.close() }
     }
 
+    /// Takes the node's final name, and begins to connect to the peers.
+    func join(_ new: GossipOptions) {
+        (options.settings.node, options.awaitsName) = (new.settings.node, false)
+        hand { core, _, now in core.rename(to: new.settings.node, now: now) }
+        reconfigure(new)
+    }
+
     /// Takes over the peers, the pre-shared keys and who may connect.
     func reconfigure(_ new: GossipOptions) {
         guard new.settings.node == options.settings.node else { return }
@@ -325,6 +332,10 @@ final class GossipShell {
     }
 
     private func dial(_ contact: Int) {
+        if options.awaitsName {
+            let problem = "\(node.name) waits for DNS to find its own entry in the list of nodes"
+            return core.pointee.dialFailed(contact: contact, problem: problem, now: now)
+        }
         let connection = GossipConnection(shell: self, contact: contact)
         let address = addresses[contact]
         guard mayTalk(to: address.host) || !address.isNumeric else {
@@ -375,6 +386,7 @@ final class GossipShell {
 extension GossipShell: ListenerHandler {
     /// Lets a peer in, as far as its address goes; who it is it has to say first.
     func accept(_ stream: any ByteStream) -> (any StreamHandler)? {
+        if options.awaitsName { return nil }
         let host = stream.remoteAddress.host
         guard !isStopped, options.admits(host), mayTalk(to: host) else {
             core.pointee.refusedLink()

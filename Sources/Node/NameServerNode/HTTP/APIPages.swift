@@ -89,7 +89,7 @@ extension HTTPShell {
         let now = node.platform.now
         return .object { json in
             json.member("broker", group)
-            json.member("node", node.options.name)
+            json.member("node", node.name)
             node.inspectTables { $0.encodeBrokers(named: group, now: now, to: &json) }
             if let gossip = node.gossip { json.member("gossip") { gossip.encodeAccount(of: group, to: &$0) } }
             node.inspectTables { $0.encodeEvents(since: 0, named: group, to: &json) }

@@ -17,7 +17,7 @@ extension HTTPShell {
     func addressList(askedAt own: Address?) -> HTTPResponse {
         var nodes = node.withOwnPort(options.nodes).map(\.address)
         let found = node.gossip?.discovery?.nodes ?? []
-        if nodes.isEmpty, let own, !found.contains(where: { $0.name == node.options.name }) {
+        if nodes.isEmpty, let own, !found.contains(where: { $0.name == node.name }) {
             nodes = [Address(host: own.host, port: node.address.port)]
         }
         var names = Set(options.nodes.map(\.name))
@@ -38,7 +38,7 @@ extension NameServerNode {
     /// The nodes as configured; where the system chose this one's port, it is the chosen one.
     func withOwnPort(_ nodes: [(name: String, address: Address)]) -> [(name: String, address: Address)] {
         nodes.map { node in
-            guard node.name == options.name, node.address.port == 0 else { return node }
+            guard node.name == name, node.address.port == 0 else { return node }
             return (node.name, Address(host: node.address.host, port: address.port))
         }
     }

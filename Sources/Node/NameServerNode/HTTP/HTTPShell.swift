@@ -67,10 +67,10 @@ final class HTTPShell: HTTPHandler {
             // Nobody can dial every address; this machine's own loopback is one of them.
             let isEvery = ["0.0.0.0", "::"].contains(node.address.host)
             let host = isEvery ? "127.0.0.1" : node.address.host
-            return [(node.options.name, Address(host: host, port: node.address.port))]
+            return [(node.name, Address(host: host, port: node.address.port))]
         }
         return NodePageSite(
-            platform: node.platform, cluster: options.cluster, node: node.options.name, nodes: nodes,
+            platform: node.platform, cluster: options.cluster, node: node.name, nodes: nodes,
             dialling: options.pageDialling?(node.platform) ?? node.platform, sign: options.pageSigner)
     }
 

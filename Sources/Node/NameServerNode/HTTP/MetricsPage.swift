@@ -34,7 +34,7 @@ extension HTTPShell {
         text.family("hearsay_build_info", .gauge, "Always 1. The labels give the node's name, version and commit.")
         text.sample(
             1,
-            ["node": node.options.name, "version": node.options.software, "commit": node.options.commit ?? "unknown"])
+            ["node": node.name, "version": node.options.software, "commit": node.options.commit ?? "unknown"])
         text.single(
             "hearsay_ready", .gauge, readiness.isReady,
             "1 if clients should use this node. If it is 0, /readyz gives the reason.")

@@ -20,7 +20,7 @@ struct ReadinessReport {
 
     init(_ node: NameServerNode) {
         let now = node.platform.now
-        name = node.options.name
+        name = node.name
         obstacles = node.inspectTables { $0.obstacles(now: now) }
         if node.inspectGossip({ $0.isShutOut(at: now) }) == true {
             warnings.append(NodeWarning(.shutOut, Statement(.shutOut, name)))

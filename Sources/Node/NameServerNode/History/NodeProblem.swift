@@ -27,7 +27,7 @@ enum NodeProblem {
     }
 
     /// The event for the beginning of a pause of the node's process.
-    static func pause(of node: NameServerNode) -> HistoryEntry { entry(Statement(.nodeHung, node.options.name)) }
+    static func pause(of node: NameServerNode) -> HistoryEntry { entry(Statement(.nodeHung, node.name)) }
 
     /// The current problems of the node itself.
     static func ofNode(_ node: NameServerNode) -> [HistoryEntry] {

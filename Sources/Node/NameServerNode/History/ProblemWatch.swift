@@ -59,7 +59,7 @@ struct ProblemWatch {
     mutating func changes(at node: NameServerNode) -> [HistoryEntry] {
         let now = node.platform.now
         let peers = node.inspectGossip { $0.figures(now: now).peers } ?? []
-        let current = NodeProblem.ofPeers(peers, of: node.options.name) + problems(at: node)
+        let current = NodeProblem.ofPeers(peers, of: node.name) + problems(at: node)
         var changes = settingChanges(at: node)
         let found = Set(current.map(\.topic))
         inherited.subtract(found)

@@ -152,7 +152,7 @@ final class KeyValueKeeper {
             requests[index].write.change.replaced = node.hot.pointee.core.replaced(by: requests[index].write)
             guard let stamp = stamps?[index], stamp > 0 else { continue }
             requests[index].write.change.stamp = stamp
-            requests[index].write.change.node = node.options.name
+            requests[index].write.change.node = node.name
         }
         // At the end there is no later.
         let time = onClosed == nil ? now : .distantFuture

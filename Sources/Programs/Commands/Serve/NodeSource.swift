@@ -16,6 +16,8 @@ struct NodeSource {
     let rocketMQ: NamesrvSettings?
     /// Whether `settings` lists the nodes as others dial them. Otherwise its one node only stands in.
     let hasNodeList: Bool
+    /// Set while DNS does not show which entry of the list is this node. `settings` then describes the first with its port.
+    private(set) var pendingEntry: PendingEntry?
     /// What the operator should know: one sentence each.
     private(set) var notices: [String]
 
@@ -44,10 +46,14 @@ struct NodeSource {
         let own = listen(rocketMQ.options.listen)
         let peers = try overrides["peers"].map { try PeerList($0) }
         let discovers = overrides["gossip.discovery"] != nil
+        let entry = try peers.flatMap { try Self.entry(in: $0, overrides["nodes.name"], running, own) }
+        let pending = entry == nil ? peers.map { PendingEntry(peers: $0, listen: own) } : nil
+        pendingEntry = pending
         let node =
-            try peers.map { try Self.entry(in: $0, overrides["nodes.name"], running, own) }
+            entry ?? pending?.candidates.first
             ?? Self.loneNode(overrides, at: own, discovers: discovers)
         notices = rocketMQ.notices + overrides.notices
+        if let pending { notices.append(pending.notice) }
         if let peers, own.port != 0, own.port != node.address.port {
             notices.append(
                 "this node listens on port \(own.port), but its entry in \(peers.source) is \(node.address). "
@@ -69,7 +75,7 @@ struct NodeSource {
 
     private static func entry(
         in peers: PeerList, _ named: SettingOverrides.Value?, _ running: String?, _ listen: Address
-    ) throws -> (name: String, address: Address) {
+    ) throws -> (name: String, address: Address)? {
         guard let named else { return try running.flatMap(peers.node(called:)) ?? peers.ownEntry(listeningAt: listen) }
         guard let node = peers.node(called: named.text) else {
             let entries = peers.nodes.map(\.address.description).joined(separator: ", ")
@@ -115,6 +121,11 @@ struct NodeSource {
         let sources = settings.sources.filter { $0.value != "default" }
         return Setting.ofNode.map { setting in
             let key = setting.key
+            if pendingEntry != nil, PendingEntry.keys.contains(key),
+                sources[key] ?? sources["peers"] == sources["peers"]
+            {
+                return (key, "not known yet", "DNS")
+            }
             if let own = translated[key] { return (key, own.value, sources[key] ?? own.source ?? "default") }
             let unset = NamesrvProperties.settingNames.first { "nameserver.\($0)" == key && sources[key] == nil }
             let value = unset.flatMap(NamesrvProperties().value(of:)) ?? setting.value(settings.cluster, settings.node)

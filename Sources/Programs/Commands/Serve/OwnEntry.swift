@@ -1,5 +1,6 @@
 import Basics
 import ClusterConfiguration
+import EventLoop
 import Glibc
 
 // How a node finds itself in a list that is the same on every host.
@@ -11,19 +12,24 @@ extension PeerList {
     /// nodes often do not resolve yet.
     ///
     /// - Parameter listen: where the node listens. Unless that is every address, the entry must lead to it.
-    func ownEntry(listeningAt listen: Address) throws -> (name: String, address: Address) {
+    /// - Returns: nil if it may be one of the names that do not resolve yet.
+    func ownEntry(
+        listeningAt listen: Address, resolve: ([String]) -> [String: [String]] = { BlockingLookup.addresses(of: $0) }
+    ) throws -> (name: String, address: Address)? {
         let candidates = nodes.filter { $0.address.port == listen.port }
         let own = listen.isEveryAddress ? interfaceAddresses() : addresses(of: listen.host)
         func isOwn(_ numeric: String) -> Bool {
             own.contains(numeric) || listen.isEveryAddress && Address(host: numeric, port: 0).isLoopback
         }
         var found = candidates.filter { _, address in
-            if address.host == listen.host.lowercased() { return true }
+            if address.hostWithoutFinalDot == listen.hostWithoutFinalDot.lowercased() { return true }
             if address.isNumeric { return addresses(of: address.host).contains(where: isOwn) }
-            return listen.isEveryAddress && isOwnName(address.host)
+            return listen.isEveryAddress && isOwnName(address.hostWithoutFinalDot)
         }
         if found.count != 1 {
-            let resolved = candidates.filter { addresses(of: $0.address.host).contains(where: isOwn) }
+            let answers = resolve(candidates.map(\.address.host))
+            let resolved = candidates.filter { answers[$0.address.host]?.contains(where: isOwn) == true }
+            if resolved.isEmpty, answers.values.contains([]) { return nil }
             if !resolved.isEmpty { found = resolved }
         }
         if found.count == 1 { return found[0] }
@@ -32,6 +38,7 @@ extension PeerList {
             ? "no entry has this node's port \(listen.port): correct the list or listenPort"
             : found.isEmpty
                 ? "no entry is an address of this node, which listens on \(listen): add it to the list"
+                    + (candidates.allSatisfy(\.address.isNumeric) ? "" : ", correct its DNS record")
                 : "\(found.map(\.address.description).joined(separator: " and ")) all resolve to this host: "
                     + "set bindAddress"
         throw ConfigurationFailure(
@@ -54,16 +61,10 @@ private func isOwnName(_ host: String) -> Bool {
 }
 
 /// The addresses of a host in digits, in their shortest form. Blocks while a name is looked up.
-private func addresses(of host: String) -> [String] {
-    var hints = addrinfo()
-    hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
-    var first: UnsafeMutablePointer<addrinfo>?
-    guard getaddrinfo(host, nil, &hints, &first) == 0, let first else { return [] }
-    defer { freeaddrinfo(first) }
-    return sequence(first: first) { $0.pointee.ai_next }.compactMap { digits(of: $0.pointee.ai_addr) }
-}
+private func addresses(of host: String) -> [String] { BlockingLookup.addresses(of: [host])[host] ?? [] }
 
-private func interfaceAddresses() -> [String] {
+/// The addresses of this host in digits.
+func interfaceAddresses() -> [String] {
     var first: UnsafeMutablePointer<ifaddrs>?
     guard getifaddrs(&first) == 0, let first else { return [] }
     defer { freeifaddrs(first) }
