@@ -84,7 +84,7 @@ struct NodeCheck {
     static func isHere(_ address: Address) -> Bool {
         if address.isLoopback || address.isEveryAddress { return true }
         if address.isNumeric { return tryBinding(Address(host: address.host, port: 0)) != EADDRNOTAVAIL }
-        return address.host.lowercased() == ownHostName()
+        return address.hostWithoutFinalDot.lowercased() == ownHostName()
     }
 
     private static func portFault(_ address: Address) -> String? {
@@ -131,6 +131,7 @@ extension NodeCheck {
             folder: source.rocketMQ == nil ? node.dataDirectory : nil,
             ports: own.map { Address(host: bind ?? $0.host, port: $0.port) } + (node.http.map { [$0] } ?? [])
         ) { try ServeConfiguration(source).options }
+        if let notice = LateNamePlatform.notice(for: source) { remarks.append(notice) }
     }
 
     private static func files(of cluster: ClusterConfiguration, gossips: Bool) -> [NamedFile] {

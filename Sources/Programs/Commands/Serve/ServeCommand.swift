@@ -135,6 +135,8 @@ struct ServeCommand: ParsableCommand {
 
     private func serve(_ configuration: ServeConfiguration) throws {
         var options = configuration.options
+        let source = configuration.source
+        source.pendingEntry?.prepare(&options, standIn: source.settings.node)
         options.http?.page = { ClusterPage(of: $0) }
         let signer = try signing.signer()
         options.http?.pageSigner = signer
@@ -153,7 +155,9 @@ struct ServeCommand: ParsableCommand {
             loop.onWarning = { logger.warning($0) }
             for notice in configuration.notices { logger.warning(notice, metadata: ["event": "settings"]) }
             try options.lockStore(isOwn: configuration.hasOwnStore, logger)
-            let server = try NameServerNode(platform: routed(loop, routes), options: options, logger: logger)
+            let base = routed(loop, routes)
+            let platform: any Platform = LateNamePlatform(base, for: source, listen: options.listen, logger) ?? base
+            let server = try NameServerNode(platform: platform, options: options, logger: logger)
             CrashReport.watch(
                 code: server.requestUnderWay.pointer(to: \.code)!,
                 connection: server.requestUnderWay.pointer(to: \.connection)!)
@@ -165,12 +169,17 @@ struct ServeCommand: ParsableCommand {
             }
             loop.onSignal(SIGTERM, stop)
             loop.onSignal(SIGINT, stop)
-            let reload = ConfigurationReload(self, server, started: configuration, logger: logger)
+            var reload = ConfigurationReload(self, server, started: configuration, logger: logger)
             loop.onSignal(SIGHUP) { reload.run() }
             for number in [SIGUSR1, SIGUSR2] {
                 loop.onSignal(number) { logger.notice("still serving", metadata: server.figures(now: loop.now)) }
             }
             try server.start()
+            source.pendingEntry?.search(on: loop, logger) { name in
+                let joined = try ServeConfiguration.read(self, running: name)
+                server.join(joined.options)
+                reload = ConfigurationReload(self, server, started: joined, logger: logger)
+            }
             if let shortage { logger.warning(shortage) }
             if let hint = configuration.gossipHint { logger.info("\(hint)", metadata: ["event": "gossipOff"]) }
             let watch = exitWithParent ? ParentWatch(platform: loop, onGone: stop) : nil
