@@ -307,7 +307,7 @@ let package = Package(
         tests(
             "EndToEndTests",
             ["Basics", "Remoting", "EventLoop", "ClusterView", "LocalCluster", "TestSupport", "hearsay"],
-            exclude: ["cpp_client.py", "behind_nat.sh", "probed_broker.py"]),
+            exclude: ["cpp_client.py", "behind_nat.sh", "probed_broker.py", "faulty_dns.py"]),
     ],
     swiftLanguageModes: [.v6]
 )

@@ -1,5 +1,5 @@
 // The procedures of docs/operations.md, on nodes that have only RocketMQ's properties file, while clients look up a route.
-// Key rotation is in GossipSecurityTests, and upgrades are in RollingUpgradeTests.
+// More on key rotation is in GossipSecurityTests, and upgrades are in RollingUpgradeTests.
 
 import TestSupport
 import Testing
@@ -89,6 +89,22 @@ private final class PeerCluster {
 @Suite(.ownThread) struct OperationsTests {
     private func expectNoFailedLookup(_ watches: [RouteWatch]) {
         for watch in watches { #expect(watch.answers == [.brokers(["broker-a"])], "\(watch.node)") }
+    }
+
+    @Test func theRecipeRotatesKeysWithoutFinalNewlines() throws {
+        let cluster = try PeerCluster()
+        try cluster.start([0, 1], brokerKnows: [0, 1])
+        let (old, new) = (String(repeating: "5a", count: 32), String(repeating: "6b", count: 32))
+        try cluster.directory.write(new, to: "new.key")
+        let manual = try #require(text(of: Repository.path("docs/operations.md"))).split(separator: "\n")
+        let steps = manual.drop { !$0.hasPrefix("cp gossip.key") }.prefix { $0 != "```" }
+        #expect(steps.count == 4)
+        for (step, keys) in zip(steps, [[old], [old, new], [new, old], [new]]) {
+            _ = try NodeProcess("/bin/sh", arguments: ["-c", String(step)], directory: cluster.directory).waitForExit()
+            #expect(text(of: cluster.directory.file("gossip.key"))?.split(separator: "\n").map(String.init) == keys)
+            for node in cluster.nodes[...1] { try node.reload() }
+            try cluster.settle([0, 1])
+        }
     }
 
     /// Adding one and removing another is also how a node is moved.
