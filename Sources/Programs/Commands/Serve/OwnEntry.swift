@@ -17,7 +17,7 @@ extension PeerList {
         listeningAt listen: Address, resolve: ([String]) -> [String: [String]] = { BlockingLookup.addresses(of: $0) }
     ) throws -> (name: String, address: Address)? {
         let candidates = nodes.filter { $0.address.port == listen.port }
-        let own = listen.isEveryAddress ? interfaceAddresses() : addresses(of: listen.host)
+        let own = listen.isEveryAddress ? interfaceAddresses() : resolve([listen.host])[listen.host] ?? []
         func isOwn(_ numeric: String) -> Bool {
             own.contains(numeric) || listen.isEveryAddress && Address(host: numeric, port: 0).isLoopback
         }

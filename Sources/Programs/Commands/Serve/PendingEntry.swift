@@ -38,7 +38,7 @@ final class PendingEntry {
 
     /// Looks up the candidates until `join` has accepted the name of the entry.
     func search(on platform: any Platform, _ logger: Logger, join: @escaping (String) throws -> Void) {
-        let hosts = Set(candidates.map(\.address.host))
+        let hosts = Set(candidates.map(\.address.host) + (listen.isEveryAddress ? [] : [listen.host]))
         var answers: [String: [String]] = [:]
         for host in hosts.sorted() {
             platform.resolve(Address(host: host, port: listen.port)) { [self] result in
