@@ -33,7 +33,7 @@ import Testing
         }
         for path in ["/api/history", "/page/history?seconds=600", "/page/events?seconds=600"] {
             let text = try get(path)
-            #expect(text.contains("N/k") && !text.contains("SECRET"), "\(path): \(text)")
+            #expect(text.contains(#"N\/k"#) && !text.contains("SECRET"), "\(path): \(text)")
         }
         for path in ["/api/topics/A", "/page/route?topic=A"] {
             let local = try get(path, "")

@@ -214,7 +214,7 @@ struct GossipOperationsTests {
         #expect(values(cluster) == [["n/k": "1"], ["n/k": long]])
         for node in cluster.nodes {
             let found = node.core.status(tables: node.tables, now: cluster.clock(node)).divergences.filter {
-                $0.kind == .keyValue && $0.isReported && $0.text.hasPrefix("n/k had different values at ")
+                $0.kind == .keyValue && $0.isReported && $0.text.hasPrefix("n/k is set here and different at ")
                     && !$0.text.contains("xxx")
             }
             let divergence = try #require(found.first, "\(node.name)")
