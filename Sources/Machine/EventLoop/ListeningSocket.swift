@@ -8,7 +8,10 @@ extension SocketAddress {
     static func toListen(at address: Address) throws(PlatformError) -> SocketAddress {
         if let numeric = SocketAddress(numeric: address) { return numeric }
         let kept = (try? NameAnswers.last(for: address.host)?.answer.get()).map(NameAnswer.success)
-        return try (kept ?? NameAnswers.lookUp(address.host)).get()[0].with(port: address.port)
+        switch kept ?? NameAnswers.lookUp(address.host) {
+        case .success(let found): return found[0].with(port: address.port)
+        case .failure(let error): throw PlatformError(operation: error.operation, name: "EAI", message: error.message)
+        }
     }
 
     /// Our end of a connected stream.
