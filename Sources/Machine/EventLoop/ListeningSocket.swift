@@ -7,16 +7,11 @@ extension SocketAddress {
     /// Addresses to listen at; a name is looked up at once, blocking.
     static func toListen(at address: Address) throws(PlatformError) -> SocketAddress {
         if let numeric = SocketAddress(numeric: address) { return numeric }
-        var hints = addrinfo()
-        hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
-        var answers: UnsafeMutablePointer<addrinfo>?
-        let status = getaddrinfo(address.host, nil, &hints, &answers)
-        defer { if answers != nil { freeaddrinfo(answers) } }
-        guard status == 0, let answer = answers?.pointee, let found = SocketAddress(answer, port: address.port) else {
-            throw PlatformError(
-                operation: "look up \(address.host)", name: "EAI", message: String(cString: gai_strerror(status)))
+        let kept = (try? NameAnswers.last(for: address.host)?.answer.get()).map(NameAnswer.success)
+        switch kept ?? NameAnswers.lookUp(address.host) {
+        case .success(let found): return found[0].with(port: address.port)
+        case .failure(let error): throw PlatformError(operation: error.operation, name: "EAI", message: error.message)
         }
-        return found
     }
 
     /// Our end of a connected stream.

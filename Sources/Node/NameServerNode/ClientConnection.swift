@@ -44,6 +44,8 @@ final class ClientConnection: StreamHandler {
     private var isProbed = false
     /// Requests of these classes are served without a look at who sends them.
     private var unconditional: RequestClasses
+    /// Whether its view has `clientsOnly`. Then only route lookups are served without that look.
+    private var isClientsOnly = false
     /// Whether its first lookup will make it a caller. Hearsay's own tools, which ask for every topic, are none.
     private var awaitsFirstLookup = true
     /// The port of its address view; 0 for the main port.
@@ -176,7 +178,10 @@ final class ClientConnection: StreamHandler {
             isProbed = false
             node.probeAnswered(on: id)
         }
-        if unconditional.isSuperset(of: hot.pointee.classes[hot.pointee.header.code]) {
+        let code = hot.pointee.header.code
+        if unconditional.isSuperset(of: hot.pointee.classes[code]),
+            code == RequestCode.getRouteInfoByTopic || !isClientsOnly
+        {
             return serve(frame, &turn, &output)
         }
         return serveIfAllowed(frame, &turn, &output)
@@ -216,6 +221,7 @@ final class ClientConnection: StreamHandler {
         origin.isOwnHost = stream.localAddress?.host == origin.peer.host
         if caller.view != .mainPort { origin.portClasses = hot.pointee.core.views[Int(caller.view)].classes }
         if caller.view == .mainPort, viewPort != 0 { origin.portClasses = [] }
+        origin.isClientsOnly = isClientsOnly
         return origin
     }
 
@@ -223,6 +229,7 @@ final class ClientConnection: StreamHandler {
     func policyChanged() {
         let view = hot.pointee.core.views.firstIndex { $0.port == viewPort }
         caller.view = view.map { ViewIndex($0) } ?? .mainPort
+        isClientsOnly = view.map { hot.pointee.core.views[$0].clientsOnly } ?? false
         unconditional = node.access.policy.unconditional(for: origin)
         if view == nil, viewPort != 0 { abandon() }
     }
@@ -253,9 +260,12 @@ final class ClientConnection: StreamHandler {
             if awaitsFirstLookup { becomeCaller(now: turn.now) }
         } else if code >= RequestCode.getNodeStatus {
             awaitsFirstLookup = false
+            if node.refusesWithoutStore(&output) { return true }
             if !hot.pointee.header.isResponse, !hot.pointee.header.isOneway, node.answerStatus(&output) { return true }
-        } else if code <= RequestCode.deleteKVConfig || hot.pointee.replicatesPermissions {
-            if node.refusesUnorderedWrite(of: self, &output) { return true }
+        } else if code <= RequestCode.deleteKVConfig || code == RequestCode.getKVListByNamespace
+            || hot.pointee.replicatesPermissions
+        {
+            if node.refusesWithoutStore(&output) || node.refusesUnorderedWrite(of: self, &output) { return true }
         }
         let answerStart = output.count
         let handled = hot.pointee.core.handle(
@@ -370,12 +380,14 @@ final class ClientConnection: StreamHandler {
             // Its own close comes back here.
             return secured.streamClosed(stream, reason: reason)
         }
+        let isGRPC = secured?.wantsHTTP2 == true
         secured = nil
         isClosed = true
         hot.pointee.core.callerClosed(caller)
         if waitCount > 0 { hot.pointee.latency.leaves(id, now: node.platform.now) }
         node.connectionCounts.closed(for: reason)
         switch reason {
+        case _ where isGRPC: node.logRefusal(.grpc, of: proxied?.address ?? stream.remoteAddress)
         case .slowPeer: node.logRefusal(.slowReader, of: stream.remoteAddress)
         case .secure(let failure): node.logRefusal(.tlsFailed(failure), of: stream.remoteAddress)
         default: break

@@ -26,6 +26,9 @@ public final class NameServerNode {
 
     let platform: any Platform
     let options: NodeOptions
+    /// As in `options`, until `join` changes them.
+    var name: String
+    var listedAddress: Address?
     /// Behind a pointer: class properties would pay for dynamic exclusivity checks on each request (half of the user
     /// time of a plain design, measured before the project began).
     let hot: UnsafeMutablePointer<HotState>
@@ -109,6 +112,7 @@ public final class NameServerNode {
     public init(platform: any Platform, options: NodeOptions, logger: Logger) throws(PlatformError) {
         self.platform = platform
         self.options = options
+        (name, listedAddress) = (options.name, options.listedAddress)
         let log = NodeLog(logger: logger)
         self.log = log
         tls = try RemotingTLS.made(options.tls, platform: platform, log: log)
@@ -127,7 +131,8 @@ public final class NameServerNode {
         hot.pointee.core.commit = options.commit
         if let gossip = options.gossip { prepare(gossip, &files) }
         if let history = options.history { self.history = HistoryKeeper(node: self, history) }
-        if let files { keyValues = KeyValueKeeper(node: self, files, stamps: gossip?.core.pointee.keyValueStamps) }
+        let stamps = gossip?.core.pointee.keyValueStamps ?? files?.unsavedStamps(on: platform, log)
+        if let files { keyValues = KeyValueKeeper(node: self, files, stamps: stamps) }
     }
 
     private func prepare(_ options: GossipOptions, _ files: inout KeyValueFiles?) {

@@ -20,6 +20,9 @@ enum ConnectionRefusal {
     case tlsFailed(SecureFailure)
     case slowReader
 
+    /// Without a handshake the node does not learn which protocol a TLS client wants.
+    private static let grpcHint = ". If it is a gRPC client, give it the address of a proxy instead"
+
     /// The protocol that these first bytes belong to; nil if it is none that people send to port 9876 by mistake.
     init?(foreignBytes bytes: UnsafeRawBufferPointer) {
         let methods = ["GET ", "POST", "HEAD", "PUT ", "OPTI", "DELE", "PATC", "CONN"]
@@ -46,8 +49,9 @@ enum ConnectionRefusal {
             "it uses HTTP. Health checks and metrics have their own port (nodes.http, serve --http), and "
                 + "RocketMQ's gRPC clients need a proxy"
         case .plainText: "it does not use TLS, and tls.mode (tls.server.mode) is enforcing"
-        case .tlsDisabled: "it uses TLS, and tls.mode (tls.server.mode) is disabled"
-        case .noCertificate: "it uses TLS, and this node has no certificate: set tls.certificate (tls.server.certPath)"
+        case .tlsDisabled: "it uses TLS, and tls.mode (tls.server.mode) is disabled" + Self.grpcHint
+        case .noCertificate:
+            "it uses TLS, and this node has no certificate: set tls.certificate (tls.server.certPath)" + Self.grpcHint
         case .tlsFailed(let failure): "TLS failed: \(failure)"
         case .slowReader:
             "it left more than \(options.stream.unsentLimit) bytes of responses unread (limits.unsentBytes)"
@@ -62,6 +66,18 @@ extension NameServerNode {
             .warning, "connectionRefused", "closed the connection of \(peer): \(text)",
             ["event": "connectionRefused", "address": "\(peer)"], platform.now,
             about: "\(peer.host) \(text.filter { !$0.isNumber })")
+    }
+
+    /// Refuses the request in `hot.header` if it needs a store that the node may not open, and returns whether it did.
+    func refusesWithoutStore(_ output: inout ByteWriter) -> Bool {
+        guard let path = options.forbiddenStore, !hot.pointee.header.isResponse else { return false }
+        switch hot.pointee.header.code {
+        case RequestCode.putKVConfig, RequestCode.getKVConfig, RequestCode.deleteKVConfig,
+            RequestCode.getKVListByNamespace, RequestCode.getAllKVConfig:
+            refuse("key-values are not available: this node may not enter the directory of \(path)", &output)
+            return true
+        default: return false
+        }
     }
 
     /// Refuses the request in `hot.header` if it is a replicated write that cannot be ordered, and says whether it did.
@@ -84,10 +100,14 @@ extension NameServerNode {
         log.write(
             .warning, "writeRefused", "refused a write from \(connection.remoteAddress): \(text)",
             ["event": "writeRefused"], platform.now, about: "")
-        guard !hot.pointee.header.isOneway else { return true }
+        refuse(text, &output)
+        return true
+    }
+
+    private func refuse(_ text: String, _ output: inout ByteWriter) {
+        guard !hot.pointee.header.isOneway else { return }
         let mark = ResponseFrame.begin(
             &output, code: ResponseCode.systemError, opaque: hot.pointee.header.opaque, remark: text)
         ResponseFrame.end(&output, mark)
-        return true
     }
 }

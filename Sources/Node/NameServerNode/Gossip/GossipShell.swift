@@ -49,7 +49,7 @@ final class GossipShell {
     /// Something was handed in since that was last found out.
     private var isScheduleDue = false
     private lazy var timer = platform.makeTimer { [weak self] in self?.wake() }
-    private lazy var discoveryTimer = platform.makeTimer { [weak self] in self?.discover() }
+    private(set) lazy var discovery = options.discovery.map { PeerDiscovery($0, for: self) }
     /// As the failure detector last got it.
     private var doubtingPeers = 0
     /// Frames that were not sent because the peer did not read.
@@ -92,7 +92,7 @@ final class GossipShell {
         var streams = StreamOptions()
         streams.connectionLimit = 2 * GossipLimits.links
         listener = try platform.listen(at: options.listen, options: streams, handler: handler)
-        if options.discovery != nil { discover() }
+        discovery?.lookUp()
         wake()
     }
 
@@ -102,10 +102,17 @@ final class GossipShell {
         input { core, _, now in core.stop(now: now) }
         isStopped = true
         timer.cancel()
-        discoveryTimer.cancel()
+        discovery?.stop()
         tls?.stop()
         listener?.close()
         for link in connections.keys.sorted() { connections[link]?.close() }
+    }
+
+    /// Takes the node's final name, and begins to connect to the peers.
+    func join(_ new: GossipOptions) {
+        (options.settings.node, options.awaitsName) = (new.settings.node, false)
+        hand { core, _, now in core.rename(to: new.settings.node, now: now) }
+        reconfigure(new)
     }
 
     /// Takes over the peers, the pre-shared keys and who may connect.
@@ -239,6 +246,7 @@ final class GossipShell {
                 core.refused(contact: contact, problem: problem, now: now)
             }
         }
+        if case .system(let error) = reason, error.isLookupFailure { log.peerNotResolved(error, now: now) }
         if !connection.isOpen, case .secure = reason { log.gossipRefused(connection.remote, problem, now: now) }
     }
 
@@ -249,7 +257,7 @@ final class GossipShell {
         case .connectTimeout: "no connection within \(connectTimeout.wholeMilliseconds) ms"
         case .slowPeer: "it stopped reading"
         case .idle: "its connection was idle"
-        case .system(let error): error.message
+        case .system(let error): error.isLookupFailure ? error.description : error.message
         case .secure(let failure): "\(failure)"
         }
     }
@@ -278,7 +286,12 @@ final class GossipShell {
         case .send(let link, let frames): if connections[link]?.send(frames) != true { droppedSends += 1 }
         case .close(let link): connections[link]?.close()
         case .state: break
-        case .event(let event): node.report(event)
+        case .event(let event):
+            node.report(event)
+            guard event.kind == .peerUp, let discovery else { break }
+            for connection in connections.values where connection.contact == nil {
+                if let host = connection.remote?.host { discovery.connected(from: host) }
+            }
         case .forgotDeletions(let stamp): node.keyValues?.keep(forgotten: stamp)
         case .evidence(let replica, let evidence): node.detect(.broker(.firstHand(replica), .peer(evidence)))
         case .learnedEvidence(let replica, let evidence):
@@ -322,6 +335,10 @@ final class GossipShell {
     }
 
     private func dial(_ contact: Int) {
+        if options.awaitsName {
+            let problem = "\(node.name) waits for DNS to find its own entry in the list of nodes"
+            return core.pointee.dialFailed(contact: contact, problem: problem, now: now)
+        }
         let connection = GossipConnection(shell: self, contact: contact)
         let address = addresses[contact]
         guard mayTalk(to: address.host) || !address.isNumeric else {
@@ -351,42 +368,28 @@ final class GossipShell {
         }
     }
 
-    // MARK: Finding peers by name
-
-    private func discover() {
-        guard let name = options.discovery, !isStopped else { return }
-        discoveryTimer.start(at: now + options.discoveryInterval)
-        platform.resolve(name) { [weak self] result in
-            guard let self, !isStopped else { return }
-            switch result {
-            case .success(let found): for address in found { add(address, among: found) }
-            case .failure(let error): log.discoveryFailed(name, error, now: now)
-            }
-        }
-    }
-
-    /// Peers that were found once are dialled on: a name may lose an address by mistake. One that it lost makes room for one
-    /// that it has won, as where pods come back under new addresses.
-    private func add(_ address: Address, among found: [Address]) {
-        guard !addresses.contains(address), address != options.listen, mayTalk(to: address.host) else { return }
-        let now = now
-        let lost = addresses.indices.first {
-            !listed.values.contains($0) && !found.contains(addresses[$0]) && core.pointee.replaceContact($0, now: now)
-        }
-        if let lost {
-            addresses[lost] = address
+    /// Begins to dial a discovered address, and returns its contact; nil if it needs none, or there is no room.
+    func addContact(_ address: Address, reusing retired: [Int]) -> Int? {
+        guard address != options.listen, mayTalk(to: address.host),
+            !listed.values.contains(where: { addresses[$0] == address })
+        else { return nil }
+        if let contact = retired.first(where: { core.pointee.replaceContact($0, now: now) }) {
+            addresses[contact] = address
             isScheduleDue = true
             schedule()
-        } else if addresses.count < GossipLimits.peers {
-            addresses.append(address)
-            input { core, _, now in core.addContact(now: now) }
+            return contact
         }
+        guard addresses.count < GossipLimits.peers else { return nil }
+        addresses.append(address)
+        input { core, _, now in core.addContact(now: now) }
+        return addresses.count - 1
     }
 }
 
 extension GossipShell: ListenerHandler {
     /// Lets a peer in, as far as its address goes; who it is it has to say first.
     func accept(_ stream: any ByteStream) -> (any StreamHandler)? {
+        if options.awaitsName { return nil }
         let host = stream.remoteAddress.host
         guard !isStopped, options.admits(host), mayTalk(to: host) else {
             core.pointee.refusedLink()

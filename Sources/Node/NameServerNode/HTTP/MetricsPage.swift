@@ -34,7 +34,7 @@ extension HTTPShell {
         text.family("hearsay_build_info", .gauge, "Always 1. The labels give the node's name, version and commit.")
         text.sample(
             1,
-            ["node": node.options.name, "version": node.options.software, "commit": node.options.commit ?? "unknown"])
+            ["node": node.name, "version": node.options.software, "commit": node.options.commit ?? "unknown"])
         text.single(
             "hearsay_ready", .gauge, readiness.isReady,
             "1 if clients should use this node. If it is 0, /readyz gives the reason.")
@@ -150,7 +150,8 @@ extension HTTPShell {
             "hearsay_route_cache_limit_bytes", .gauge, figures.routeCacheLimit, "The size limit of the route cache.")
         text.single("hearsay_key_value_bytes", .gauge, figures.keyValueBytes, "Bytes of the key-value configuration.")
         text.single(
-            "hearsay_storage_failing", .gauge, node.keyValues?.trouble != nil || node.history?.isDiskFailing == true,
+            "hearsay_storage_failing", .gauge,
+            node.options.forbiddenStore != nil || node.keyValues?.trouble != nil || node.history?.isDiskFailing == true,
             "1 if the node cannot write to its disk. /readyz gives the error.")
         text.single(
             "hearsay_unsaved_key_values", .gauge, node.keyValues?.unsavedCount ?? 0,
