@@ -154,6 +154,13 @@ import Testing
         #expect(try check(properties).output.contains("access.register is open to everybody") == isOpen)
     }
 
+    @Test(arguments: [false, true]) func checkReportsAViewThatServesMoreThanClients(clientsOnly: Bool) throws {
+        let checked = try check(
+            "hearsay.views=[{name: a, port: 19876, default: 'a:{port}', clientsOnly: \(clientsOnly)}]")
+        #expect(
+            checked.status == .exit(0) && checked.output.contains("set clientsOnly: true") != clientsOnly, "\(checked)")
+    }
+
     private func check(_ properties: String, _ variables: [String: String] = [:]) throws -> Command {
         try directory.write(properties, to: "n.properties")
         return try Command(["check", "n.properties"], variables: variables, in: directory)

@@ -30,7 +30,12 @@ extension NodeSettings {
                 "",
                 "nodes.http of \(other.name), \(http), is not on loopback: anyone who can reach it can read the tables")
         }
-        //VIEWS
+        for view in cluster.views where !view.clientsOnly {
+            add(
+                "views",
+                "view '\(view.view(at: node).name)' also returns key-values, settings, the history and the addresses "
+                    + "of clients; if its port faces outside, set clientsOnly: true")
+        }
         if cluster.access.rules.register.needsAccount {
             add(
                 "access.register.accounts",

@@ -5,7 +5,7 @@ import TerminalText
 /// `hearsay clients`: who asks for which topics.
 struct ClientsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "clients", abstract: "Show which clients look up which topics, and which topics are unused.",
+        commandName: "clients", abstract: "Show which clients look up which topics, and which topics nobody looks up.",
         discussion: """
             Merges the route lookups of the last hour from the given nodes and those that they list. \
             A client can keep looking up a topic that it no longer \
