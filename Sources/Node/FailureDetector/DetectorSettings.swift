@@ -27,30 +27,41 @@ public struct DetectorTimeouts: Hashable, Sendable {
     /// never. It needs a policy that probes regularly.
     public var drain: Duration?
 
+    /// The unit of the timeouts that are not settings.
+    private var second = Duration.seconds(1)
+
     /// The least value of `unreachable`.
     public static let shortestUnreachable = Duration.seconds(5)
 
     /// The defaults above.
     public init() {}
 
+    /// Divides every timeout by `factor`, for an experiment that runs that many times faster than real time.
+    package mutating func speedUp(by factor: Int) {
+        unreachable = unreachable / factor
+        closeGrace = closeGrace / factor
+        drain = drain.map { $0 / factor }
+        second = second / factor
+    }
+
     /// Between two probes of one broker. 2 s, and less where `unreachable` would allow fewer than five probes.
-    public var probeInterval: Duration { min(.seconds(2), unreachable.divided(by: 5)) }
+    public var probeInterval: Duration { min(second * 2, unreachable.divided(by: 5)) }
     /// Silence after which a broker is suspect, and by which its port may lag behind its heartbeats. 10 s at most.
-    public var suspect: Duration { min(.seconds(10), unreachable.divided(by: 2), drain ?? unreachable) }
+    public var suspect: Duration { min(second * 10, unreachable.divided(by: 2), drain ?? unreachable) }
     /// How long a probe connection may take to open.
-    public var dial: Duration { .seconds(10) }
+    public var dial: Duration { second * 10 }
 
     /// Silence after which the peers are asked: early enough for their answer to come before `suspect`.
     var consultAfter: Duration { suspect.divided(by: 2) }
     /// How long a doubt stays open.
-    var doubt: Duration { closeGrace == .zero ? .seconds(1) : closeGrace }
+    var doubt: Duration { closeGrace == .zero ? second : closeGrace }
     /// Between two questions to the peers during a doubt. A peer's answer counts only if it is surely newer than the doubt,
     /// which takes up to three questions.
     var doubtInterval: Duration { min(doubt.divided(by: 4), probeInterval) }
     /// How long brokers have to answer after this node was paused, or after an outage.
-    var resumeGrace: Duration { .seconds(1) }
+    var resumeGrace: Duration { second }
     /// How long this node needs after a pause to read what waited in its sockets.
-    var backlog: Duration { .milliseconds(250) }
+    var backlog: Duration { second.divided(by: 4) }
 }
 
 extension Duration {

@@ -13,6 +13,9 @@ public struct ProbeOptions: Hashable, Sendable {
     public var drainAfter: Duration?
     /// Probe connections open at the same time. Default 12,000: one for each of 10,000 brokers, and a second one for a fifth.
     public var connectionLimit = 12_000
+    /// How many times faster than real time an experiment runs; 1 to 100, default 1. It divides all timeouts of the detector
+    /// except `gossip.closeGrace`, which the experiment has already divided, as it has the heartbeat.
+    package var timeScale = 1
 
     /// The defaults above.
     public init() {}
@@ -47,11 +50,12 @@ extension FailureDetector {
         var timeouts = DetectorTimeouts()
         timeouts.drain = options.probes.drainAfter
         if let gossip {
-            let scaled = min(timeouts.unreachable, gossip.heartbeat * 34 / 30)
+            let scaled = min(timeouts.unreachable, gossip.heartbeat * options.probes.timeScale * 34 / 30)
             timeouts.unreachable = max(DetectorTimeouts.shortestUnreachable, gossip.unreachableAfter ?? scaled)
-            // Mode observe routes exactly as mode off does.
-            if mode >= .protect { timeouts.closeGrace = gossip.closeGrace }
         }
+        timeouts.speedUp(by: options.probes.timeScale)
+        // Mode observe routes exactly as mode off does.
+        if let gossip, mode >= .protect { timeouts.closeGrace = gossip.closeGrace }
         // Without gossip a node probes regularly only if it is to drain silent brokers.
         let isWatching = mode == .observe || timeouts.drain != nil
         let policy: DetectorPolicy =

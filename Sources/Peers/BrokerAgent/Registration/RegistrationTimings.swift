@@ -16,6 +16,7 @@ public struct RegistrationTimings: Hashable, Sendable {
     public var unregisterTimeout: Duration
     /// Topics that may wait for one incremental registration; more make it a full one, which is then no larger.
     public var incrementalTopicLimit: Int
+    private var timeScale = 1
 
     /// RocketMQ's rhythm.
     ///
@@ -32,9 +33,14 @@ public struct RegistrationTimings: Hashable, Sendable {
         self.answerTimeout = answerTimeout ?? .zero
         self.unregisterTimeout = unregisterTimeout
         self.incrementalTopicLimit = incrementalTopicLimit
-        if answerTimeout == nil {
-            self.answerTimeout = paced(release == .v4 ? .seconds(6) : .seconds(24), atLeast: .seconds(1))
-        }
+        if answerTimeout == nil { self.answerTimeout = standardAnswerTimeout }
+    }
+
+    /// Sets the timeouts for an experiment that runs `factor` times faster than real time, and has already divided `period`.
+    package mutating func speedUp(by factor: Int) {
+        timeScale = factor
+        answerTimeout = standardAnswerTimeout
+        unregisterTimeout = max(unregisterTimeout / factor, Self.shortestScaled)
     }
 
     /// The timings of a cluster whose brokers register every `period`.
@@ -44,10 +50,15 @@ public struct RegistrationTimings: Hashable, Sendable {
 
     /// RocketMQ's `registerNameServerPeriod`.
     public static let standardPeriod = Duration.seconds(30)
+    /// `speedUp` makes no time shorter than this, because a busy host delays answers. It is 3 s at a scale of 10.
+    private static let shortestScaled = Duration.milliseconds(300)
+    private var standardAnswerTimeout: Duration {
+        paced(release == .v4 ? .seconds(6) : .seconds(24), atLeast: .seconds(1))
+    }
     /// How long the thread that registers waits for anything: with a very short period less than a connection is given.
     var patience: Duration { period * 4 / 5 }
     /// The same for a question, whose own time should be over before.
-    var questionPatience: Duration { min(questionTimeout + .seconds(1), patience) }
+    var questionPatience: Duration { min(questionTimeout + .seconds(1) / timeScale, patience) }
     /// From the first registration to the second.
     var firstPeriod: Duration { min(paced(.seconds(10)), period) }
     /// How long connecting may take, and the answer to any question but a registration.
@@ -63,8 +74,8 @@ public struct RegistrationTimings: Hashable, Sendable {
     ///
     /// - Parameter least: what a busy machine can keep up with; it may keep answers back for almost a second.
     func paced(_ time: Duration, atLeast least: Duration = .milliseconds(500)) -> Duration {
-        guard period < RegistrationTimings.standardPeriod else { return time }
         let share = Double(period.wholeNanoseconds) / Double(RegistrationTimings.standardPeriod.wholeNanoseconds)
-        return min(time, max(time * share, least))
+        let scaled = min(time / timeScale, max(time * min(1, share), least / timeScale))
+        return max(scaled, min(time, Self.shortestScaled))
     }
 }

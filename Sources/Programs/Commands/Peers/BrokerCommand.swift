@@ -52,6 +52,8 @@ struct BrokerCommand: ParsableCommand {
     @Flag(help: "Print JSON, one object per line.") var json = false
     @Flag(help: ArgumentHelp("Exit when the parent process exits.", visibility: .hidden))
     var exitWithParent = false
+    @Option(help: ArgumentHelp("The timeScale of the experiment, 1 to 100.", visibility: .hidden))
+    var timeScale: TimeScale?
 
     func run() throws {
         var options = try options()
@@ -115,6 +117,7 @@ struct BrokerCommand: ParsableCommand {
         options.timings = RegistrationTimings(
             release: generation, period: try period(heartbeat, "--heartbeat") ?? options.timings.period,
             heartbeatPeriod: try period(lightHeartbeat, "--light-heartbeat"))
+        if let timeScale { options.timings.speedUp(by: timeScale.factor) }
         options.topics += try topics.flatMap { namesListed(in: $0) }.map(topic)
         if noAutoCreate { options.autoCreateTopics = false }
         return options

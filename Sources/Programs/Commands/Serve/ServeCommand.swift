@@ -93,6 +93,8 @@ struct ServeCommand: ParsableCommand {
         help: ArgumentHelp(
             "ADDRESS=OTHER: connect to OTHER instead of ADDRESS.", visibility: .hidden))
     var detours: [String] = []
+    @Option(help: ArgumentHelp("The timeScale of the experiment, 1 to 100.", visibility: .hidden))
+    var timeScale: TimeScale?
     @Option(
         name: .customLong("broker-group"),
         help: ArgumentHelp("One of all the broker groups that hearsay run starts.", visibility: .hidden))

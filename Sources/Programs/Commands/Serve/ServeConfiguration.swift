@@ -109,6 +109,7 @@ struct ServeConfiguration {
         options.http?.server.hosts.add(hosts)
         try options.access.allowAdministration(from: command.allowAdmin)
         if command.noProbes { options.probes.isEnabled = false }
+        options.probes.timeScale = command.timeScale?.factor ?? 1
         if command.stockRemoval, let mode = options.gossip?.settings.mode, mode >= .protect {
             throw ConfigurationFailure("--stock-removal cannot be used in gossip mode \(mode.name)")
         }
