@@ -26,17 +26,18 @@ struct ExperimentTable {
         return table
     }
 
-    /// A line per figure and arm.
+    /// A line per figure and arm, or one line for a figure that is equal in all arms.
     private static func distributions(_ result: ExperimentResult) -> TextTable {
         var table = TextTable([
             .left("\(result.runs.count) RUNS"), .left("ARM"), .right("MEDIAN"), .right("P5"), .right("P95"),
             .right("WORST"),
         ])
         for figure in Figure.allCases where isShown(figure, in: result) {
-            for (place, arm) in result.arms.enumerated() {
+            let isEqual = result.isEqualInAllArms(figure)
+            for (place, arm) in result.arms.enumerated() where place == 0 || !isEqual {
                 let runs = result.distribution(of: figure, in: arm.arm)
                 let shares = [0.5, 0.05, 0.95, 1].map { figure.text(runs.quantile($0)) }
-                table.add([place == 0 ? figure.title : "", arm.arm.rawValue] + shares)
+                table.add([place == 0 ? figure.title : "", isEqual ? "all" : arm.arm.rawValue] + shares)
             }
         }
         return table

@@ -47,7 +47,7 @@ struct ReportBrowserTests {
             let cells = try texts(page, "#f-\(figure.rawValue) td")
             #expect(cells == result.arms.map { FigureTable.cell(figure, $0.figures[figure]) })
             let best = try texts(page, "#f-\(figure.rawValue) td.best[title=best]").count
-            #expect(best == FigureTable.best(result.arms, figure).count)
+            #expect(best == result.bestArms(figure).count)
             let title = try page.text("document.querySelector('#f-\(figure.rawValue) a').title")
             #expect(title == figure.definition)
         }
@@ -84,8 +84,11 @@ struct ReportBrowserTests {
 
     @Test(arguments: [1000, 1600])
     func itFitsTheWindow(width: Int) throws {
+        let runs = (1...2).map { ExperimentRun($0, of: ReportSample.standard.scenario) }
+        var other = ReportSample.standard
+        for arm in other.arms.indices { other.arms[arm].figures = other.arms[arm].figures.mapValues { $0 + 1_000.5 } }
         for text in [
-            Self.samplePage,
+            Self.samplePage, HTMLReport.page(ExperimentResult(runs, [ReportSample.standard, other], seed: 1)),
             HTMLReport.comparison(ReportSample.standard, ReportSample.result(seed: 8)),
         ] {
             let page = try open(text, width: width)

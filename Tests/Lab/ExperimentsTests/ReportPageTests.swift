@@ -101,22 +101,6 @@ import Testing
         #expect(!HTMLReport.page(result).contains("<h2>Checks</h2>"))
     }
 
-    @Test func theBestArmIsMarkedOnlyWhereArmsDiffer() {
-        func arms(_ values: [(Arm, Double?)], _ figure: Figure) -> Set<Arm> {
-            let arms = values.map { arm, value in
-                ArmResult(arm: arm, history: [], figures: value.map { [figure: $0] } ?? [:])
-            }
-            return FigureTable.best(arms, figure)
-        }
-        #expect(arms([(.off, 3), (.protect, 1), (.replicate, 1)], .zombies) == [.protect, .replicate])
-        #expect(arms([(.off, 1), (.protect, 1)], .zombies) == [])
-        #expect(arms([(.off, nil), (.protect, 1)], .timeToNotice) == [.protect])
-        #expect(arms([(.off, nil), (.protect, nil)], .timeToNotice) == [])
-        // What looks the same is not told apart by what is not shown.
-        #expect(arms([(.off, 1.2501), (.protect, 1.25)], .routeGap) == [])
-        #expect(arms([(.off, 0), (.protect, 9)], .gossipBytes) == [])
-    }
-
     @Test func aResultWithoutEventsClientsOrFaultsIsAPage() {
         var scenario = Scenario.sample
         (scenario.clients, scenario.faults, scenario.checks, scenario.topics) = ([], [], [], [])

@@ -107,9 +107,23 @@ struct ComparisonPage {
 
     private var figures: HTML {
         if comparison.rows.isEmpty { return "<p>The results have no arm in common.</p>\n" }
+        let differing = Set(comparison.rows.filter { !$0.looksEqual }.map(\.figure))
+        let equal = comparison.rows.filter { !differing.contains($0.figure) }
+        return """
+            <h2>Figures: \(name) and \(baseline)</h2>
+            \(table("figures", comparison.rows.filter { differing.contains($0.figure) }))\
+            \(FigureTable.folded(table("equal-figures", equal), count: Set(equal.map(\.figure)).count, in: "both"))
+            <p class="note">The bars are logarithmic: a quarter at the left end, four times at the right.\
+            \(HTML.when(comparison.rows.contains { $0.differs != nil }, " Values are medians. ≈ means that a rank test at 1 % finds no difference. Parentheses give the 99 % confidence interval."))</p>
+
+            """
+    }
+
+    private func table(_ id: String, _ shown: [ResultComparison.Row]) -> HTML {
+        if shown.isEmpty { return "" }
         var rows: HTML = ""
         var last: Figure?
-        for row in comparison.rows {
+        for row in shown {
             let head: HTML =
                 row.figure == last
                 ? "<th></th>"
@@ -126,15 +140,11 @@ struct ComparisonPage {
             last = row.figure
         }
         return """
-            <h2>Figures: \(name) and \(baseline)</h2>
-            <div class="scroll"><table id="figures\(suffix)"><thead><tr><th scope="col">figure</th><th scope="col" class="left">arm</th>\
+            <div class="scroll"><table id="\(id)\(suffix)"><thead><tr><th scope="col">figure</th><th scope="col" class="left">arm</th>\
             <th scope="col">\(baseline)</th><th scope="col">\(name)</th><th scope="col">ratio</th><th scope="col" class="left">less, more</th>\
             <th scope="col">difference</th>\
             </tr></thead><tbody>
             \(rows)</tbody></table></div>
-            <p class="note">The bars are logarithmic: a quarter at the left end, four times at the right.\
-            \(HTML.when(comparison.rows.contains { $0.differs != nil }, " Values are medians. ≈ means that a rank test at 1 % finds no difference. Parentheses give the 99 % confidence interval."))</p>
-
             """
     }
 

@@ -17,6 +17,9 @@ public struct ResultComparison: Sendable {
         /// By how much the second exceeds the first; nil if a run has no value.
         public var difference: Difference?
 
+        /// Whether both values are shown alike, and the rank test finds no difference.
+        var looksEqual: Bool { figure.text(first) == figure.text(second) && differs != true }
+
         /// How many times the first value the second is; nil where one is missing, or only the first is nothing. 1 where both are 0.
         public var ratio: Double? {
             guard let first, let second else { return nil }

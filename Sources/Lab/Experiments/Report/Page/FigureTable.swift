@@ -42,17 +42,6 @@ struct FigureTable {
 
     // MARK: Figures
 
-    /// What one run measured, or the medians of several.
-    private var medians: [ArmResult] {
-        result.arms.map { arm in
-            var arm = arm
-            for figure in Figure.allCases {
-                arm.figures[figure] = result.distribution(of: figure, in: arm.arm).median
-            }
-            return arm
-        }
-    }
-
     /// Figures that at least one run has.
     private var figures: [Figure] {
         Figure.allCases.filter { figure in
@@ -66,44 +55,67 @@ struct FigureTable {
         let least = Self.cell(figure, runs.quantile(0))
         let (low, high) = (Self.cell(figure, runs.quantile(0.05)), Self.cell(figure, runs.quantile(0.95)))
         let worst = Self.cell(figure, runs.worst)
-        return HTML.when(least != worst, "<div class=\"spread\">\(low) to \(high), worst \(worst)</div>")
+        let beyond = worst == high ? "" : ", worst \(worst)"
+        return HTML.when(least != worst, "<div class=\"spread\">\(low) to \(high)\(beyond)</div>")
     }
 
     var figureTable: HTML {
-        let medians = medians
-        let rows = figures.map { figure -> HTML in
-            let best = Self.best(medians, figure)
-            let cells = medians.map { arm -> HTML in
-                let value = arm.figures[figure]
-                let isBest = best.contains(arm.arm)
-                return """
-                    <td data-arm="\(arm.arm.rawValue)" class="\(value == nil ? "none" : isBest ? "best" : "")"\
-                    \(HTML.when(isBest, " title=\"best\""))>\(Self.cell(figure, value))\(spread(figure, arm.arm))</td>
-                    """
-            }
-            return """
-                <tr id="f-\(figure.rawValue)"><th scope="row"><a href="#d-\(figure.rawValue)" \
-                title="\(figure.definition)">\(figure.title)</a>\(Self.unit(figure))</th>\(cells)</tr>
-
-                """
-        }
+        let equal = figures.filter(result.isEqualInAllArms)
         let missing = Figure.allCases.filter { !figures.contains($0) }.map(\.title)
         return """
             <section><h2>Figures</h2>
-            <div class="scroll"><table id="figures"><thead><tr><th scope="col">figure</th>\(armHeads)</tr></thead><tbody>
-            \(rows)</tbody></table></div>
-            <p class="note">A dot marks the best arm where arms differ. Times are in scenario time, and latencies in real time.\
-            \(runsNote)\
+            \(table("figures", figures.filter { !equal.contains($0) }))\
+            \(Self.folded(table("equal-figures", equal), count: equal.count, in: "all arms"))
+            <p class="note">Times are in scenario time.\(runsNote)\(bestNote)\
             \(missing.isEmpty ? "" : " No arm has a value for: \(missing.joined(separator: ", ")).")</p></section>
 
             """
+    }
+
+    /// A table of `count` equal figures, which the reader can open.
+    static func folded(_ table: HTML, count: Int, in sides: String) -> HTML {
+        let subject = count == 1 ? "1 figure is" : "\(count) figures are"
+        return HTML.when(
+            count > 0, "<details class=\"equal\"><summary>\(subject) equal in \(sides)</summary>\(table)</details>")
+    }
+
+    private func table(_ id: String, _ figures: [Figure]) -> HTML {
+        if figures.isEmpty { return "" }
+        return """
+            <div class="scroll"><table id="\(id)"><thead><tr><th scope="col">figure</th>\(armHeads)</tr></thead><tbody>
+            \(figures.map(row))</tbody></table></div>
+            """
+    }
+
+    private func row(_ figure: Figure) -> HTML {
+        let best = result.bestArms(figure)
+        let cells = arms.map { arm -> HTML in
+            let value = result.distribution(of: figure, in: arm).median
+            let isBest = best.contains(arm)
+            return """
+                <td data-arm="\(arm.rawValue)" class="\(value == nil ? "none" : isBest ? "best" : "")"\
+                \(HTML.when(isBest, " title=\"best\""))>\(Self.cell(figure, value))\(spread(figure, arm))</td>
+                """
+        }
+        return """
+            <tr id="f-\(figure.rawValue)"><th scope="row"><a href="#d-\(figure.rawValue)" \
+            title="\(figure.definition)">\(figure.title)</a>\(Self.unit(figure))</th>\(cells)</tr>
+
+            """
+    }
+
+    private var bestNote: String {
+        guard arms.count > 1 else { return "" }
+        return result.runs.count < 5
+            ? " No arm is marked as best, because it takes 5 runs (--runs) to tell a difference from noise."
+            : " A dot marks the best arms where a rank test at 1 % finds the others worse."
     }
 
     private var runsNote: String {
         guard let first = result.runs.first else { return "" }
         return
             " Values are medians of \(result.runs.count) runs, each with its own seed and fault time. Below them are the 5th to "
-            + "95th percentile and the worst run. The timeline shows run \(first.number)."
+            + "95th percentile, and the worst run if it is beyond that. The timeline shows run \(first.number)."
     }
 
     /// Long units stand once, beside the figure's name.
@@ -116,17 +128,6 @@ struct FigureTable {
         let text = figure.text(value)
         let suffix = figure.unit.suffix
         return suffix.contains("·") && text.hasSuffix(suffix) ? String(text.dropLast(suffix.count)) : text
-    }
-
-    /// The arms with the lowest value as it is shown; none where all have the same, or where lower is not better.
-    static func best(_ arms: [ArmResult], _ figure: Figure) -> Set<Arm> {
-        // What gossip costs and how much it warns is told, not judged: the arm that does nothing would always win.
-        if figure == .gossipBytes || figure.needsGossip { return [] }
-        let values = arms.compactMap { arm in arm.figures[figure].map { (arm.arm, $0) } }
-        guard let least = values.map(\.1).min() else { return [] }
-        let shown = figure.text(least)
-        let best = values.filter { figure.text($0.1) == shown }.map(\.0)
-        return best.count == arms.count ? [] : Set(best)
     }
 
     var definitions: HTML {

@@ -73,7 +73,7 @@ enum ReportStyle {
         p { max-width: 44rem; margin: 0 0 .8rem; }
         a { color: inherit; }
         code { font: .9em "JetBrains Mono", "SF Mono", Consolas, "DejaVu Sans Mono", monospace; }
-        .spread { color: var(--soft); font-size: .8rem; font-weight: 400; white-space: nowrap; }
+        .spread { color: var(--soft); font-size: .8rem; font-weight: 400; white-space: normal; }
         .eyebrow { color: var(--soft); font-size: .85rem; margin: 0 0 .4rem; }
         .question { font-size: 1.1rem; color: var(--soft); }
         .answer { font-size: 1.1rem; font-weight: 600; margin: 1.4rem 0 .3rem; max-width: none; }
@@ -89,7 +89,7 @@ enum ReportStyle {
         .unused { color: var(--violated); }
         .panels { display: flex; flex-wrap: wrap; gap: 1rem 2.5rem; align-items: start; margin: .5rem 0; } .panels svg { max-width: 100%; height: auto; }
         .heat td { padding: .32rem .8rem; } .heat th { padding-right: .8rem; } caption { text-align: left; font-weight: 600; }
-        .tables { display: grid; grid-template-columns: minmax(22rem, 1fr) auto; align-items: start; justify-content: start; gap: 0 5rem; }
+        .tables { display: grid; grid-template-columns: minmax(22rem, 1fr) minmax(0, auto); align-items: start; justify-content: start; gap: 0 5rem; }
         .outcomes { color: var(--soft); font-size: .82rem; display: flex; flex-wrap: wrap; gap: 0 1.1rem; } .outcomes span { white-space: nowrap; }
         .outcomes b { font-weight: 400; color: var(--ink); }
         table { border-collapse: collapse; font-size: .9rem; }
@@ -99,6 +99,7 @@ enum ReportStyle {
         thead th { color: var(--soft); font-weight: 500; font-size: .85rem; vertical-align: bottom; }
         th.left, td.left { text-align: left; }
         tbody th a { text-decoration: underline dotted var(--soft); text-underline-offset: .25em; }
+        .equal { margin: .6rem 0; } .equal summary { cursor: pointer; color: var(--soft); }
         td.best { font-weight: 600; }
         td.best::before { content: "●"; color: var(--accent); font-size: .6em; vertical-align: .2em; margin-right: .5em; }
         td.none { color: var(--soft); }
