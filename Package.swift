@@ -296,7 +296,7 @@ let package = Package(
             [
                 "Basics", "Platform", "Remoting", "RemotingTransport", "EventLoop", "BrokerAgent", "RouteClient",
                 "ClusterConfiguration", "ClusterView", "LocalCluster", "Simulator", "Experiments", "TestSupport",
-                "hearsay", "hearsay-lab",
+                "FailureDetector", "GossipCore", "NameServerNode", "hearsay", "hearsay-lab",
             ]),
         tests("Node/AccessControlTests", ["Basics", "Remoting", "AccessControl", "TestSupport"]),
         tests("Tools/ClusterConfigurationTests", ["Basics", "AccessControl", "ClusterConfiguration", "TestSupport"]),

@@ -2,12 +2,10 @@ name: automatic-drain
 title: Automatic drain under three false alarms and one power loss
 question: >
   Nodes drain a broker that is silent for 8 s. Three times the nodes cannot reach broker-b for 20 s, although producers
-  can. Then broker-a loses power. How many retries does the drain save, and for how long do producers avoid the healthy
-  broker?
-answer: [sendsRetried, routeLacking]
+  can. Then broker-a loses power. How many failed sends does the drain save, and for how long do producers avoid the
+  healthy broker?
+answer: [sendsFailed, routeLacking]
 duration: 7m
-# A drain needs at least 5 real seconds.
-timeScale: 1
 
 brokers:
   - {group: broker-a}
@@ -15,7 +13,7 @@ brokers:
 topics:
   - name: Orders
 clients:
-  producers: {count: 5, rate: 2}
+  producers: {client: java, count: 5, rate: 2}
 probes:
   drainAfter: 8s
 
@@ -26,7 +24,10 @@ faults:
   - {at: 4m, powerLoss: broker-a}
 
 checks:
-  - sendsFailed: 0
+  # Every producer loses a send before the drain begins.
+  - sendsFailed: at least 5
+  - sendsFailed: at most 33% of stock
+    in: [off, protect]
   # The silence of 8 s, and one route poll.
   - routeStale: 39s
     in: [off, protect]

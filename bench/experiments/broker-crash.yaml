@@ -12,7 +12,7 @@ brokers:
 topics:
   - name: Orders
 clients:
-  producers: {count: 3, rate: 5}
+  producers: {client: java, count: 3, rate: 5}
   consumers: {count: 1}
 
 faults:
@@ -24,7 +24,7 @@ checks:
   - zombies: 0
   # A failure that all nodes see is not a divergence.
   - alarms: 0
-  # Clients retry at the other broker, with or without gossip.
+  # The port refuses at once, so producers have time to retry at the other broker.
   - sendsFailed: 0
   - brokerMissing: 15s
   - timeToConverge: 45s

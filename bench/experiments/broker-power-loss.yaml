@@ -2,8 +2,8 @@ name: broker-power-loss
 title: A master loses power
 question: >
   The master of broker-a loses power for five minutes, so no connection is closed. How long does it stay in the
-  routes, and how many sends must be retried?
-answer: [deadServed, sendsRetried]
+  routes, and how many sends fail?
+answer: [deadServed, sendsFailed]
 duration: 8m
 
 brokers:
@@ -12,7 +12,7 @@ brokers:
 topics:
   - name: Orders
 clients:
-  producers: {count: 3, rate: 5}
+  producers: {client: java, count: 3, rate: 5}
   consumers: {count: 1}
 
 faults:
@@ -21,6 +21,11 @@ faults:
     powerLoss: broker-a:0
 
 checks:
+  # A producer loses a send every 3 to 5 s, until the broker has left its route.
+  - sendsFailed: at least 54
+    in: [stock, off, observe]
+  - sendsFailed: at most 60% of stock
+    in: [protect, replicate]
   # Gossip never keeps a dead broker beyond its timeout.
   - zombies: 0
   - alarms: 0

@@ -1,9 +1,9 @@
 name: client-view-avoiding
 title: A master loses power; clients use fault avoidance and read from slaves
 question: >
-  The master of broker-a loses power while the consumer lags behind. How many sends are retried, and how many messages
+  The master of broker-a loses power while the consumer lags behind. How many sends fail, and how many messages
   stay unread? Compare with client-view-plain.
-answer: [sendsRetried, unread]
+answer: [sendsFailed, unread]
 duration: 4m
 
 brokers:
@@ -12,7 +12,7 @@ brokers:
 topics:
   - name: Orders
 clients:
-  producers: {count: 4, rate: 5, avoidFaults: true}
+  producers: {client: java, count: 4, rate: 5, avoidFaults: true}
   consumers: {count: 1, readFromSlaves: true}
 
 arms: [stock, off, protect]
@@ -23,8 +23,11 @@ faults:
   - {at: 60s, powerLoss: broker-a:0}
 
 checks:
-  - sendsFailed: 0
-  # After a failed attempt, a producer avoids the broker for ten seconds.
-  - sendsRetried: 300
+  # After a failure a producer avoids the broker for 10 s, so it loses a send about every 13 s.
+  - sendsFailed: at least 8
+  - sendsFailed: at most 48
+    in: [stock, off]
+  - sendsFailed: at most 20
+    in: [protect]
   # The consumer reads the rest from the slave.
   - unread: 20

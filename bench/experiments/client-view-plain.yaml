@@ -1,9 +1,9 @@
 name: client-view-plain
 title: A master loses power; clients use neither fault avoidance nor slaves
 question: >
-  The master of broker-a loses power while the consumer lags behind. How many sends are retried, and how many messages
+  The master of broker-a loses power while the consumer lags behind. How many sends fail, and how many messages
   stay unread? Compare with client-view-avoiding.
-answer: [sendsRetried, unread]
+answer: [sendsFailed, unread]
 duration: 4m
 
 brokers:
@@ -12,7 +12,7 @@ brokers:
 topics:
   - name: Orders
 clients:
-  producers: {count: 4, rate: 5, avoidFaults: false}
+  producers: {client: java, count: 4, rate: 5, avoidFaults: false}
   consumers: {count: 1, readFromSlaves: false}
 
 arms: [stock, off, protect]
@@ -23,11 +23,10 @@ faults:
   - {at: 60s, powerLoss: broker-a:0}
 
 checks:
-  - sendsFailed: 0
-  # Producers keep trying the dead master until it leaves their routes.
-  - sendsRetried: at least 600
+  # A producer loses a send every 3 to 5 s, until the broker has left its route.
+  - sendsFailed: at least 72
     in: [stock, off]
-  - sendsRetried: at most 600
+  - sendsFailed: at most 60% of stock
     in: [protect]
   # Messages that the master had not delivered stay unread.
   - unread: at least 40

@@ -12,7 +12,7 @@ brokers:
 topics:
   - name: Orders
 clients:
-  producers: {count: 8, rate: 1}
+  producers: {client: java, count: 8, rate: 1}
   consumers: {count: 4}
 gossip:
   # A node that is warming up answers "not ready" instead of "no such topic", so clients keep their routes.

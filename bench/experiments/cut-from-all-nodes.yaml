@@ -12,7 +12,7 @@ brokers:
 topics:
   - name: Orders
 clients:
-  producers: {count: 1, rate: 1}
+  producers: {client: java, count: 1, rate: 1}
   consumers: {count: 1}
 
 arms: [stock, off, protect]

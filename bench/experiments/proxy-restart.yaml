@@ -11,7 +11,7 @@ brokers:
 topics:
   - name: Orders
 clients:
-  producers: {count: 2, rate: 2, proxy: true}
+  producers: {client: java, count: 2, rate: 2, proxy: true}
 
 arms: [stock, off, protect]
 

@@ -2,8 +2,8 @@ name: split-nodes
 title: The network is partitioned for five minutes
 question: >
   ns-1, broker-a and two clients are on one side. ns-2, ns-3, broker-b and two clients are on the other. How many
-  sends are retried, and how soon do the nodes agree after the partition?
-answer: [sendsRetried, timeToConverge]
+  sends fail, and how soon do the nodes agree after the partition?
+answer: [sendsFailed, timeToConverge]
 duration: 10m
 
 brokers:
@@ -12,7 +12,7 @@ brokers:
 topics:
   - name: Orders
 clients:
-  producers: {count: 2, rate: 2}
+  producers: {client: java, count: 2, rate: 2}
   consumers: {count: 2}
 
 faults:

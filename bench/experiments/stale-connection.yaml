@@ -12,7 +12,7 @@ brokers:
 topics:
   - name: Orders
 clients:
-  producers: {count: 3, rate: 2}
+  producers: {client: java, count: 3, rate: 2}
   consumers: {count: 1}
 
 faults:

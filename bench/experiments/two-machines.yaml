@@ -2,8 +2,8 @@ name: two-machines
 title: One of two machines loses power
 question: >
   Each machine runs one node and one broker. How long does the surviving node serve the dead broker, and how many
-  sends are retried?
-answer: [deadServed, sendsRetried]
+  sends fail?
+answer: [deadServed, sendsFailed]
 duration: 4m
 
 nodes: 2
@@ -13,7 +13,7 @@ brokers:
 topics:
   - name: Orders
 clients:
-  producers: {count: 2, rate: 5}
+  producers: {client: java, count: 2, rate: 5}
   consumers: {count: 1}
 machines:
   m1: [ns-1, broker-a]
@@ -25,7 +25,12 @@ faults:
   - {at: 30s, powerLoss: m2}
 
 checks:
-  - sendsFailed: 0
+  # A producer loses a send every 3 to 5 s, until the broker has left its route.
+  - sendsFailed: at least 36
+    in: [stock, off]
+  # A poll that goes to the dead node delays the new route by another 30 s.
+  - sendsFailed: at most 64
+    in: [protect]
   # Exclusion needs no majority of nodes.
   - deadServed: 35s
     in: [protect]

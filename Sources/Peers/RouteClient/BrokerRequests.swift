@@ -2,9 +2,9 @@ import Basics
 import Remoting
 
 /// The requests a client sends to brokers, and how their answers are read (protocol.md 7.8 to 7.11).
-enum BrokerRequests {
+package enum BrokerRequests {
     /// SEND_MESSAGE_V2.
-    static func send(
+    package static func send(
         _ message: OutgoingMessage, to queue: MessageQueue, producerGroup: String, properties: String,
         wallTime: WallTime
     ) -> RemotingCommand {
@@ -18,7 +18,7 @@ enum BrokerRequests {
     }
 
     /// The topic whose route stands in for one that does not exist yet (7.4).
-    static let defaultTopic = "TBW102"
+    package static let defaultTopic = "TBW102"
 
     /// PULL_MESSAGE for everything in the queue, held by the broker up to `hold` when there is nothing.
     static func pull(
@@ -154,7 +154,7 @@ enum BrokerRequests {
     }
 
     /// An unexpected code as an error.
-    static func error(_ command: RemotingCommand, _ address: Address) -> RouteClientError {
+    package static func error(_ command: RemotingCommand, _ address: Address) -> RouteClientError {
         .code(command.code, remark: command.remark ?? "", from: address)
     }
 }

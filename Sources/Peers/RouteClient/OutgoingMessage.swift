@@ -57,13 +57,15 @@ public struct SendFailure: Error, Hashable, Sendable, CustomStringConvertible {
 }
 
 /// Unique keys of messages: a prefix of 16 random hex digits per client, then 16 of a counter.
-struct MessageKeys {
+package struct MessageKeys {
     private let prefix: UInt64
     private var counter: UInt64 = 0
 
-    init(using generator: inout some RandomNumberGenerator) { prefix = generator.next() }
+    /// Draws the prefix.
+    package init(using generator: inout some RandomNumberGenerator) { prefix = generator.next() }
 
-    mutating func next() -> String {
+    /// A key that was not returned before.
+    package mutating func next() -> String {
         counter += 1
         return MessageKeys.hex(prefix) + MessageKeys.hex(counter)
     }

@@ -14,7 +14,7 @@ extension BrokerData {
 
 extension TopicRouteData {
     /// Whether a client has nothing to rebuild: compared as protocol.md 7.2 says, in any order of brokers.
-    func isSameRoute(as other: TopicRouteData) -> Bool {
+    package func isSameRoute(as other: TopicRouteData) -> Bool {
         orderTopicConf == other.orderTopicConf && filterServerTable == other.filterServerTable
             && topicQueueMappingByBroker == other.topicQueueMappingByBroker
             && queueDatas.sorted { $0.brokerName < $1.brokerName }

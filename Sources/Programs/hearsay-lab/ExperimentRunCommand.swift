@@ -113,7 +113,7 @@ struct ExperimentRunCommand: ParsableCommand {
             throw ExperimentError("\(error)")
         }
         let parts = ExperimentParts(kind: driver, folder: folder, apacheCommand: apacheCommand)
-        let shortcomings = parts.driver(seed: 0).shortcomings(of: scenario)
+        let shortcomings = parts.driver(seed: 0).shortcomings(of: scenario) + scenario.shortcomings
         var result = try result(of: scenario, parts)
         result.command = parts.command("run", changes.words + option("--runs", runs) + option("--run", number))
         try ResultFiles.write(result, into: folder)

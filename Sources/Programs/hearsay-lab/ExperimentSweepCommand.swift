@@ -85,7 +85,8 @@ struct ExperimentSweepCommand: ParsableCommand {
         let axes = vary.flatMap { ["--vary", "\($0.place)=\($0.values.joined(separator: ","))"] }
         let page = SweepPage.text(
             sweep, of: written,
-            facts: ["driver \(driver.rawValue)", "seed \(written.seed)"] + parts.environment(written),
+            facts: ["driver \(driver.rawValue)", "seed \(written.seed)"] + parts.environment(written)
+                + written.shortcomings,
             command: parts.command("sweep", axes + changes.words + option("--runs", runs)))
         for (name, text) in [
             (ResultFiles.scenarioName, written.yaml ?? ""), ("sweep.csv", sweep.csv), ("sweep.html", page),

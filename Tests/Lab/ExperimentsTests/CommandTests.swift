@@ -21,6 +21,7 @@ import Testing
         for file in CommandTests.shippedFiles {
             let scenario = try Scenario.load(path: "\(CommandTests.shipped)/\(file)")
             #expect("\(scenario.name).yaml" == file, "the name on the command line is that of the result")
+            #expect(scenario.shortcomings == [], "\(file)")
             #expect(!scenario.faults.isEmpty && !scenario.checks.isEmpty && !scenario.question.isEmpty, "\(file)")
         }
     }

@@ -16,7 +16,7 @@ import Testing
         brokers: [{group: a}, {group: b, heartbeat: 6s}]
         topics: [{name: Orders}]
         clients:
-          producers: [{rate: 1, asks: ns-1}, {count: 2, rate: 2, asks: [ns-2]}]
+          producers: [{client: hearsay, rate: 1, asks: ns-1}, {count: 2, rate: 2, asks: [ns-2]}]
         machines: {m2: [ns-2, b, producer-3]}
         sites: {east: [ns-1, a, producer-1], west: [m2, producer-2]}
 
@@ -76,7 +76,8 @@ import Testing
             places: LivePlaces(nodes: places, gossip: places, brokers: places), advertised: places, seed: 1)
         #expect(!cluster.brokerArguments(0, nameServers: []).contains("--heartbeat"))
         #expect(cluster.brokerArguments(1, nameServers: []).suffix(2) == ["--heartbeat", "600ms"])
-        #expect(cluster.text(for: nil) { places[$1] }.contains("  unreachableAfter: 9000ms\n"))
+        #expect(cluster.text(for: nil) { places[$1] }.contains("  unreachableAfter: 90s\n"))
+        #expect(cluster.nodeArguments(0).suffix(2) == ["--time-scale", "10"])
     }
 
     @Test func theFiguresOfTheSitesAddUp() throws {
@@ -140,6 +141,7 @@ import Testing
         ("[m2, producer-2]", "[]", "sites.west: must list nodes, brokers or clients"),
         ("west:", "nodes:", "sites.nodes: the name must be unused"),
         ("{m2: [ns-2, b, producer-3]}", "[ns-2]", "machines: must map up to 64 names"),
+        ("client: hearsay", "client: go", "java, hearsay"),
         ("asks: ns-1", "asks: ns-3", "'ns-3' is not a node"),
         ("heartbeat: 6s", "heartbeat: 12s", "12s must be shorter than timings.expiry"),
         ("count: 2", "count: 32", "has 33 clients; the limit is 32"),

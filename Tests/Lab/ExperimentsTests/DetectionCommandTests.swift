@@ -32,8 +32,9 @@ import Testing
         #expect((90...131).contains(served))
         #expect(try #require(found[1].servedWorst) <= 1)
         #expect(found.allSatisfy { $0.runsWithMissing == 0 && $0.missingSum == 0 })
-        // Two producers send five messages a second, a quarter of them to the dead master, until they have a route without it.
-        #expect(try #require(found[0].sendsRepeated) > 100)
+        // For 90 to 120 s, each of two Java producers loses a send after 3 s and up to 12 sends to other queues (2.4 s).
+        #expect((32...80).contains(try #require(found[0].sendsFailed)))
+        #expect(try #require(found[0].sendsRepeated) > 0)
         #expect(found[1].sendsRepeated == nil)
     }
 

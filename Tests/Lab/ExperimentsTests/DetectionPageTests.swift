@@ -32,6 +32,7 @@ import Testing
         #expect(picture.curves[2].points.map(\.rate.removals) == [20, 18, 16, 12, 8, 4])
         #expect(picture.defaults.map(\.threshold) == [120, 120, 34])
         #expect(picture.defaults.allSatisfy { $0.setting.heartbeat == .seconds(30) && $0.bytesPerSecond == 5_500 })
+        #expect(picture.mainPoints.suffix(2).allSatisfy { $0.threshold == 34 && $0.setting.heartbeat == .seconds(3) })
         // Without outages there is no point.
         let some = DetectionPicture(Self.records.filter { $0.mode == .protect || $0.fault == .powerLoss })
         #expect(some.curves.map(\.mode) == [.protect] && some.defaults.count == 1)

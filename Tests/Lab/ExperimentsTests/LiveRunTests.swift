@@ -12,6 +12,8 @@ import Testing
     private func scenario(_ faults: [PlannedFault], duration: Duration, arm: Arm = .protect) -> Scenario {
         var scenario = Scenario.sample
         scenario.timeScale = 30
+        // Five real seconds, so that a broker which waits for the CPU is not excluded.
+        scenario.gossipSettings = [.init(key: "unreachableAfter", value: "150s")]
         scenario.duration = duration
         scenario.arms = [arm]
         scenario.checks = []

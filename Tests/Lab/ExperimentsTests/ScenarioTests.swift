@@ -8,7 +8,7 @@ import Testing
 @Suite struct ScenarioTests {
     @Test func theTemplateIsAValidScenario() throws {
         let scenario = try ScenarioText.read(ScenarioTemplate.text(name: "mine"))
-        #expect(scenario.name == "mine")
+        #expect(scenario.name == "mine" && scenario.clients[0].isJava)
         #expect(scenario.arms == [.stock, .off, .observe, .protect, .replicate])
         #expect(
             scenario.faults == [

@@ -173,7 +173,8 @@ extension DetectionFault {
     private var clients: [Scenario.Client] {
         guard self == .powerLoss else { return [] }
         return (1...2).map {
-            Scenario.Client(name: "producer-\($0)", role: .producer(rate: 5, avoidsFaults: false), topic: "Orders")
+            Scenario.Client(
+                name: "producer-\($0)", role: .producer(rate: 5, avoidsFaults: false), topic: "Orders", isJava: true)
         }
     }
 

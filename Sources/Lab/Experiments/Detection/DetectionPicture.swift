@@ -59,6 +59,8 @@ public struct DetectionPicture {
     let curves: [(mode: Arm, points: [Point])]
     /// Each detector with its default settings.
     let defaults: [Point]
+    /// `defaults`, and the timeouts that detect as `protect` does by default: 34 s with fast heartbeats.
+    let mainPoints: [Point]
 
     private static func detectors(_ modes: [Arm]) -> [Arm] {
         [.stock, .off] + [Arm.protect, .replicate].filter(modes.contains)
@@ -118,6 +120,10 @@ public struct DetectionPicture {
         let all = modes.map { mode in (mode: mode, points: Self.thresholds.compactMap { best(mode, $0) }) }
         curves = all.filter { !$0.points.isEmpty }
         defaults = modes.compactMap { point($0, Self.standardSetting($0, seed: seed)) }
+        let timeouts = modes.filter { !$0.gossips }.compactMap { mode in
+            Self.settings(mode, threshold: 34, seed: seed).last.flatMap { point(mode, $0) }
+        }
+        mainPoints = defaults + timeouts
     }
 
     /// The shortest median detection time with which a curve stays within a false-removal rate, interpolated between its points.
@@ -158,11 +164,6 @@ public struct DetectionPicture {
             return setting + times + rates + [ReportText.bytes(point.bytesPerSecond) + "/s"]
         }
         return [header] + rows
-    }
-
-    /// Points at the default settings, and with a threshold of 34 s for the detectors that use a timeout.
-    var mainPoints: [Point] {
-        defaults + curves.filter { !$0.mode.gossips }.flatMap(\.points).filter { $0.threshold == 34 }
     }
 
     /// The two main tables, for a terminal.

@@ -10,7 +10,7 @@ struct ClientStory {
     private(set) var asked: [(time: Double, node: Int)] = []
     /// Each until the next.
     private(set) var standings: [(time: Double, standing: Standing)] = []
-    /// Real seconds of its sends that were repeated or given up.
+    /// Seconds of its sends that were repeated or given up.
     private(set) var timeLost = 0.0
     /// Clients keep it when they are told that there is none; nil before the first, and when their process has ended.
     private var route: [Int]?

@@ -1,5 +1,5 @@
 /// What is measured, per arm; of every figure less is better. FigureMeaning.swift says it in people's words, and
-/// `ArmFigures.compute` makes the values from the history. Times are scenario time unless the unit says "real".
+/// `ArmFigures.compute` makes the values from the history. Times are scenario time; sends are timed by `ClientRun`'s clock.
 public enum Figure: String, Hashable, Sendable, CaseIterable, Codable {
     /// From the first fault to the first report of a difference, by a node (gossip) or, where nodes do not compare, by nobody.
     case timeToNotice
@@ -19,7 +19,7 @@ public enum Figure: String, Hashable, Sendable, CaseIterable, Codable {
     case sendFailureRate
     /// Sends that succeeded only at another try.
     case sendsRetried
-    /// Median latency of successful sends, all tries included, in real milliseconds.
+    /// Median latency of successful sends, all tries included.
     case sendLatencyMedian
     /// 99th percentile of the same.
     case sendLatencyP99
@@ -41,7 +41,7 @@ public enum Figure: String, Hashable, Sendable, CaseIterable, Codable {
     case routeLacking
     /// The longest that one client's route held a dead broker, in all.
     case routeStale
-    /// Sum of the times that sends took which were repeated or given up, in real seconds.
+    /// Sum of the times that sends took which were repeated or given up.
     case sendTimeLost
     /// Sum over nodes and brokers: how long a running node did not list a live broker that a node or a client could reach.
     case brokerMissing

@@ -12,7 +12,7 @@ extension Figure {
         case brokerSeconds
         /// Differences times seconds of scenario time.
         case differenceSeconds
-        /// Milliseconds as the clock on the wall has them, whatever the time scale.
+        /// Milliseconds on the producer's clock.
         case milliseconds
         /// A number of things.
         case count
@@ -133,8 +133,7 @@ extension Figure {
         case .sendLatencyMedian:
             Meaning(
                 "Send latency, median", .milliseconds, "The median send latency",
-                "Median latency of successful sends, from their scheduled time and including retries, in real"
-                    + " milliseconds.")
+                "Median latency of successful sends, from their scheduled time and including retries.")
         case .sendLatencyP99:
             Meaning(
                 "Send latency, p99", .milliseconds, "The p99 send latency",
@@ -185,7 +184,7 @@ extension Figure {
         case .sendTimeLost:
             Meaning(
                 "Time lost on sends", .seconds, "The time lost on retried and failed sends",
-                "Total duration of all retried and failed sends, in real seconds.")
+                "Total duration of all retried and failed sends.")
         case .brokerMissing:
             Meaning(
                 "Reachable broker missing", .brokerSeconds, "The time for which nodes lacked a reachable broker",

@@ -24,8 +24,6 @@ struct LiveCluster {
     /// Timings shorter than this are refused by cluster.yaml.
     private static let leastGossipPeriod = Duration.milliseconds(100)
     private static let leastIdle = Duration.seconds(1)
-    /// The gossip settings that are durations, and so are scaled, each with the minimum that cluster.yaml accepts.
-    private static let leastDurations: [String: Duration] = ["closeGrace": .zero, "unreachableAfter": .seconds(5)]
 
     /// Scenario time in the time that the processes live in.
     func real(_ duration: Duration) -> Duration { duration / scenario.timeScale }
@@ -74,7 +72,7 @@ struct LiveCluster {
         lines += ["access:", "  administer:", "    networks: [0.0.0.0/0, \"::/0\"]"]
         lines += gossipLines
         if let silence = scenario.drainAfter, arm != .stock {
-            lines += ["probes:", "  drainAfter: \(max(real(silence), ProbeConfiguration.drainRange.lowerBound).text)"]
+            lines += ["probes:", "  drainAfter: \(silence.text)"]
         }
         // An Apache NameServer has a file of its own, and may know others.
         let properties = arm == .apache ? [] : scenario.nodeProperties
@@ -93,9 +91,9 @@ struct LiveCluster {
         // cluster.yaml does not take what has no effect in the mode.
         let decided = ["mode", "period"] + (arm == .replicate ? [] : ["replicate"])
         for setting in scenario.gossipSettings where !decided.contains(setting.key) {
-            let least = Self.leastDurations[setting.key]
-            let scaled = least.flatMap { least in Duration(yaml: setting.value).map { max(real($0), least) } }
-            lines.append("  \(setting.key): \(scaled.map { "\($0.wholeMilliseconds)ms" } ?? setting.value)")
+            // The node divides unreachableAfter and drainAfter itself, because cluster.yaml accepts no less than 5 s.
+            let grace = setting.key == "closeGrace" ? Duration(yaml: setting.value) : nil
+            lines.append("  \(setting.key): \(grace.map(milliseconds) ?? setting.value)")
         }
         return lines
     }
@@ -133,6 +131,7 @@ struct LiveCluster {
     func nodeArguments(_ node: Int) -> [String] {
         let arguments = [
             "serve", "--config", fileName(for: node), "--node", scenario.nodes[node].name, "--exit-with-parent",
+            "--time-scale", "\(scenario.timeScale)",
         ]
         return arm == .stock ? arguments + ["--stock-removal"] : arguments
     }
@@ -144,7 +143,7 @@ struct LiveCluster {
             "broker", "--config", fileName(for: nil), "--group", replica.group, "--id", "\(replica.id)",
             "--listen", "\(brokers[broker])", "--advertise", "\(advertised[broker])",
             "--namesrv", nameServers.map(\.description).joined(separator: ","),
-            "--seed", "\(seed &+ UInt64(broker))", "--exit-with-parent",
+            "--seed", "\(seed &+ UInt64(broker))", "--exit-with-parent", "--time-scale", "\(scenario.timeScale)",
         ]
         if let heartbeat = replica.heartbeat { arguments += ["--heartbeat", milliseconds(heartbeat)] }
         // Apache's NameServers take the timeout from the broker only.

@@ -20,11 +20,27 @@ extension LiveSetting {
 
     /// What a faster clock, and the proxies between the parties, hide; a sentence each.
     func shortcomings(of scenario: Scenario) -> [String] {
-        let unscaled =
-            "timeScale \(scenario.timeScale) does not shorten TCP retransmissions, TCP keepalive or client timeouts. Brokers wait at "
-            + "least 1 real second for an answer, and protect excludes a broker after at least 5 real seconds. "
+        (usesNamespaces ? [] : hiddenByProxies(scenario)) + (scenario.timeScale > 1 ? [distortions(scenario)] : [])
+    }
+
+    /// Names the figures that depend on a time which `timeScale` cannot shorten.
+    private func distortions(_ scenario: Scenario) -> String {
+        var found = [
+            "timeToConverge, brokerMissing and routeGap after a cut, restart or pause (TCP's timers and process starts take real time)"
+        ]
+        if scenario.arms.contains(where: \.gossips) { found.append("alarms (a warning repeats after 5 real minutes)") }
+        if scenario.clients.contains(where: \.isJava) {
+            found.append("sendLatencyMedian and sendLatencyP99 (CPU time is multiplied)")
+        }
+        let sends = "sendsFailed, sendsRetried and sendTimeLost"
+        if scenario.clients.contains(where: \.isForgiving) {
+            found.append("\(sends) (producers without client: java keep their real timeouts)")
+        }
+        if scenario.timeScale > ClientRun.clockRateLimit {
+            found.append("routeGap, unanswered, unread, \(sends) (brokers and clients wait 300 real ms for an answer)")
+        }
+        return "timeScale \(scenario.timeScale) distorts \(found.joined(separator: "; ")). "
             + "Use --set timeScale=1 to run in real time"
-        return (usesNamespaces ? [] : hiddenByProxies(scenario)) + (scenario.timeScale > 1 ? [unscaled] : [])
     }
 
     private func hiddenByProxies(_ scenario: Scenario) -> [String] {

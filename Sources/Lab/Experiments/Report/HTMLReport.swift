@@ -4,6 +4,7 @@ public enum HTMLReport {
     public static func page(_ result: ExperimentResult) -> String {
         let table = FigureTable(result: result)
         let warnings = result.unusedFaults.map { text -> HTML in "\n<p class=\"unused\">Warning: \(text).</p>" }
+        let notes = result.scenario.shortcomings.map { text -> HTML in "\n<p class=\"note\">Note: \(text).</p>" }
         return document(
             title: result.scenario.title,
             """
@@ -13,7 +14,7 @@ public enum HTMLReport {
             <p class="question">\(result.scenario.question)</p>
             \(ExperimentAnswer(result).html)
             \(answer(result))
-            <p class="facts">\(SettingSection.facts(result))</p>\(warnings)
+            <p class="facts">\(SettingSection.facts(result))</p>\(warnings)\(notes)
             </header>
             <main>
             <div class="tables">\(table.checks)\(table.figureTable)</div>\

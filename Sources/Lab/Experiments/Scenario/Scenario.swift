@@ -54,6 +54,11 @@ public struct Scenario: Hashable, Sendable {
         /// Whether a producer treats routes as RocketMQ's 5.x proxy does: it polls every 20 s instead of 30, and after "no such
         /// topic" every send fails until a poll finds the topic again.
         public var isProxy = false
+        /// Whether a producer behaves as RocketMQ's Java producer (`client: java`), and not as `hearsay produce`.
+        package var isJava = false
+
+        /// Whether it is a producer that behaves as `hearsay produce`.
+        var isForgiving: Bool { isProducer && !isJava }
     }
 
     /// The rhythm, in scenario time.
@@ -112,6 +117,15 @@ public struct Scenario: Hashable, Sendable {
     public var measured: [Party]?
     /// `probes.drainAfter` of the nodes, in all arms except `stock` and `apache`; nil for no automatic drain.
     public var drainAfter: Duration?
+
+    /// How its clients differ from RocketMQ's with every driver, a sentence each.
+    package var shortcomings: [String] {
+        guard clients.contains(where: \.isForgiving) else { return [] }
+        return [
+            "producers without client: java are more forgiving than RocketMQ's Java producer, so fewer sends fail. "
+                + "Set client: java under clients.producers to predict real failures"
+        ]
+    }
 
     /// Whether the figures cover this node or client.
     func measures(_ party: Party) -> Bool { measured?.contains(party) ?? true }

@@ -77,8 +77,12 @@ private enum ClientsKey: String, SectionKey {
 }
 
 private enum ProducerKey: String, SectionKey {
-    case count, rate, topic, avoidFaults, asks, proxy
+    case client, count, rate, topic, avoidFaults, asks, proxy
     static let section = "clients.producers"
+}
+
+private enum ProducerClient: String, CaseIterable {
+    case java, hearsay
 }
 
 private enum ConsumerKey: String, SectionKey {
@@ -215,11 +219,12 @@ private struct ScenarioReader {
         let section = root.mapping(.clients, of: ClientsKey.self)
         let counts = 0...Scenario.Limits.clients
         let producers = kinds(section, .producers, of: ProducerKey.self).flatMap { reader in
+            let isJava = reader.choice(.client, default: ProducerClient.hearsay) == .java
             let role = Scenario.Client.Role.producer(
-                rate: rate(reader), avoidsFaults: reader.boolean(.avoidFaults, default: true))
+                rate: rate(reader), avoidsFaults: reader.boolean(.avoidFaults, default: !isJava))
             let client = Scenario.Client(
                 name: "producer", role: role, topic: topic(reader, .topic, topics), nodes: asked(reader, .asks, nodes),
-                isProxy: reader.boolean(.proxy, default: false))
+                isProxy: reader.boolean(.proxy, default: false), isJava: isJava)
             return Array(repeating: client, count: reader.integer(.count, in: counts, default: 1))
         }
         let consumers = kinds(section, .consumers, of: ConsumerKey.self).flatMap { reader in

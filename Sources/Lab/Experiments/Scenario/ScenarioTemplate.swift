@@ -35,10 +35,11 @@ public enum ScenarioTemplate {
             # groups: [broker-a, broker-b]    # the groups that have the topic; default: all
         clients:           # default: none. For several kinds of producers or consumers, write a list of such sections.
           producers:       # named producer-1, producer-2, …
+            client: java   # behaves as RocketMQ's Java producer; default: hearsay, which is more forgiving
             count: 2       # default 1
             rate: 5        # messages per second and producer, sent on schedule without waiting for answers; default 1
             topic: Orders  # default: the first topic
-            avoidFaults: true       # avoid a broker for a while after a failure (sendLatencyFaultEnable)
+            avoidFaults: false      # sendLatencyFaultEnable: avoid a broker after a failure; default true with hearsay
             # proxy: true           # treat routes as RocketMQ's 5.x proxy does: sends fail after "no such topic"
             # asks: [ns-1, ns-2]    # the client's NameServer list; default: all nodes
           consumers:       # named consumer-1, …; each reads every message

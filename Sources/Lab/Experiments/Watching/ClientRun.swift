@@ -1,4 +1,4 @@
-// One client of an experiment, made of the production client: what it was told about routes, and what became of each message.
+// One client of an experiment: what it was told about routes, and what became of each message.
 
 import Basics
 import Platform
@@ -7,8 +7,8 @@ import RouteClient
 
 /// A producer or a consumer of a scenario, which tells everything that it goes through.
 ///
-/// Its rhythms (rate, route poll) are the scenario's, `timeScale` times faster. Timeouts, bars of slow
-/// brokers and reported latencies are RocketMQ's own in real time, as real clients have them.
+/// Its rate and route poll are the scenario's, `timeScale` times faster. So is its clock, up to `clockRateLimit`, and with it every
+/// timeout and reported latency. Only a producer without `client: java` keeps a real clock.
 public final class ClientRun {
     /// What it does.
     public let plan: Scenario.Client
@@ -21,10 +21,12 @@ public final class ClientRun {
     private let client: Int
     private let nameServers: [Address]
     private let timeScale: Int
+    private let clockRate: Int
     private var random: SeededGenerator
     private let onEvent: (HistoryEvent.Kind) -> Void
     private var platform: any Platform
     private var routes: RouteClient?
+    private var java: JavaProducer?
     private var producer: OpenLoop?
     private var consumer: Consumer?
     private var reading = ReadingLog()
@@ -33,6 +35,8 @@ public final class ClientRun {
     private lazy var replicas = ReplicaNames(scenario.replicas)
     private var reportTimer: (any PlatformTimer)?
 
+    /// A timeout of 3 s then takes 300 ms. A shorter one would measure the load of the host.
+    static let clockRateLimit = 10
     /// How often a consumer's count is told, in scenario time.
     private static let reportInterval = Duration.seconds(1)
 
@@ -48,7 +52,8 @@ public final class ClientRun {
         platform: any Platform, scenario: Scenario, client: Int, nameServers: [Address], timeScale: Int, seed: UInt64,
         time: @escaping () -> Double, onEvent: @escaping (HistoryEvent) -> Void
     ) {
-        self.platform = platform
+        clockRate = scenario.clients[client].isForgiving ? 1 : min(timeScale, Self.clockRateLimit)
+        self.platform = FastPlatform(platform, rate: clockRate)
         self.scenario = scenario
         self.client = client
         self.nameServers = nameServers
@@ -62,18 +67,24 @@ public final class ClientRun {
     ///
     /// - Parameter platform: where it lives from now on; nil = where it lived before.
     public func start(on platform: (any Platform)? = nil) {
-        if let platform { self.platform = platform }
+        if let platform { self.platform = FastPlatform(platform, rate: clockRate) }
         abandon()
         hasRoute = false
         let listed = plan.nodes?.map { nameServers[$0] } ?? nameServers
+        if plan.isJava, case .producer(let rate, let avoidsFaults) = plan.role {
+            return startJavaProducer(asking: listed, rate: rate, avoidsFaults: avoidsFaults)
+        }
         let routes = RouteClient(
             platform: self.platform, nameServers: listed, options: options, seed: random.next())
-        routes.onRouteAnswer = { [weak self] topic, answer in self?.routeAnswered(topic, answer) }
+        routes.onRouteAnswer = { [weak self] topic, answer in
+            guard let self, topic == plan.topic else { return }
+            routeAnswered(answer, by: self.routes?.lastAnswerer)
+        }
         self.routes = routes
         // A fresh client follows no topic yet: there is room for this one.
         try? routes.follow(plan.topic)
         switch plan.role {
-        case .producer(let rate, _): startProducer(routes, perSecond: rate * Double(timeScale))
+        case .producer(let rate, _): startProducer(routes, rate: rate)
         case .consumer: startConsumer(routes)
         }
     }
@@ -91,7 +102,8 @@ public final class ClientRun {
         consumer?.stop {}
         reportTimer?.cancel()
         routes?.close()
-        (producer, consumer, reportTimer, routes) = (nil, nil, nil, nil)
+        java?.close()
+        (producer, consumer, reportTimer, routes, java) = (nil, nil, nil, nil, nil)
     }
 
     private var options: RouteClientOptions {
@@ -105,11 +117,11 @@ public final class ClientRun {
         return options
     }
 
-    private func scaled(_ duration: Duration) -> Duration { duration / timeScale }
+    /// Scenario time on the client's clock.
+    private func scaled(_ duration: Duration) -> Duration { duration * clockRate / timeScale }
 
-    private func routeAnswered(_ topic: String, _ answer: Result<TopicRouteData, RouteClientError>) {
-        guard topic == plan.topic else { return }
-        if let node = nameServers.firstIndex(where: { $0 == routes?.lastAnswerer }), node != asked {
+    private func routeAnswered(_ answer: Result<TopicRouteData, RouteClientError>, by answerer: Address?) {
+        if let node = nameServers.firstIndex(where: { $0 == answerer }), node != asked {
             asked = node
             onEvent(.asks(client: client, node: node))
         }
@@ -127,25 +139,54 @@ public final class ClientRun {
 
     // MARK: Producing
 
-    private func startProducer(_ routes: RouteClient, perSecond rate: Double) {
+    private func startJavaProducer(asking nodes: [Address], rate: Double, avoidsFaults: Bool) {
+        let route = JavaRoute(
+            platform: platform, topic: plan.topic, nameServers: nodes.shuffled(using: &random),
+            pollInterval: options.pollInterval)
+        route.onAnswer = { [weak self] answer, node in self?.routeAnswered(answer, by: node) }
+        // Real producers do not start together. Their polls are spread evenly, from an offset that all of them share.
+        var shared = SeededGenerator(seed: scenario.seed)
+        let producers = scenario.clients.count(where: \.isProducer)
+        route.start(phase: (Double(client) + Double.random(in: 0..<1, using: &shared)) / Double(producers))
+        let java = JavaProducer(platform: platform, route: route, avoidsFaults: avoidsFaults, seed: random.next())
+        self.java = java
+        startSending(rate: rate, through: java.send)
+    }
+
+    private func startProducer(_ routes: RouteClient, rate: Double) {
+        // On a real clock a try begins a moment after its message was due, so it times out after one that is due a second later. In
+        // virtual time both would fall together, and the other order sends a fifth more messages to a dead broker.
+        var policy = SendPolicy()
+        policy.attemptTimeout += .microseconds(1)
+        startSending(rate: rate) { [policy] message, completion in
+            routes.send(message, policy: policy) { result in
+                completion(result.map { Delivery(group: $0.queue.brokerName, attempts: $0.attempts) })
+            }
+        }
+    }
+
+    private func startSending(
+        rate: Double,
+        through send: @escaping (OutgoingMessage, @escaping (Result<Delivery, SendFailure>) -> Void) -> Void
+    ) {
         let (number, topic) = (client, plan.topic)
         let loop = OpenLoop(
-            platform: platform, client: routes, rate: rate,
+            platform: platform, rate: rate * Double(timeScale) / Double(clockRate),
             phase: Double.random(in: 0..<1, using: &random),
-            message: { OutgoingMessage(topic: topic, body: Array("\(number):\($0)".utf8)) })
+            transmit: { send(OutgoingMessage(topic: topic, body: Array("\(number):\($0)".utf8)), $1) })
         loop.onEnd = { [weak self] result, latency in self?.sent(result, after: latency) }
         producer = loop
         loop.start()
     }
 
-    private func sent(_ result: Result<SendReceipt, SendFailure>, after latency: Duration) {
+    private func sent(_ result: Result<Delivery, SendFailure>, after latency: Duration) {
         var outcome = HistoryEvent.SendOutcome(
             broker: nil, attempts: 0, latencyMillis: Double(latency.wholeNanoseconds / 1_000) / 1_000)
         switch result {
-        case .success(let receipt):
+        case .success(let delivery):
             // Messages go to masters only.
-            outcome.broker = replicas.index(group: receipt.queue.brokerName, id: 0)
-            outcome.attempts = receipt.attempts
+            outcome.broker = replicas.index(group: delivery.group, id: 0)
+            outcome.attempts = delivery.attempts
         case .failure(let failure):
             outcome.attempts = failure.attempts
             outcome.failure = failure.reason.description

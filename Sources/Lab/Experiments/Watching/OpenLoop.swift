@@ -2,18 +2,27 @@ import Basics
 import Platform
 import RouteClient
 
+/// A message that a broker has accepted.
+struct Delivery {
+    var group: String
+    /// 1 if the first attempt succeeded.
+    var attempts: Int
+}
+
 /// Sends messages each at its time, whether or not earlier ones were answered; latency counts from that time, so a stall is
 /// seen by every message that it delays (no coordinated omission).
 final class OpenLoop {
+    /// Sends the message with this number, and calls back at most once.
+    typealias Transmit = (Int, @escaping (Result<Delivery, SendFailure>) -> Void) -> Void
+
     /// How each message ended, and how long after its intended time.
-    var onEnd: ((Result<SendReceipt, SendFailure>, Duration) -> Void)?
+    var onEnd: ((Result<Delivery, SendFailure>, Duration) -> Void)?
     /// While it is set, every message fails at once with this reason.
     var refusal: RouteClientError?
 
     private let platform: any Platform
-    private let client: RouteClient
     private let interval: Double
-    private let message: (Int) -> OutgoingMessage
+    private let transmit: Transmit
     private let startedAt: Instant
     private var started = 0
     private var underWay = 0
@@ -27,14 +36,10 @@ final class OpenLoop {
     /// - Parameters:
     ///   - rate: messages a second of the platform's time, above 0.
     ///   - phase: 0 up to 1: which part of the interval passes before the first one.
-    init(
-        platform: any Platform, client: RouteClient, rate: Double, phase: Double,
-        message: @escaping (Int) -> OutgoingMessage
-    ) {
+    init(platform: any Platform, rate: Double, phase: Double, transmit: @escaping Transmit) {
         precondition(rate > 0, "a rate of \(rate)")
         self.platform = platform
-        self.client = client
-        self.message = message
+        self.transmit = transmit
         interval = 1e9 / rate
         startedAt = platform.now + .nanoseconds(Int64(phase * interval))
     }
@@ -67,11 +72,7 @@ final class OpenLoop {
             return
         }
         underWay += 1
-        // On a real clock a try begins a moment after its message was due, so it times out after one that is due a second later. In
-        // virtual time both would fall together, and the other order sends a fifth more messages to a dead broker.
-        var policy = SendPolicy()
-        policy.attemptTimeout += .microseconds(1)
-        client.send(message(index), policy: policy) { [weak self] result in
+        transmit(index) { [weak self] result in
             guard let self else { return }
             underWay -= 1
             onEnd?(result, platform.now - intended)

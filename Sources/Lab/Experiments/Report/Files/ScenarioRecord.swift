@@ -16,6 +16,8 @@ struct ScenarioRecord: Codable {
         var asks: [Word]?
         /// Only if true.
         var isProxy: Bool?
+        /// Only if true.
+        var isJava: Bool?
     }
 
     struct PlannedFaultRecord: Codable {
@@ -128,6 +130,7 @@ extension ScenarioRecord.ClientRecord {
         }
         asks = client.nodes?.map { Word(names.node($0)) }
         isProxy = client.isProxy ? true : nil
+        isJava = client.isJava ? true : nil
     }
 
     func client() throws(JSONFault) -> Scenario.Client {
@@ -141,7 +144,7 @@ extension ScenarioRecord.ClientRecord {
             role = .consumer(readsFromSlaves: try self.role.needs(readsFromSlaves, "readsFromSlaves"))
         case let other: throw self.role.fault("\"\(other)\" is not a valid role")
         }
-        return Scenario.Client(name: name, role: role, topic: topic, isProxy: isProxy == true)
+        return Scenario.Client(name: name, role: role, topic: topic, isProxy: isProxy == true, isJava: isJava == true)
     }
 }
 

@@ -55,6 +55,7 @@ struct SettingSection {
         switch client.role {
         case .producer(let rate, let avoidsFaults):
             "\(client.name) sends \(ReportText.number(rate))/s to \(client.topic)"
+                + (client.isJava ? ", as a Java client" : "")
                 + (avoidsFaults ? ", with fault avoidance" : "") + (client.isProxy ? ", as a proxy" : "")
         case .consumer(let readsFromSlaves):
             "\(client.name) reads \(client.topic)" + (readsFromSlaves ? ", also from slaves" : "")
