@@ -7,7 +7,7 @@ import Remoting
 import Simulator
 import Testing
 
-/// A bounded sweep: whole clusters in every mode under drawn faults, all invariants of gossip.md section 3 checked after
+/// A bounded sweep: whole clusters in every mode under drawn faults, all invariants of simulator.md checked after
 /// every step. `hearsay simulate --seeds 1000 --mode replicate` goes on from here.
 struct InvariantTests {
     private static func options(_ mode: GossipMode, seed: UInt64) -> SimulationOptions {

@@ -11,7 +11,7 @@ import Testing
 struct MutantTests {
     struct Catch: Sendable, CustomTestStringConvertible {
         var bug: PlantedBug
-        /// Of gossip.md section 3.
+        /// Of simulator.md.
         var invariant: Int
         var mode: GossipMode
         var seed: UInt64

@@ -3,7 +3,7 @@ import GossipCore
 import Simulator
 import Testing
 
-/// gossip.md section 4: every scenario, in every mode, with its expected outcome. The expectations stand beside the
+/// simulator.md: every scenario, in every mode, with its expected outcome. The expectations stand beside the
 /// scripts in Sources/Lab/Simulator/Scenarios; here they are held to, and shown to be able to fail.
 @Suite struct ScenarioTests {
     /// `HEARSAY_SCENARIOS=all make test ONLY=ScenarioTests` plays every one in every mode, `long` also as large as

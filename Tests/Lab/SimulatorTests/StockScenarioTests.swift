@@ -8,7 +8,7 @@ import RouteClient
 import Simulator
 import Testing
 
-/// What Apache's NameServers do, and so ours with `removesAsStock`, with numbers: gossip.md section 4, column "off".
+/// What Apache's NameServers do, and so ours with `removesAsStock`, with numbers: the scenarios of simulator.md.
 @Suite struct StockScenarioTests {
     /// Three nodes, three masters, everybody up long before anything happens.
     private static func scenario(nodes: Int = 3, brokers: Int = 3, asStock: Bool = true) -> ScriptedCluster {

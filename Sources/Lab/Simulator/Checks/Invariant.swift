@@ -1,6 +1,6 @@
-/// Something that must hold after every step (gossip.md, section 3). A class: some remember what they saw.
+/// Something that must hold after every step (simulator.md). A class: some remember what they saw.
 public protocol Invariant: AnyObject {
-    /// Its number in gossip.md; 0 for those of the simulator itself.
+    /// Its number in simulator.md; 0 for those of the simulator itself.
     var number: Int { get }
     /// A few words.
     var name: String { get }

@@ -12,14 +12,14 @@ public struct FaultScenario: Sendable {
     public let name: String
     /// What goes wrong, in one line.
     public let title: String
-    /// What is smaller here than in gossip.md, or left out; nil = nothing.
+    /// What is scaled down, or left out; nil = nothing.
     public let limits: String?
     let script: @Sendable (ScenarioRun) -> Void
 
     /// Plays it in one mode.
     ///
     /// - Parameters:
-    ///   - isLong: as large as gossip.md says, as far as that is there; otherwise small enough for a test.
+    ///   - isLong: at full size; otherwise small enough for a test.
     ///   - played: the mode that nodes really have, for tests of the expectations themselves; nil = the same.
     ///   - removesAsStock: whether brokers leave as Apache's NameServer has them leave, for comparisons with it.
     public func run(

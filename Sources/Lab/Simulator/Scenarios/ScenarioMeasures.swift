@@ -1,6 +1,6 @@
 import Basics
 
-/// What was measured over one scenario: the metrics of gossip.md section 4.
+/// What was measured over one scenario.
 public struct ScenarioMeasures: Hashable, Sendable {
     /// From the fault, or from the last heartbeat where that is named, to the first alarm; nil = no alarm.
     public var detection: Double?
