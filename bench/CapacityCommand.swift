@@ -9,9 +9,9 @@ struct CapacityCommand: ParsableCommand {
         discussion: """
             Registers 1,000 brokers (fewer if they have more than 1,000 topics), warms the server up, and searches for \
             the highest rate of unchanged registrations at which the p99 of 1,000 lookups per second stays within \
-            --bound. The result is a rate that then passed one long run. The number of brokers is an extrapolation: \
+            --bound. The result is a rate that then passed one long run. From it, a number of brokers is extrapolated: \
             that rate times the heartbeat period of 30 s. This overloads the server, so do not use a production \
-            server. The exit status is 1 if a server does not carry the registered brokers.
+            server. The exit status is 1 if a server is too slow even for one heartbeat of each broker in 30 s.
 
               hearsay-bench capacity --topics 1000 --gossip protect
               hearsay-bench capacity --server 127.0.0.1:9876 --server hearsay

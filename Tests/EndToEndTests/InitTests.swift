@@ -24,6 +24,13 @@ import Testing
         #expect(text(of: key) == digits && digits?.count == 65)
     }
 
+    @Test func theKeyValuesOfAPlainNodeStayInUse() throws {
+        mkdir(directory.file("namesrv"), 0o755)
+        try directory.write(#"{"configTable":{}}"#, to: "namesrv/kvConfig.json")
+        #expect(try run("init", "host1").status == .exit(0))
+        #expect(try run("check").setting("nodes.dataDirectory")?.last == directory.file("namesrv"))
+    }
+
     @Test func theNodeHasTheOldSettingsAndKeyValues() throws {
         let (ports, http) = (try PortReservation.pair(), try PortReservation())
         mkdir(directory.file("it's: old"), 0o755)
@@ -61,6 +68,7 @@ import Testing
             ("", [:], "nodes.http", "0.0.0.0:9878"), ("bindAddress=10.0.0.1", [:], "nodes.http", "host1:9878"),
             ("controllerDLegerPeers=n0-host1:9878", [:], "nodes.http", "0.0.0.0:9887"),
             ("hearsay.views=[{name: a, port: 9878, default: 'a:{port}'}]", [:], "nodes.http", "0.0.0.0:9887"),
+            ("bindAddress=127.0.0.1", [:], "nodes.http", "127.0.0.1:9878"),
             ("hearsay.nodes.http=0.0.0.0:8080", [:], "nodes.http", "0.0.0.0:8080"),
             ("tls.server.need.client.auth=require", [:], "nodes.http", "127.0.0.1:9878"),
             ("", ["HEARSAY_ACCESS_LOOKUP_NETWORKS": "10.0.0.0/8"], "nodes.http", "127.0.0.1:9878"),

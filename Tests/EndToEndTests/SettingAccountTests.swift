@@ -111,6 +111,8 @@ import Testing
             "tls.server.mode=enforcing", "-Dtls.server.mode=disabled",
             "JAVA_OPT tls.server.mode overridden by n.properties:1"
         ),
+        ("rocketmqHome=D:\\\nbindAddress=127.0.0.1", "", "n.properties:2 bindAddress without effect"),
+        ("enableAllTopicList=true # on", "", "n.properties:1 enableAllTopicList applied"),
         // An empty value leaves a guard in force.
         (
             "tls.server.need.client.auth=require", "-Dtls.server.need.client.auth=",
@@ -132,7 +134,7 @@ import Testing
 
     @Test(arguments: [
         "hearsay.gossip.keyFile=", "hearsay.gossip.key：", "tls.server.keyPassword＝", "tls.server.keyPassword=\nx",
-        "password：", "",
+        "password：", "tls.server.keyPassword", "hearsay.gossip.mode=", "",
     ]) func aMisplacedSecretIsNotPrinted(start: String) throws {
         #expect(!"\(try check(start + Self.secret))".contains("5a5a"))
     }

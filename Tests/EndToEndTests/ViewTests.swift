@@ -44,6 +44,11 @@ import Testing
         #expect(try client.register().code == 16)
         #expect(try client.call(216, ["topic": "A"]).code == 0)
 
+        try configure("{name: outside, port: \(outer.port), default: 'x:{port}', clientsOnly: true}", of: 0)
+        try nodes[0].reload()
+        let status = try Command(["status", "-n", outer.address, "--timeout", "20s"])
+        #expect(status.status != .exit(0) && "\(status)".contains("clientsOnly"), "\(status)")
+
         try configure("", of: 0)
         try nodes[0].reload()
         try client.expectClose()

@@ -108,7 +108,7 @@ extension NodeOptions {
         let rest = allowed - min(otherFiles, others) - probeFiles
         newcomerLimit = max(1, min(newcomerLimit, rest / 8))
         stream.connectionLimit = max(1, min(wanted, rest - newcomerLimit))
-        let probeText = probeFiles > 0 ? ", and for \(probeFiles) probe connections" : ""
+        let probeText = probeFiles > 0 ? ", and \(probeFiles) probe connections" : ""
         return
             "the open file limit is \(allowed) (ulimit -n), which allows \(stream.connectionLimit) connections "
             + "instead of \(wanted)\(probeText). Raise it to \(needed) (systemd: LimitNOFILE)"

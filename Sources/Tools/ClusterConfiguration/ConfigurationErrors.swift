@@ -84,6 +84,7 @@ package final class FaultLog {
 
 /// A piece of the file inside a message: clipped, and without anything that a terminal would obey.
 package func quoted(_ text: String) -> String {
+    let text = withoutSecrets(text)
     // A full-width separator is usually the fault, so it must stay visible after a long host name.
     let mark = Array(text.unicodeScalars.prefix(300)).firstIndex { fullWidthPunctuation[$0] != nil } ?? 0
     let clipped = text.unicodeScalars.prefix(max(60, mark + 1))

@@ -13,7 +13,8 @@ extension SettingOverrides {
     private static let replacements = [
         "HEARSAY_NO_PROBES": "HEARSAY_PROBES_ENABLED=false", "HEARSAY_ALLOW_ADMIN": "the flag --allow-admin",
         "HEARSAY_CONNECTIONS": "HEARSAY_LIMITS_CONNECTIONS", "HEARSAY_STOCK_REMOVAL": "the flag --stock-removal",
-        "HEARSAY_CONFIG": "the flag --config", "HEARSAY_CONFIG_FILE": "the flag -c",
+        "HEARSAY_SECRET_KEY": "HEARSAY_SECRET_KEY_FILE", "HEARSAY_CONFIG": "the flag --config",
+        "HEARSAY_CONFIG_FILE": "the flag -c",
     ]
 
     /// Adds the variables whose names begin with `HEARSAY`, in any case.

@@ -104,6 +104,9 @@ public final class ClusterSurvey {
     /// all (protocol.md, Appendix A): those are not asked.
     private func askForStatus(_ index: Int) {
         ask(index, RemotingCommand(request: RequestCode.getNodeStatus, fields: ["sinceEvent": "0"])) { node, answer in
+            if answer.code == ResponseCode.noPermission {
+                node.error = "it refuses its status: \(Self.refusal(answer))"
+            }
             guard answer.code == ResponseCode.success else { return }
             node.status = try? JSONDecoder().decode(NodeStatus.self, from: Data(answer.body))
             node.software = node.status?.software ?? node.software

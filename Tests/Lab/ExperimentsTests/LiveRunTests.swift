@@ -89,6 +89,15 @@ import Testing
         #expect(history.contains { if case .route(_, .brokers([0, 1, 2])) = $0.kind { true } else { false } })
     }
 
+    /// The heartbeat timeout is longer than the run, so only a detector that runs at the scenario's speed removes the broker.
+    @Test func theDetectorIsScaled() async throws {
+        var scenario = scenario([fault(5, nil, .powerLoss([.broker(2)]))], duration: .seconds(450))
+        scenario.timings.expiry = .seconds(900)
+        let history = try await history(of: scenario, TemporaryDirectory())
+        let gone = try #require(history.first { $0.kind == .sight(node: 0, broker: 2, .absent) && $0.time > 0 })
+        #expect(gone.time > 75)
+    }
+
     /// What brokers and operators do: each act is seen at the nodes that it reaches, and at no other.
     @Test func moveLeaveAndOperate() async throws {
         let directory = TemporaryDirectory()

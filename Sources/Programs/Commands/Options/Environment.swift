@@ -2,6 +2,7 @@ import Arguments
 import Basics
 import Glibc
 import Platform
+import SwiftOverlayShims
 
 /// An environment variable, nil when it is not set.
 func environment(_ name: String) -> String? {

@@ -51,6 +51,9 @@ extension GossipOptions {
         if path == GossipConfiguration.keyVariable {
             let name = String(path.dropFirst())
             let keys = namesListed(in: unquoted(environment(name) ?? ""))
+            if keys.isEmpty {
+                throw ConfigurationFailure("gossip.preSharedKeys names the variable \(name), which is not set")
+            }
             return CredentialFile(name: name, bytes: Array(keys.joined(separator: "\n").utf8))
         }
         do {

@@ -4,6 +4,7 @@ import Glibc
 import NameServerCore
 import Platform
 import Remoting
+import SwiftOverlayShims
 import TerminalText
 
 // What the lines of a namesrv.properties mean.
@@ -57,14 +58,8 @@ extension PropertiesFile {
             return .unknown(hint: Self.hint(for: line.key))
         }
         if let status = replacement(of: line) { return status }
-        var (alone, properties) = (PropertiesText(), NamesrvProperties())
-        alone[line.key] = line.value
-        properties.load(alone)
-        if let fault = NamesrvProperties.faults(in: alone).first?.fault {
-            let blank = line.value == line.value.trimmed ? "" : " (it has trailing whitespace)"
-            return .withoutEffect(
-                "\(fault)\(blank); as in RocketMQ, \(line.key)=\(properties.value(of: line.key) ?? "") is used")
-        }
+        let (properties, fault) = Self.read(line)
+        if let fault, properties == NamesrvProperties() { return .withoutEffect(fault) }
         if properties.enableControllerInNamesrv {
             return .withoutEffect(
                 "Hearsay has no embedded controller, so brokers will not find one. Run RocketMQ's mqcontroller "
@@ -74,8 +69,22 @@ extension PropertiesFile {
         return effect == .none ? .withoutEffect("only Apache's NameServer uses such settings") : .applied
     }
 
+    /// The defaults with this one line applied, and what is wrong with its value.
+    private static func read(_ line: Line) -> (properties: NamesrvProperties, fault: String?) {
+        var (alone, properties) = (PropertiesText(), NamesrvProperties())
+        alone[line.key] = line.value
+        properties.load(alone)
+        guard let fault = NamesrvProperties.faults(in: alone).first?.fault else { return (properties, nil) }
+        let blank = line.value == line.value.trimmed ? "" : " (it has trailing whitespace)"
+        return (
+            properties, "\(fault)\(blank); as in RocketMQ, \(line.key)=\(properties.value(of: line.key) ?? "") is used"
+        )
+    }
+
     private static func hint(for key: String) -> String? {
-        if Setting.ofNode.contains(where: { $0.key == key }) { return "did you mean hearsay.\(key)?" }
+        if let own = Setting.ofNode.first(where: { key.hasSuffix($0.key) }) {
+            return "did you mean hearsay.\(own.key)?"
+        }
         // Some write the program's name in front.
         let name = key.split(separator: ".").last.map { String($0) } ?? key
         let known = NamesrvProperties.settingNames
@@ -110,6 +119,9 @@ extension PropertiesFile {
                     + "it because the file begins with a byte order mark; save it as UTF-8 without a BOM")
         }
         for line in lines where NamesrvProperties.hasSetting(line.key) || TLSProperties.Key(rawValue: line.key) != nil {
+            if let fault = Self.read(line).fault, status(of: line) == .applied {
+                notices.append("\(line.place): \(fault)")
+            }
             guard case .overridden(let last) = replacement(of: line) else { continue }
             notices.append("\(last): \(line.key) is also set on line \(line.number); the last value is used")
         }

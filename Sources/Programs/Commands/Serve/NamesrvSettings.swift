@@ -46,13 +46,17 @@ struct NamesrvSettings {
                     account.add(file.name(of: line), at: line.place, key: Self.key(of: line.key), file.status(of: line))
                 }
             }
+            account.add(file.swallowedLines)
             notices = file.notices + file.load(into: &properties)
             try file.checkGuards(of: properties)
             if properties.configStorePath.isEmpty { properties.configStorePath = file.path }
             notices += file.takeStored(into: &properties, &account)
         }
         hasOwnStore = properties.kvConfigPath != usualStore
-        if properties.kvConfigPath.isEmpty {
+        if properties.kvConfigPath.isEmpty, let line = file?["kvConfigPath"] {
+            notices.append(
+                "\(line.place): kvConfigPath is empty, so key-values are kept in memory and lost when this node stops")
+        } else if properties.kvConfigPath.isEmpty {
             notices.append(
                 "key-values are kept in memory and lost when this node stops, because the user has no home "
                     + "directory: set HOME, or set kvConfigPath in the properties file (-c)")

@@ -121,6 +121,21 @@ struct PropertiesFile {
             return begun.dropFirst(key.utf8.count).first.map { " \t=:\\".utf8.contains($0) } ?? true
         }
     }
+
+    /// Rows that look like a property, but continue the value of the row before.
+    var swallowedLines: SettingAccount {
+        var account = SettingAccount()
+        let starts = Set(lines.map(\.number))
+        for (number, row) in zip(1..., rows) where !starts.contains(number) {
+            let key = String(Substring(row).trimmed.prefix { !"=: \t".contains($0) })
+            guard NamesrvProperties.hasSetting(key) || key.hasPrefix(SettingOverrides.propertyPrefix),
+                row.contains(0x3D)
+            else { continue }
+            account.add(
+                key, at: "\(path):\(number)", .withoutEffect("the line before ends in a backslash; write \\\\ there"))
+        }
+        return account
+    }
 }
 
 extension UInt8 {

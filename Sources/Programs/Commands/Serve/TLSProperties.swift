@@ -159,7 +159,9 @@ struct TLSProperties {
     private static func key(named name: String, at place: String) throws -> Key? {
         if let key = Key(rawValue: name) { return key }
         guard let meant = meant(by: name) else { return nil }
-        let hint = meant.isEmpty ? "" : "; did you mean \(meant)?"
+        let hint =
+            name.hasPrefix(SettingOverrides.propertyPrefix)
+            ? "; hearsay.* keys belong in the file of -c" : meant.isEmpty ? "" : "; did you mean \(meant)?"
         throw ConfigurationFailure("\(place): '\(printable(withoutValue(name)))' is not a known TLS setting\(hint)")
     }
 

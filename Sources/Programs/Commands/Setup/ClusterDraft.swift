@@ -7,7 +7,7 @@ import NameServerNode
 import SecureTransport
 import TerminalText
 
-/// The text of a new cluster.yaml, from a list of nodes and perhaps from RocketMQ's settings.
+/// The text of a new cluster.yaml, from a list of nodes and the settings that `serve` would use.
 struct ClusterDraft {
     static let keyFile = "gossip.key"
     static let passwordFile = "tls.password"
@@ -25,27 +25,25 @@ struct ClusterDraft {
     /// - Parameters:
     ///   - variables: those that `old` includes.
     ///   - isPackaged: whether the packages' units will run the nodes, which may write to /var/lib/hearsay only.
-    init(_ peers: PeerList, from old: NamesrvSettings?, _ variables: SettingOverrides, isPackaged: Bool) throws {
-        var ports = PortPlan(peers, controller: old?.file.map { ControllerFile($0.text).ports } ?? [])
-        let source = try old.map { try Self.effectiveSettings($0) }
-        if let source, let old {
-            try translate(source, old.overrides)
-            ports.reserve(source.settings)
-        }
+    init(_ peers: PeerList, from old: NamesrvSettings, _ variables: SettingOverrides, isPackaged: Bool) throws {
+        var ports = PortPlan(peers, controller: old.file.map { ControllerFile($0.text).ports } ?? [])
+        let source = try Self.effectiveSettings(old)
+        try translate(source, old.overrides)
+        ports.reserve(source.settings)
         let offset = ports.takeOffset(values["gossip.portOffset"].flatMap { Int($0) }, usual: 1)
         if offset != 1 { values["gossip.portOffset"] = "\(offset)" }
         needsKey =
             ["gossip.preSharedKeys", "gossip.certificate"].allSatisfy { values[$0] == nil }
-            && source?.settings.cluster.gossip.insecure != true
+            && source.settings.cluster.gossip.insecure != true
         if needsKey { values["gossip.preSharedKeys"] = "[\(Self.keyFile)]" }
         let httpOffset = ports.takeOffset(ports.oldHTTPOffset, usual: 2)
         for node in peers.nodes {
             let sharesHost = peers.nodes.count { $0.address.host == node.address.host } > 1 || node.address.isLoopback
-            let isOld = !sharesHost || node.address.port == old?.options.listen.port
-            let directory = (isOld ? source?.rocketMQ : nil).flatMap { store(of: $0) }
+            let isOld = !sharesHost || node.address.port == old.options.listen.port
+            let directory = (isOld ? source.rocketMQ : nil).flatMap { store(of: $0, isPackaged: isPackaged) }
             text += "  - name: \(Self.yaml(node.name))\n    listen: \(Self.yaml(node.address.description))\n"
             // As RocketMQ does. The listed address may be a NAT's, or resolve to loopback on the host itself.
-            let bindsAll = (old?.options.listen.isEveryAddress ?? true) && !node.address.isLoopback
+            let bindsAll = old.options.listen.isEveryAddress && !node.address.isLoopback
             if bindsAll { text += "    bind: 0.0.0.0\n" }
             var http = NodeConfiguration.defaultGossip(besides: node.address, offset: httpOffset)
             if !node.address.isLoopback { http.host = httpHost(source, own: http.host, bindsAll: bindsAll) }
@@ -54,7 +52,12 @@ struct ClusterDraft {
                 "    dataDirectory: \(Self.yaml(directory ?? "\(isPackaged ? "/var/lib/hearsay" : "data")/\(node.name)"))\n"
         }
         appendValues()
-        let names = variables.values.filter { $0.value.text != GossipConfiguration.keyVariable }.map(\.value.source)
+        if variables["gossip.preSharedKeys"]?.text == GossipConfiguration.keyVariable {
+            notices.append("the key is not in these files: every node still needs HEARSAY_GOSSIP_KEY")
+        }
+        let names = variables.values.filter {
+            $0.key != "nodes.gossip" && $0.value.text != GossipConfiguration.keyVariable
+        }.map(\.value.source)
         if !names.isEmpty {
             notices.append("the file replaces these variables; unset them: \(names.sorted().joined(separator: ", "))")
         }
@@ -70,11 +73,13 @@ struct ClusterDraft {
     }
 
     /// HTTP has no authentication, so it stays on loopback if the old settings restrict who may read routes.
-    private mutating func httpHost(_ old: NodeSource?, own: String, bindsAll: Bool) -> String {
-        if let given = old?.settings.node.http { return given.isLoopback || given.isEveryAddress ? given.host : own }
-        let lookup = (old?.settings.cluster.access.rules ?? AccessRules()).lookup
-        let needsCertificates = old?.rocketMQ?.options.tls?.clientCertificates == .require
-        guard needsCertificates || lookup.needsAccount || !lookup.networks.isEverywhere else {
+    private mutating func httpHost(_ old: NodeSource, own: String, bindsAll: Bool) -> String {
+        if let given = old.settings.node.http { return given.isLoopback || given.isEveryAddress ? given.host : own }
+        let lookup = old.settings.cluster.access.rules.lookup
+        let needsCertificates = old.rocketMQ?.options.tls?.clientCertificates == .require
+        let wasLocal = old.rocketMQ?.options.listen.isLoopback == true
+        if wasLocal { note("the old node listens only on loopback, but the new ones listen at their listed addresses") }
+        guard wasLocal || needsCertificates || lookup.needsAccount || !lookup.networks.isEverywhere else {
             return bindsAll ? "0.0.0.0" : own
         }
         note("nodes.http is on loopback, because the old settings restrict clients and HTTP has no authentication")
@@ -130,10 +135,14 @@ struct ClusterDraft {
     }
 
     /// The directory in which a node finds the old key-values.
-    private mutating func store(of old: NamesrvSettings) -> String? {
+    private mutating func store(of old: NamesrvSettings, isPackaged: Bool) -> String? {
         let path = old.options.properties.kvConfigPath
         let files = ["", ".journal"].filter { access(path + $0, F_OK) == 0 }
         guard !path.isEmpty, old.file != nil || old.hasOwnStore || !files.isEmpty else { return nil }
+        if isPackaged, old.file == nil, !old.hasOwnStore {
+            note("the service cannot read \(path): copy it into each node's dataDirectory to keep its key-values")
+            return nil
+        }
         let parts = absolutePath(path).split(separator: "/", omittingEmptySubsequences: false)
         let directory = parts.dropLast().joined(separator: "/")
         let isUsualName = parts.last == "kvConfig.json"

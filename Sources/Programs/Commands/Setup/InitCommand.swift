@@ -40,14 +40,13 @@ struct InitCommand: ParsableCommand {
             var variables = SettingOverrides()
             try variables.add(environment: allVariables())
             let file = configFile ?? named.first
-            let old =
-                file == nil && variables.values.isEmpty ? nil : try NamesrvSettings(propertiesFile: file, variables)
+            let old = try NamesrvSettings(propertiesFile: file, variables)
             let peers = try peers(hosts.filter { !named.contains($0) }, old)
             let draft = try ClusterDraft(
                 peers, from: old, variables, isPackaged: absolutePath(prefix) == "/etc/hearsay/")
             let cluster = try draft.validated(as: prefix + "cluster.yaml")
             try write(draft)
-            for line in draft.notices + (old?.controller?.write(into: prefix) ?? []) { printLine(line) }
+            for line in draft.notices + (old.controller?.write(into: prefix) ?? []) { printLine(line) }
             printNextSteps(cluster, replacing: file != nil)
         } catch let status as ExitCode {
             throw status
@@ -56,12 +55,12 @@ struct InitCommand: ParsableCommand {
         }
     }
 
-    private func peers(_ hosts: [String], _ old: NamesrvSettings?) throws -> PeerList {
-        let port = old?.options.listen.port ?? 9876
+    private func peers(_ hosts: [String], _ old: NamesrvSettings) throws -> PeerList {
+        let port = old.options.listen.port
         let lists: [(String, String?)] = [
             ("the list of hosts", hosts.joined(separator: ";")),
-            (old?.overrides["peers"]?.source ?? "", old?.overrides["peers"]?.text),
-            ("namesrvAddr", old?.file?["namesrvAddr"]?.value),
+            (old.overrides["peers"]?.source ?? "", old.overrides["peers"]?.text),
+            ("namesrvAddr", old.file?["namesrvAddr"]?.value),
             ("NAMESRV_ADDR", environment("NAMESRV_ADDR")),
         ]
         for case (let source, let list?) in lists where !list.trimmed.isEmpty {
