@@ -2,7 +2,6 @@ import Arguments
 import Basics
 import Glibc
 import Platform
-import SwiftOverlayShims
 
 /// An environment variable, nil when it is not set.
 func environment(_ name: String) -> String? {

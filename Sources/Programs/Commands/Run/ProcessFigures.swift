@@ -1,7 +1,5 @@
 import Glibc
 import NameServerNode
-// The compiler may attribute `timespec` to this module instead of Glibc, depending on how it batches the files.
-import SwiftOverlayShims
 
 extension ProcessFigures {
     /// This process now: /proc/self/statm and its CPU clock; zero for what the system does not tell.

@@ -4,7 +4,6 @@ import Glibc
 import NameServerCore
 import Platform
 import Remoting
-import SwiftOverlayShims
 import TerminalText
 
 // What the lines of a namesrv.properties mean.
