@@ -65,7 +65,7 @@ import Testing
 
     @Test(
         arguments: [
-            ("", [:], "nodes.http", "0.0.0.0:9878"), ("bindAddress=10.0.0.1", [:], "nodes.http", "host1:9878"),
+            ("", [:], "nodes.http", "0.0.0.0:9878"), ("bindAddress=10.0.0.1", [:], "nodes.http", "192.0.2.1:9878"),
             ("controllerDLegerPeers=n0-host1:9878", [:], "nodes.http", "0.0.0.0:9887"),
             ("hearsay.views=[{name: a, port: 9878, default: 'a:{port}'}]", [:], "nodes.http", "0.0.0.0:9887"),
             ("bindAddress=127.0.0.1", [:], "nodes.http", "127.0.0.1:9878"),
@@ -81,8 +81,9 @@ import Testing
         throws
     {
         try directory.write(properties, to: "n.properties")
-        let made = try Command(["init", "host1", "host2", "-c", "n.properties"], variables: variables, in: directory)
-        #expect(try run("check", "--node", "host1").setting(key)?.last == value, "\(made)")
+        let made = try Command(
+            ["init", "192.0.2.1", "192.0.2.2", "-c", "n.properties"], variables: variables, in: directory)
+        #expect(try run("check", "--node", "192.0.2.1").setting(key)?.last == value, "\(made)")
     }
 
     @Test(arguments: [

@@ -1,3 +1,5 @@
+import Basics
+
 /// Every wait of `ServingState`. The times in brackets are those of the default settings.
 package struct ServingTimeouts: Hashable, Sendable {
     /// How long a listed node has to accept a connection and answer request 106. It allows for one lost SYN.
@@ -17,9 +19,11 @@ package struct ServingTimeouts: Hashable, Sendable {
 
     /// The waits for `timings.heartbeat`, `timings.expiry` and `gossip.period`.
     package init(heartbeat: Duration = .seconds(30), expiry: Duration = .seconds(120), period: Duration = .seconds(1)) {
-        handover = heartbeat / 2
-        group = expiry * 13 / 24
-        firstStart = max(heartbeat * 7 / 6, min(heartbeat * 13 / 6, group))
+        // An instant has no fraction of a nanosecond, so a timer for such a wait would fire before its end.
+        func rounded(_ wait: Duration) -> Duration { .nanoseconds(wait.wholeNanoseconds) }
+        handover = rounded(heartbeat / 2)
+        group = rounded(expiry * 13 / 24)
+        firstStart = rounded(max(heartbeat * 7 / 6, min(heartbeat * 13 / 6, group)))
         recheck = max(heartbeat / 6, period * 3)
     }
 }
