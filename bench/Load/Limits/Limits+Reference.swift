@@ -40,7 +40,7 @@ extension Limits {
         return figures
     }
 
-    /// What changed tables cost: with one topic in a hundred, and with all. The first ones beside heartbeats.
+    /// What changed tables cost: with one topic in a hundred, with all, and with only a new DataVersion.
     func changedRegistrations() throws(LoadError) -> [LimitFigure] {
         var figures: [LimitFigure] = []
         for topics in [100, 1_000, 10_000].map(scaled) {
@@ -54,17 +54,21 @@ extension Limits {
             let changed = Workload.changed.plan(settings)
             settings.changedTopics = topics
             let all = Workload.changed.plan(settings)
+            settings.changedTopics = 0
             let readings = try alternation.run([
                 Arm("heartbeat", server, heartbeat), Arm("changed", server, changed), Arm("all changed", server, all),
+                Arm("new version", server, Workload.changed.plan(settings)),
             ]).map(\.measurement)
             let costs = readings.map(\.cpuMicroseconds)
             let wrong = wrongText(readings)
-            figures.append(
-                LimitFigure(
-                    "registration of \(topics.grouped) topics, 1 % changed: CPU to a heartbeat",
-                    .ratios(costs[1], to: costs[0]), "ratio",
-                    detail: "\(costs[1].median.short) µs, heartbeat \(costs[0].median.short) µs\(wrong)"
-                ).atMost(1.5))
+            for (change, cost) in [("only a new DataVersion", costs[3]), ("1 % changed", costs[1])] {
+                figures.append(
+                    LimitFigure(
+                        "registration of \(topics.grouped) topics, \(change): CPU to a heartbeat",
+                        .ratios(cost, to: costs[0]), "ratio",
+                        detail: "\(cost.median.short) µs, heartbeat \(costs[0].median.short) µs\(wrong)"
+                    ).atMost(1.5))
+            }
             let size = Double(all.book.bodySize(of: all.traffics[0].lanes[0][0]))
             figures.append(
                 LimitFigure(
