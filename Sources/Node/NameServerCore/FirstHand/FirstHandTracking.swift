@@ -46,10 +46,10 @@ struct FirstHandTracking: ~Copyable {
     }
 
     /// Whether a registration of the same topics under a new DataVersion leaves the image as it is.
-    func isSettled(_ live: LiveID, topics: Int, _ tables: borrowing RouteTables) -> Bool {
-        images[live.index].isAllCurrent(topics: needsNoTopics(live, tables) ? 0 : topics)
+    func isSettled(_ live: LiveID, topics: Int, now: Instant, _ tables: borrowing RouteTables) -> Bool {
+        images[live.index].hasCurrent(topics: needsNoTopics(live, tables) ? 0 : topics)
             && images[live.index].mappings.isEmpty && !images[live.index].lacksTopics
-            && administered[tables.live[live.index].group] == nil
+            && administered[tables.live[live.index].group] == nil && unconfirmed.due(of: live) ?? now >= now
     }
 
     private func needsNoTopics(_ live: LiveID, _ tables: borrowing RouteTables) -> Bool {

@@ -319,9 +319,9 @@ struct RegistrationImage {
         names.release(entry.topic)
     }
 
-    /// Whether it has exactly so many topics, all confirmed under the current DataVersion.
-    func isAllCurrent(topics: Int) -> Bool {
-        !isCut && entries.count == topics && (topics == 0 || versions[current].topics == topics)
+    /// Whether exactly so many topics are confirmed under the current DataVersion.
+    func hasCurrent(topics: Int) -> Bool {
+        !isCut && (topics == 0 ? entries.isEmpty : versions[current].topics == topics)
     }
 }
 

@@ -16,7 +16,7 @@ extension BrokerRegistry {
         // Any registration also settles its conflicts with rivals and with learned brokers.
         return contested.isEmpty
             && (learnedTable.isEmpty || learnedTable.entries(excludedBy: tables.identity(of: id)).isEmpty)
-            && firstHand?.isSettled(id, topics: count, tables) ?? true
+            && firstHand?.isSettled(id, topics: count, now: arrival.now, tables) ?? true
     }
 
     /// Applies a registration that `changesOnlyVersion`.
