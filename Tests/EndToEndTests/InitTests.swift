@@ -27,7 +27,7 @@ import Testing
     @Test func theKeyValuesOfAPlainNodeStayInUse() throws {
         mkdir(directory.file("namesrv"), 0o755)
         try directory.write(#"{"configTable":{}}"#, to: "namesrv/kvConfig.json")
-        #expect(try run("init", "host1").status == .exit(0))
+        #expect(try run("init", "127.0.0.1", "127.0.0.2").status == .exit(0))
         #expect(try run("check").setting("nodes.dataDirectory")?.last == directory.file("namesrv"))
     }
 

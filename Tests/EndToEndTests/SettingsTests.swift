@@ -204,6 +204,12 @@ import struct Foundation.URL
         #expect(outcome.errors.contains(notice), "\(outcome.errors)")
     }
 
+    /// Request 318 stores what `-p` prints.
+    @Test func anEmptyLineDoesNotReplaceAGuardInTheStoredFile() throws {
+        #expect(
+            try printed(Array("tls.protocols=TLSv1.3\ntls.protocols=".utf8)).lines.contains("tls.protocols=TLSv1.3"))
+    }
+
     @Test func aFileInUTF16CountsAsAWhole() throws {
         let outcome = try printed(Self.utf16("\u{FEFF}# 端口\r\nlistenPort=9877\r\nproductEnvName=集\r\n"))
         #expect(outcome.lines.contains("listenPort=9877"), "\(outcome)")

@@ -95,6 +95,7 @@ extension PropertiesFile {
     func load(into properties: inout NamesrvProperties) -> [String] {
         var (text, notices) = (text, [String]())
         for key in NamesrvProperties.settingNames { text[key] = self[key]?.value }
+        for key in TLSProperties.Key.allCases { text[key.rawValue] = self[key.rawValue]?.javaValue }
         for line in ["kvConfigPath", "configStorePath"].compactMap({ self[$0] }) {
             let written = WrittenPath(line.value.trimmed, oldSpelling: line.javaValue.trimmed)
             text[line.key] = written.path

@@ -34,12 +34,15 @@ struct ClusterDraft {
         if offset != 1 { values["gossip.portOffset"] = "\(offset)" }
         needsKey =
             ["gossip.preSharedKeys", "gossip.certificate"].allSatisfy { values[$0] == nil }
-            && source.settings.cluster.gossip.insecure != true
+            && !source.settings.cluster.gossip.insecure
         if needsKey { values["gossip.preSharedKeys"] = "[\(Self.keyFile)]" }
         let httpOffset = ports.takeOffset(ports.oldHTTPOffset, usual: 2)
         for node in peers.nodes {
-            let sharesHost = peers.nodes.count { $0.address.host == node.address.host } > 1 || node.address.isLoopback
-            let isOld = !sharesHost || node.address.port == old.options.listen.port
+            let neighbours = peers.nodes.map(\.address).filter {
+                $0.host == node.address.host || $0.isLoopback && node.address.isLoopback
+            }
+            let sharesHost = neighbours.count > 1 || node.address.isLoopback
+            let isOld = !sharesHost || neighbours.first { $0.port == old.options.listen.port } == node.address
             let directory = (isOld ? source.rocketMQ : nil).flatMap { store(of: $0, isPackaged: isPackaged) }
             text += "  - name: \(Self.yaml(node.name))\n    listen: \(Self.yaml(node.address.description))\n"
             // As RocketMQ does. The listed address may be a NAT's, or resolve to loopback on the host itself.
