@@ -8,6 +8,6 @@ struct BenchmarksScriptTests {
         let arguments = [Repository.path("scripts/benchmarks"), "--programs", programs, "--trial", "changes-protect"]
         let process = try NodeProcess(OptionalTool.python.path(), arguments: arguments)
         #expect(try process.waitForExit(within: .seconds(600)) == .exit(0), "\(process.errorText)")
-        #expect(process.outputLines.count { $0.hasPrefix("| registration of ") } == 6)
+        #expect(process.outputLines.count { $0.hasPrefix("| registration of ") } == 9)
     }
 }
