@@ -60,10 +60,13 @@ public enum Trait: String, CaseIterable, Sendable {
     case rollingRestarts
     /// Brokers pause for a little longer than their timeouts.
     case nearMisses
+    /// A node and its clients are cut from a broker, which sometimes restarts meanwhile.
+    case siteCuts
 
     /// These are drawn last and have a schedule of their own, so a run without them is the same in all other respects.
     package static let routing: [Trait] = [
         .views, .drains, .drainAfter, .readOnlyBrokers, .roleSwitches, .reloads, .rollingRestarts, .nearMisses,
+        .siteCuts,
     ]
 
     /// Only one world in six has any of these, and then each with even chances.
@@ -86,7 +89,7 @@ public enum Trait: String, CaseIterable, Sendable {
         switch self {
         case .returnOrderTopicConfigToBroker, .enableAllTopicList, .enableTopicList, .needWaitForService, .discovery: 10
         case .calm, .twoWitnesses, .deleteTopicWithBrokerRegistration, .tightLimits, .manyTopics, .ownTimeouts,
-            .lightHeartbeats, .closedPorts, .noProbes, .drainAfter, .rollingRestarts, .nearMisses:
+            .lightHeartbeats, .closedPorts, .noProbes, .drainAfter, .rollingRestarts, .nearMisses, .siteCuts:
             4
         default: 2
         }

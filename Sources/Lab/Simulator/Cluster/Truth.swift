@@ -69,6 +69,11 @@ public final class Truth {
     /// True time when a host last began to stand still, by host.
     private(set) var pausedAt: [Int64]
 
+    /// By the numbers of a node and a broker: how many faults cut the node's clients from the broker.
+    var siteCuts: [[Int]: Int] = [:]
+    /// Likewise: true time when the last of them began.
+    var siteCutAt: [[Int]: Int64] = [:]
+
     /// By node: the groups whose master has unregistered during its last start.
     private(set) var unregisteredMasters: [Int: Set<String>] = [:]
 

@@ -33,18 +33,26 @@ struct Diagnosis {
 
     /// The cause of a difference that harms a client.
     func cause(of difference: RouteDifference) -> Cause {
+        if difference.isOverwritten { return causeOfOverwriting() }
         if difference.isRefused, let cause = causeOfRefusal(difference.topic) { return cause }
         if !history.answersClients(broker) { return causeOfServingFailed() }
+        if difference.own == 0, difference.isWritable, isAwaited {
+            return Cause(row: .awaitedBrokers, since: withPauses(node.startedAt))
+        }
         let absence = !view.isServed && difference.own < difference.apache ? causeOfAbsence(difference) : nil
         if absence == nil, difference.use == .send, difference.own == 0, let cause = causeOfDrain(difference) {
             return cause
         }
-        let master = Diagnosis(
-            cluster: cluster, history: history, node: node, server: server, broker: history.master(of: broker))
         if absence == nil, difference.use == .read, difference.own < difference.apache, isSlaveAfterTimeout {
             return Cause(row: .slaveAfterTimeout, since: now)
         }
-        return absence ?? master.causeOfOtherQueues(difference)
+        return absence ?? diagnosis(of: history.master(of: broker)).causeOfOtherQueues(difference)
+    }
+
+    /// Whether the node waits for the master of the broker's group.
+    private var isAwaited: Bool {
+        let name = broker.replica.name
+        return server.inspectTables { $0.serving.missingGroups.contains(name) && !$0.hasMaster(name) }
     }
 
     /// Whether a slave registered between the timeout of a broker of its group and Apache's scan, and no master has since.
@@ -62,6 +70,19 @@ struct Diagnosis {
 
     /// A true time, later by the node's pauses since then.
     private func withPauses(_ time: Int64) -> Int64 { time + cluster.truth.pausedTime(of: node.host, since: time) }
+
+    /// Only the routes of a group whose slave acts for an excluded master may differ in their addresses.
+    private func causeOfOverwriting() -> Cause {
+        let master = history.master(of: broker)
+        guard master.identity.enableActingMaster == true, server.inspectTables({ $0.properties.supportActingMaster }),
+            node.excludedAddresses[master.replica.name]?.contains(master.replica.address) == true
+        else { return Cause() }
+        return Cause(row: .unreachable, since: max(diagnosis(of: master).reachesSince ?? now, master.startedAt))
+    }
+
+    private func diagnosis(of other: SimulatedBroker) -> Diagnosis {
+        Diagnosis(cluster: cluster, history: history, node: node, server: server, broker: other)
+    }
 
     // MARK: The node refuses
 
@@ -104,6 +125,33 @@ struct Diagnosis {
         return Cause(row: .keptBrokerFails, since: withPauses(heard))
     }
 
+    /// Why the node offers queues of a broker that its clients cannot reach, although other clients can.
+    func causeAtCutSite(_ difference: RouteDifference) -> Cause {
+        let lasting = Cause(row: .cutOffClients, since: now)
+        guard difference.use == .send, cluster.options.mode == .protect, !view.isServedByShadow, let id = detectorID,
+            let report = server.inspectTables({ $0.detector.isOutage ? nil : $0.detector.report(id) }),
+            report.target != nil || report.portLostAt != nil
+        else { return lasting }
+        // The last-broker guard keeps the write bit, and so does a topic that may be ordered.
+        let mayBeOrdered = server.inspectTables { tables in
+            tables.keyValueTable["ORDER_TOPIC_CONFIG"]?[difference.topic] != nil
+                || cluster.allBrokers.allSatisfy {
+                    tables.inspectPermission(difference.topic, at: $0.replica.name) == nil
+                }
+        }
+        if mayBeOrdered || difference.writable.allSatisfy({ node.isDrained($0) || node.excludesMaster(of: $0) }) {
+            return lasting
+        }
+        // A light heartbeat makes the node, but not Apache's rule, count a broker as registered again.
+        if broker.sendsLightHeartbeats, now - withPauses(view.lastHeartbeat) <= broker.timeout.wholeNanoseconds {
+            return Cause(row: .keptBrokerFails, since: withPauses(view.lastHeartbeat))
+        }
+        let cut = cluster.truth.siteCutAt[[node.index, broker.index]] ?? 0
+        let resumed = cluster.truth.resumedAt[node.host.index]
+        return Cause(
+            row: .cutOffProducers, since: max(cut, resumed, view.firstServedAt ?? 0, view.lastServedByShadow ?? 0))
+    }
+
     // MARK: The node lacks a broker that works
 
     /// Nil for an excluded broker in a route without a writable one. The node would restore it if its queues took sends, so the
@@ -115,6 +163,11 @@ struct Diagnosis {
             let takesLast = difference.use == .send && !difference.isWritable
             return takesLast ? nil : cause
         }
+        return causeOfLostRegistration()
+    }
+
+    /// Why the broker does not count as registered at the node, although it does under Apache's rule.
+    private func causeOfLostRegistration() -> Cause {
         if let displaced = view.displacedAt { return Cause(row: .missedChange, since: withPauses(displaced)) }
         guard view.heardAt != nil else { return Cause() }
         let heard = view.lastHeartbeat
@@ -142,9 +195,12 @@ struct Diagnosis {
         if let mark = server.drainMarks[broker.replica.name], mark.isForced || difference.isWritable {
             return Cause(row: .drain, since: now)
         }
-        guard let drainAfter = cluster.options.drainAfter, difference.isWritable, let id = detectorID,
-            let report = server.inspectTables({ $0.detector.isDrained(id) ? $0.detector.report(id) : nil }),
-            node.host.now - (report.portLostAt ?? report.lastSign) >= drainAfter
+        guard difference.isWritable, let id = detectorID,
+            let report = server.inspectTables({ $0.detector.isDrained(id) ? $0.detector.report(id) : nil })
+        else { return nil }
+        if report.isCutOff { return causeOfLostRegistration() }
+        guard let drainAfter = cluster.options.drainAfter,
+            report.lastSign == .never || node.host.now - (report.portLostAt ?? report.lastSign) >= drainAfter
         else { return nil }
         return Cause(row: .automaticDrain, since: max(reachesSince ?? now, broker.startedAt))
     }

@@ -3,7 +3,7 @@
 /// docs/failure-detection.md has one row for each, and a test keeps the two alike.
 package enum IntendedDifference: String, CaseIterable, Sendable {
     // The route offers a queue that does not work.
-    case closeGrace, keptBrokerFails, missedChange, droppedTopic
+    case closeGrace, keptBrokerFails, cutOffProducers, cutOffClients, missedChange, droppedTopic
     // The route lacks a queue that works.
     case unreachable, exactTimeout, slaveAfterTimeout, restartedBroker, drain, automaticDrain, handover, awaitedBrokers,
         gateUnknownTopics
@@ -17,12 +17,13 @@ package enum IntendedDifference: String, CaseIterable, Sendable {
         switch self {
         case .closeGrace: .seconds(1)
         case .keptBrokerFails, .missedChange, .operatorCommand: timeout
+        case .cutOffProducers: .seconds(10)
         case .unreachable, .automaticDrain: Self.recovery
         case .exactTimeout: options.scan
         case .restartedBroker: options.timeout
         case .handover: options.heartbeat / 2
         case .awaitedBrokers: options.timeout * 13 / 24
-        case .droppedTopic, .slaveAfterTimeout, .drain, .gateUnknownTopics: .zero
+        case .cutOffClients, .droppedTopic, .slaveAfterTimeout, .drain, .gateUnknownTopics: .zero
         }
     }
 

@@ -5,7 +5,7 @@ import NameServerNode
 /// 39: compares what clients can do with the routes of each node and of its shadow, which follows Apache's rule.
 ///
 /// A client is worse off if the node's route lacks a working queue that the shadow's has, or has a failing queue that the shadow's
-/// lacks. That is allowed only by an `IntendedDifference` and within its bound.
+/// lacks. A queue works only if the node's clients reach it. That is allowed only by an `IntendedDifference` and within its bound.
 final class NoWorseThanApache: Invariant {
     let number = 39
     let name = "no worse than Apache's rule"
@@ -49,15 +49,18 @@ final class NoWorseThanApache: Invariant {
     private func compare(_ node: SimulatedNode) -> String? {
         guard node.runs, let server = node.node, let shadow = node.shadow else { return nil }
         if comparisons[node.index]?.life != node.starts {
-            comparisons[node.index] = (node.starts, RouteComparison(server, shadow, on: node.host, cluster))
+            let routes = RouteComparison(server, shadow, on: node.host, cluster, after: comparisons[node.index]?.routes)
+            comparisons[node.index] = (node.starts, routes)
         }
         for difference in comparisons[node.index]?.routes.differences(at: node, topics: history.topics) ?? [] {
             let (topic, broker) = (difference.topic, difference.broker)
             guard isMeant(broker, for: difference.place, at: node) else { continue }
-            let working = history.workingQueues(topic, at: broker, difference.use)
-            guard difference.own < min(difference.apache, working) || difference.own > max(difference.apache, working),
-                let cause = diagnosis(node, broker)?.cause(of: difference)
-            else { continue }
+            let elsewhere = history.workingQueues(topic, at: broker, difference.use)
+            let working = cluster.truth.siteCuts[[node.index, broker.index], default: 0] > 0 ? 0 : elsewhere
+            guard difference.harms(working: working), let diagnosis = diagnosis(node, broker) else { continue }
+            let cause =
+                difference.harms(working: elsewhere)
+                ? diagnosis.cause(of: difference) : diagnosis.causeAtCutSite(difference)
             if let text = judge(cause, broker, difference.text(at: node, working: working)) { return text }
         }
         return nil

@@ -16,22 +16,34 @@ struct RouteDifference {
     var place: ClientPlace
     var broker: SimulatedBroker
     var use: QueueUse
-    /// The queues in the node's route, and under Apache's rule.
+    /// The queues that the node's client uses, and those that Apache's does.
     var own: Int32, apache: Int32
     /// Whether the node answered "name server not ready".
     var isRefused: Bool
-    /// Whether the node's route lets a producer send to any broker.
-    var isWritable: Bool
+    /// The groups that the node's route lets a producer send to.
+    var writable: [String]
+    /// Whether it is a running client's difference, because the route of another topic has overwritten the group's addresses.
+    var isOverwritten = false
+
+    var isWritable: Bool { !writable.isEmpty }
+
+    /// Whether the node's client lacks working queues that Apache's has, or uses failing ones that Apache's does not.
+    func harms(working: Int32) -> Bool { own < min(apache, working) || own > max(apache, working) }
 
     /// For a violation.
     func text(at node: SimulatedNode, working: Int32) -> String {
         "\(node.host.name)'s route of \(topic) \(place) has \(own) \(use == .send ? "writable" : "readable") queues of "
             + "\(broker.replica.name) on \(broker.host.name), Apache's rule has \(apache), and \(working) really work"
+            + (isOverwritten ? ", after another route has overwritten a running client's addresses" : "")
     }
 }
 
-/// Finds all differences between the routes of one life of a node and those of its shadow.
+/// Finds all differences between the clients of one life of a node and those of its shadow.
+///
+/// Each place has two clients. A starting one has only the present answer for one topic. A running one polls all topics.
 final class RouteComparison {
+    /// The running clients, which outlive a restart of the node.
+    private var clients: [ClientPlace: (own: PollingClient, apache: PollingClient)]
     private let own: RouteReader, apache: RouteReader
     private unowned let cluster: Cluster
     private let brokers: [String: SimulatedBroker]
@@ -39,8 +51,11 @@ final class RouteComparison {
     /// All that answers depend on, when `found` was made.
     private var inputs: [UInt64] = []
 
-    init(_ server: NameServerNode, _ shadow: NameServerNode, on host: Host, _ cluster: Cluster) {
-        self.cluster = cluster
+    init(
+        _ server: NameServerNode, _ shadow: NameServerNode, on host: Host, _ cluster: Cluster,
+        after former: RouteComparison?
+    ) {
+        (self.cluster, clients) = (cluster, former?.clients ?? [:])
         own = RouteReader(server, on: host, cluster.options, number: 1)
         apache = RouteReader(shadow, on: host, cluster.options, number: 1)
         brokers = Dictionary(uniqueKeysWithValues: cluster.allBrokers.map { ($0.replica.address, $0) })
@@ -60,28 +75,66 @@ final class RouteComparison {
         }
         guard current != inputs else { return found }
         inputs = current
-        let drained = Set(apache.server.drainMarks.keys)
-        found = ClientPlace.all(cluster.options.traits).flatMap { place in
-            topics.flatMap { compare($0, from: place, drained: drained) }
-        }
+        found = ClientPlace.all(cluster.options.traits).flatMap { compare(topics, from: $0) }
         return found
     }
 
-    private func compare(_ topic: String, from place: ClientPlace, drained: Set<String>) -> [RouteDifference] {
-        let (answer, reference) = (own.lookUp(topic, from: place), apache.lookUp(topic, from: place))
-        if answer.body == reference.body, drained.isEmpty { return [] }
-        let route = answer.route
-        let (offered, expected) = (
-            queues(in: route, place), queues(in: undrained(reference.route, topic, drained), place)
+    private func compare(_ topics: [String], from place: ClientPlace) -> [RouteDifference] {
+        let drained = Set(apache.server.drainMarks.keys)
+        let answers = topics.map {
+            (topic: $0, own: own.lookUp($0, from: place), apache: apache.lookUp($0, from: place))
+        }
+        let before = clients[place] ?? (PollingClient(), PollingClient())
+        var client = before
+        for answer in answers {
+            client.own.take(answer.own, for: answer.topic)
+            client.apache.take(answer.apache, for: answer.topic)
+        }
+        clients[place] = client
+        return answers.flatMap { topic, answer, reference in
+            func differences(_ route: TopicRouteData, _ expected: TopicRouteData) -> [RouteDifference] {
+                compare(route, undrained(expected, topic, drained), topic, place, code: answer.code)
+            }
+            let isSame = answer.body == reference.body && drained.isEmpty
+            let starting = isSame ? [] : differences(answer.route, reference.route)
+            let overwritten = client.own.overwrittenGroups(of: topic)
+            if overwritten.isEmpty || answer.code == ResponseCode.topicNotExist { return starting }
+
+            let route = client.own.route(of: topic)
+            var running =
+                reference.code == ResponseCode.success ? differences(route, client.apache.route(of: topic)) : []
+            // The shadow starts at once and Apache's NameServer does not, so its clients keep what they have during such a wait.
+            if answer.code == ResponseCode.systemError {
+                let awaited = own.server.inspectTables { $0.serving.missingGroups }
+                running = differences(route, before.own.route(of: topic)).filter {
+                    $0.own < $0.apache && awaited.contains($0.broker.replica.name)
+                }
+            }
+            // The starting client has shown the differences that are in the topic's own route.
+            running.removeAll { difference in
+                !overwritten.contains(difference.broker.replica.name)
+                    || !difference.isRefused
+                        && queues(in: answer.route, place)[difference.use]?[difference.broker.index] ?? 0
+                            == difference.own
+            }
+            for index in running.indices { running[index].isOverwritten = true }
+            return starting + running
+        }
+    }
+
+    private func compare(
+        _ route: TopicRouteData, _ reference: TopicRouteData, _ topic: String, _ place: ClientPlace, code: Int32
+    ) -> [RouteDifference] {
+        let (offered, expected, writable) = (
+            queues(in: route, place), queues(in: reference, place), route.writableGroups
         )
-        let isWritable = !route.writableGroups.isEmpty
         return QueueUse.allCases.flatMap { use in
             cluster.allBrokers.compactMap { broker in
                 let counts = [offered, expected].map { $0[use]?[broker.index] ?? 0 }
                 guard counts[0] != counts[1] else { return nil }
                 return RouteDifference(
                     topic: topic, place: place, broker: broker, use: use, own: counts[0], apache: counts[1],
-                    isRefused: answer.code == ResponseCode.systemError, isWritable: isWritable)
+                    isRefused: code == ResponseCode.systemError, writable: writable)
             }
         }
     }

@@ -83,6 +83,22 @@ extension SimulatedNode {
         node?.drainMarks[name] != nil || node?.inspectTables { $0.autoDrainedBrokers.contains(name) } == true
     }
 
+    /// Whether the node has a master of the group, and excludes it.
+    func excludesMaster(of name: String) -> Bool {
+        node?.inspectTables { $0.hasMaster(name) && !$0.serves(name, id: 0) } == true
+    }
+
+    /// Whether a replica of the group is not excluded.
+    func servesAny(of name: String) -> Bool {
+        node?.inspectTables { $0.served.contains { $0.hasPrefix("\(name):") } } == true
+    }
+
+    /// Whether the group's master is excluded, and no slave could act for it.
+    func keepsExcludedMaster(of group: BrokerData) -> Bool {
+        excludesMaster(of: group.brokerName)
+            && (group.enableActingMaster != true || node?.inspectTables { $0.properties.supportActingMaster } == false)
+    }
+
     /// Whether the port of a broker of the group has answered no probe for so long, although the broker gave other signs.
     func hasLostPort(of name: String, for time: Duration, in cluster: Cluster) -> Bool {
         node?.inspectTables { tables in

@@ -73,6 +73,8 @@ public enum Fault: Hashable, Sendable {
     case election
     /// SIGHUP: a node reloads its edited configuration.
     case reload(node: Int)
+    /// Nothing gets through between a broker and a site, which is a node with the clients that ask it.
+    case siteCut(node: Int, broker: Int, for: Int64)
 }
 
 /// A fault with its time and its number in the schedule.
@@ -108,6 +110,8 @@ extension Fault: CustomStringConvertible {
         case .wallStep(let who, let step): "\(who)'s wall clock steps by \(seconds(step))"
         case .cut(let from, let to, let time): "cut \(from) -> \(to) for \(seconds(time))"
         case .partition(let first, let second, let time): "cut \(first) <-> \(second) for \(seconds(time))"
+        case .siteCut(let node, let broker, let time):
+            "cut ns-\(node + 1) and its clients <-> b-\(broker + 1) for \(seconds(time))"
         case .isolate(let who, let time): "isolate \(who) for \(seconds(time))"
         case .split(let nodes, let brokers, let time):
             "split nodes by mask \(nodes)\(brokers ? " with brokers" : "") for \(seconds(time))"

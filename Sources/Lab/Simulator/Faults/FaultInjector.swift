@@ -101,6 +101,11 @@ public final class FaultInjector {
         case .cut(let from, let to, let time): cut([(host(from), host(to))], time)
         case .partition(let first, let second, let time):
             cut([(host(first), host(second)), (host(second), host(first))], time)
+        case .siteCut(let node, let broker, let time):
+            applyToNetwork(.partition(.node(node), .broker(broker), for: time))
+            cluster.truth.siteCuts[[node, broker], default: 0] += 1
+            cluster.truth.siteCutAt[[node, broker]] = world.time
+            last(time) { [unowned self] in cluster.truth.siteCuts[[node, broker], default: 0] -= 1 }
         case .isolate(let who, let time):
             let own = host(who)
             cut(cluster.hosts.filter { $0 !== own }.flatMap { [(own, $0), ($0, own)] }, time)

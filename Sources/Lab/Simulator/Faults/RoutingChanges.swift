@@ -1,7 +1,7 @@
 import Basics
 import BrokerAgent
 
-/// Draws the changes of routing in a cluster: drains, read-only brokers, elections, reloads, rolling restarts and pauses.
+/// Draws the changes of routing in a cluster: drains, read-only brokers, elections, reloads, rolling restarts, pauses and cut sites.
 ///
 /// A third of the changes at a broker come with a fault that makes one node miss the change, because that is where features meet.
 struct RoutingChanges {
@@ -59,8 +59,17 @@ struct RoutingChanges {
         case .reloads: add(.reload(node: random.below(options.nodes)))
         case .rollingRestarts where !isCalm: restartInTurn()
         case .nearMisses where !isCalm: pauseBeyondTimeout()
+        case .siteCuts where !isCalm: cutSite()
         default: break
         }
+    }
+
+    /// The cut usually outlasts the broker's timeout, so that Apache's rule drops the broker.
+    private mutating func cutSite() {
+        let broker = random.below(options.brokers)
+        add(.siteCut(node: random.below(options.nodes), broker: broker, for: random.nanoseconds(100, 400)))
+        time += random.nanoseconds(0, 200)
+        if random.below(3) == 0 { add(.stop(broker: broker, restartAfter: random.nanoseconds(1, 20))) }
     }
 
     /// Pauses one of the brokers with the shortest timeout. A longer pause would always end with a registration.

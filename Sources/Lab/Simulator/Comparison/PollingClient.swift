@@ -1,0 +1,33 @@
+import Basics
+import Remoting
+
+/// What a running RocketMQ client knows after its polls (protocol.md 7.2).
+///
+/// It has one table of addresses for all its topics. A changed route overwrites the addresses of its groups there. An error changes
+/// nothing, whether it is "not ready" or "no such topic".
+struct PollingClient {
+    private var routes: [String: (body: [UInt8], data: TopicRouteData)] = [:]
+    private var addresses: [String: [Int64: String]] = [:]
+
+    /// Takes the answer to a lookup of the topic.
+    mutating func take(_ answer: RemotingCommand, for topic: String) {
+        guard answer.code == ResponseCode.success, answer.body != routes[topic]?.body else { return }
+        let route = answer.route
+        routes[topic] = (answer.body, route)
+        for group in route.brokerDatas { addresses[group.brokerName] = group.brokerAddrs }
+    }
+
+    /// The topic's last route, with the addresses that the client dials.
+    func route(of topic: String) -> TopicRouteData {
+        var route = routes[topic]?.data ?? TopicRouteData()
+        for (index, group) in route.brokerDatas.enumerated() {
+            route.brokerDatas[index].brokerAddrs = addresses[group.brokerName] ?? [:]
+        }
+        return route
+    }
+
+    /// The groups of the topic's last route whose addresses another route has overwritten.
+    func overwrittenGroups(of topic: String) -> [String] {
+        (routes[topic]?.data.brokerDatas ?? []).filter { addresses[$0.brokerName] != $0.brokerAddrs }.map(\.brokerName)
+    }
+}
