@@ -55,7 +55,7 @@ struct DetectionAccount {
         sum(until: event.time)
         if truth.take(event) { return refresh(at: event.time) }
         switch event.kind {
-        case .sight(let node, let broker, let sight): isListed[node][broker] = sight != .absent
+        case .sight(let node, let broker, let sight): isListed[node][broker] = sight.isServed
         case .send(_, let outcome):
             guard let firstDeath, event.time - firstDeath <= Self.sendWindow else { return }
             if outcome.broker == nil { sends.failed += 1 } else if outcome.attempts > 1 { sends.repeated += 1 }

@@ -10,7 +10,7 @@ public enum DetectionPage {
         _ summaries: [DetectionSummary], picture: DetectionPicture?, facts: [String], command: String, dataFile: String
     ) -> String {
         let columns =
-            "One line for each run. Times are seconds: served is how long routes named the dead broker, and missing is how "
+            "One line for each run. Times are seconds: served is how long routes offered the dead broker, and missing is how "
             + "long live brokers were missing from routes."
         let evidence = EvidenceSection(command: command, yaml: nil, files: [(dataFile, columns)])
         return HTMLReport.document(

@@ -35,7 +35,7 @@ public enum Figure: String, Hashable, Sendable, CaseIterable, Codable {
     case divergence
     /// Warnings that nodes logged of differences.
     case alarms
-    /// The longest time from a broker's death until no running node listed it.
+    /// The longest time from a broker's death until every running node had removed or excluded it.
     case deadServed
     /// The longest that one client's route lacked a living broker, in all.
     case routeLacking
@@ -45,4 +45,6 @@ public enum Figure: String, Hashable, Sendable, CaseIterable, Codable {
     case sendTimeLost
     /// Sum over nodes and brokers: how long a running node did not list a live broker that a node or a client could reach.
     case brokerMissing
+    /// As `deadServed`, but a master that routes list without the write bit counts too.
+    case deadListed
 }

@@ -168,9 +168,14 @@ extension Figure {
                 "Divergence warnings that nodes logged. Needs gossip.")
         case .deadServed:
             Meaning(
-                "Dead broker served", .seconds, "The time for which nodes still listed a dead broker",
-                "The longest time from the end or pause of a broker's process until no running node listed "
-                    + "it, or it ran again.")
+                "Dead broker served", .seconds, "The time for which nodes still offered a dead broker",
+                "The longest time from the end or pause of a broker's process until every running node had removed "
+                    + "or excluded it, or it ran again. Producers get no route to it from then on.")
+        case .deadListed:
+            Meaning(
+                "Dead broker listed", .seconds, "The time for which nodes still listed a dead broker",
+                "As deadServed, but until no route listed it. An excluded master with a slave stays listed without "
+                    + "the write bit, and consumers keep trying it.")
         case .routeLacking:
             Meaning(
                 "Route lacks a live broker", .seconds, "The time for which a client's route lacked a live broker",

@@ -27,6 +27,7 @@ struct RegistryFigures {
     private var routeGap = 0.0
     /// Nil while no broker has died.
     private var deadServed: Double?
+    private var deadListed = 0.0
     private var divergence = 0.0
     private var gossipBytes = 0
     private var alarms = 0
@@ -77,7 +78,7 @@ struct RegistryFigures {
             lastFault = event.time
         case .sight(let node, let broker, let sight):
             sights[node][broker] = sight
-            if sight != .absent { hasListed[node][broker] = true }
+            if sight.isServed { hasListed[node][broker] = true }
         case .divergences(let node, let count):
             divergences[node] = count
             if count > 0 { notice(event.time) }
@@ -104,8 +105,11 @@ struct RegistryFigures {
         for broker in sights.first?.indices ?? 0..<0 {
             let isHeard = truth.isHeard(broker)
             let isReachable = truth.isReachable(broker)
-            let isListed = measured.contains { truth.nodes[$0] == .up && sights[$0][broker] != .absent }
+            let isListed = measured.contains { truth.nodes[$0] == .up && sights[$0][broker].isServed }
             if let since = truth.deadSince(broker), since >= 0 {
+                if measured.contains(where: { truth.nodes[$0] == .up && sights[$0][broker] != .absent }) {
+                    deadListed = max(deadListed, time - since)
+                }
                 deadServed = max(deadServed ?? 0, isListed ? time - since : 0)
             }
             for node in measured {
@@ -128,7 +132,7 @@ struct RegistryFigures {
 
     /// How much of the time up to `time` the running node does not list the living broker.
     private func lackingSpan(_ node: Int, _ broker: Int, until time: Double) -> Double {
-        guard truth.nodes[node] == .up, sights[node][broker] == .absent, let since = truth.livingSince(broker) else {
+        guard truth.nodes[node] == .up, !sights[node][broker].isServed, let since = truth.livingSince(broker) else {
             return 0
         }
         return max(0, time - max(clock, since))
@@ -150,6 +154,7 @@ struct RegistryFigures {
             .brokerMissing: brokerMissing,
         ]
         values[.deadServed] = deadServed
+        values[.deadListed] = deadServed.map { _ in deadListed }
         if comparesNodes {
             values[.divergence] = divergence
             values[.alarms] = Double(alarms)

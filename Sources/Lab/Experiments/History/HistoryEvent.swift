@@ -66,6 +66,11 @@ public struct HistoryEvent: Hashable, Sendable {
         case protected
         /// It knows it from a peer only.
         case learned
+        /// It has excluded this master, and routes list it without the write bit because its slave cannot replace it.
+        case excluded
+
+        /// Whether the node counts the broker as alive.
+        var isServed: Bool { self != .absent && self != .excluded }
     }
 
     /// What came of asking for a route.

@@ -15,7 +15,7 @@ extension Scenario {
             let hasBoth = clients.contains(where: \.isProducer) && producers < measuredClients.count
             return hasBoth ? nil : lacks("clients.producers and clients.consumers")
         case .timeToNotice, .timeToConverge, .brokerMissing, .falseEvictions, .zombies, .routeGap, .deadServed,
-            .gossipBytes, .divergence, .alarms:
+            .deadListed, .gossipBytes, .divergence, .alarms:
             return nodes.indices.contains { measures(.node($0)) } ? nil : "needs a node, but \(scope) has none"
         }
     }

@@ -133,7 +133,7 @@ public enum ScenarioTemplate {
         # `in` names the arms; default: all arms that have the figure. docs/experiments.md defines the figures:
         #   brokerMissing, falseEvictions, deadServed, zombies, routeGap, timeToNotice, timeToConverge, gossipBytes,
         #   divergence, alarms, wrongAnswers, unanswered, sendsFailed, sendFailureRate, sendsRetried, sendLatencyMedian,
-        #   sendLatencyP99, longestSendOutage, unread, routeLacking, routeStale, sendTimeLost
+        #   sendLatencyP99, longestSendOutage, unread, routeLacking, routeStale, sendTimeLost, deadListed
 
         checks:
           - brokerMissing: 0

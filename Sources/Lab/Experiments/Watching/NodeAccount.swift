@@ -52,7 +52,12 @@ struct NodeAccount {
         let known = reading.replicas
         for (index, replica) in replicas.enumerated() {
             let entry = known[ReplicaKey(name: replica.group, id: replica.id)]
-            let sight = entry.map { HistoryEvent.Sight($0.sight) } ?? .absent
+            var sight = entry.map { HistoryEvent.Sight($0.sight) } ?? .absent
+            if case .aside? = entry?.sight, replica.id == 0,
+                known.contains(where: { $0.key.name == replica.group && $0.value.sight.isServed == true })
+            {
+                sight = .excluded
+            }
             guard sights[index] != sight else { continue }
             sights[index] = sight
             events.append(.sight(node: node, broker: index, sight))

@@ -15,21 +15,25 @@ final class RouteWatch {
     /// - Parameters:
     ///   - nodes: in the order of `scenario.nodes`. The topic is the scenario's first; all groups should hold it.
     ///   - interval: between two questions to one node, in the platform's time.
-    ///   - onEvent: hears `sight` events only: `registered` or `absent`.
+    ///   - onEvent: hears `sight` events only: `registered`, `excluded` or `absent`.
     init(
         platform: any Platform, scenario: Scenario, nodes: [Address], interval: Duration,
         onEvent: @escaping (HistoryEvent.Kind) -> Void
     ) {
         let names = ReplicaNames(scenario.replicas)
         readers = nodes.enumerated().map { node, address in
-            RouteReader(
-                platform: platform, address: address, interval: interval, topic: scenario.topics[0].name,
-                isNamed: scenario.replicas.map { _ in true }
-            ) { answer, isNamed in
-                let named = answer.map { names.indices(in: $0) } ?? []
-                for broker in isNamed.indices where isNamed[broker] != named.contains(broker) {
-                    isNamed[broker].toggle()
-                    onEvent(.sight(node: node, broker: broker, isNamed[broker] ? .registered : .absent))
+            var sights = scenario.replicas.map { _ in HistoryEvent.Sight.registered }
+            return RouteReader(platform: platform, address: address, interval: interval, topic: scenario.topics[0].name)
+            {
+                route, excluded in
+                let named = route.map { names.indices(in: $0) } ?? []
+                for (broker, replica) in scenario.replicas.enumerated() {
+                    let isExcluded = replica.id == 0 && excluded.contains(replica.group)
+                    let sight: HistoryEvent.Sight =
+                        !named.contains(broker) ? .absent : isExcluded ? .excluded : .registered
+                    guard sight != sights[broker] else { continue }
+                    sights[broker] = sight
+                    onEvent(.sight(node: node, broker: broker, sight))
                 }
             }
         }
@@ -46,9 +50,8 @@ private final class RouteReader {
     private let interval: Duration
     private let connection: RemotingConnection
     private let request: RemotingCommand
-    /// Nil for "there is no such topic".
-    private let onAnswer: (TopicRouteData?, inout [Bool]) -> Void
-    private var isNamed: [Bool]
+    /// Gets the route, or nil for "there is no such topic", and the groups whose listed master is excluded.
+    private let onAnswer: (TopicRouteData?, [String]) -> Void
     private var isWaiting = false
     /// The last route's bytes: most answers are the same, and need not be read.
     private var lastBody: [UInt8]?
@@ -57,10 +60,10 @@ private final class RouteReader {
     private static let timeout = Duration.seconds(1)
 
     init(
-        platform: any Platform, address: Address, interval: Duration, topic: String, isNamed: [Bool],
-        onAnswer: @escaping (TopicRouteData?, inout [Bool]) -> Void
+        platform: any Platform, address: Address, interval: Duration, topic: String,
+        onAnswer: @escaping (TopicRouteData?, [String]) -> Void
     ) {
-        (self.platform, self.interval, self.isNamed, self.onAnswer) = (platform, interval, isNamed, onAnswer)
+        (self.platform, self.interval, self.onAnswer) = (platform, interval, onAnswer)
         var options = RemotingConnectionOptions()
         options.connectTimeout = Self.timeout
         connection = RemotingConnection(platform: platform, address: address, options: options)
@@ -85,12 +88,24 @@ private final class RouteReader {
         switch answer.code {
         case ResponseCode.success where answer.body != lastBody:
             guard let route = try? TopicRouteData.decode(answer.body) else { return }
-            lastBody = answer.body
-            onAnswer(route, &isNamed)
+            let readOnly = route.queueDatas.filter { $0.perm & PermissionBits.write == 0 }.map(\.brokerName)
+            lastBody = readOnly.isEmpty ? answer.body : nil
+            if readOnly.isEmpty { onAnswer(route, []) } else { findExcluded(readOnly, in: route) }
         case ResponseCode.topicNotExist:
             lastBody = nil
-            onAnswer(nil, &isNamed)
+            onAnswer(nil, [])
         default: break
+        }
+    }
+
+    /// A master is also read-only if it is only drained. The cluster list (106) omits it only if it is excluded.
+    private func findExcluded(_ groups: [String], in route: TopicRouteData) {
+        isWaiting = true
+        connection.call(RemotingCommand(request: RequestCode.getBrokerClusterInfo), timeout: Self.timeout) {
+            [weak self] result in
+            self?.isWaiting = false
+            guard case .success(let answer) = result, let cluster = try? ClusterInfo.decode(answer.body) else { return }
+            self?.onAnswer(route, groups.filter { cluster.brokerAddrTable[$0]?.brokerAddrs[0] == nil })
         }
     }
 }

@@ -68,7 +68,7 @@ enum LaneState: String, Hashable, CaseIterable {
 
     init(_ sight: HistoryEvent.Sight) {
         switch sight {
-        case .absent: self = .absent
+        case .absent, .excluded: self = .absent
         case .registered: self = .registered
         case .protected: self = .protected
         case .learned: self = .learned
@@ -107,7 +107,7 @@ enum LaneState: String, Hashable, CaseIterable {
         case .registered: "the broker is registered at this node"
         case .protected: "the node keeps the broker because a peer reaches it"
         case .learned: "the node knows the broker only from a peer"
-        case .absent: "the node does not list the broker"
+        case .absent: "the node lacks the broker, or has excluded it"
         case .silent: "the node itself is down or paused"
         case .up: "the process runs"
         case .down: "the process is not running"
