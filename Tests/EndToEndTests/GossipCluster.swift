@@ -3,16 +3,20 @@
 import Glibc
 import TestSupport
 
-/// Nodes `ns-1`, `ns-2`, … and masters `broker-a:0`, …; every link between a broker and a node, and if wanted between two
+/// Nodes `ns-1`, `ns-2`, … and brokers `broker-a:0`, …; every link between a broker and a node, and if wanted between two
 /// nodes, is a `TestLink`.
 final class GossipCluster {
     /// What differs from one test to another.
     struct Plan {
         /// One mode for each node.
         var modes: [String]
-        /// Names of the groups; each has one replica, the master.
+        /// Names of the groups; each has a master.
         var groups = ["broker-a", "broker-b"]
+        /// Those of them that also have a slave.
+        var groupsWithSlave: [String] = []
         var topics: [(name: String, queues: Int)] = [("orders", 4)]
+        /// By group: a topic of four queues that only this group has.
+        var ownTopics: [String: String] = [:]
         var rhythm = Rhythm(heartbeat: 300, scan: 200, expiry: 3_000, routePoll: 300)
         /// Further lines of the section gossip, for all nodes.
         var gossip: [String] = []
@@ -46,11 +50,13 @@ final class GossipCluster {
         let names = plan.modes.indices.map { "ns-\($0 + 1)" }
         let ports = try names.map { _ in try PortReservation() }
         let gossipPorts = try names.map { _ in try PortReservation() }
-        let brokerPorts = try plan.groups.map { _ in try PortReservation() }
+        let replicas = plan.groups.map { (group: $0, id: 0) } + plan.groupsWithSlave.map { (group: $0, id: 1) }
+        let labels = replicas.map { "\($0.group):\($0.id)" }
+        let brokerPorts = try replicas.map { _ in try PortReservation() }
         var links: [String: TestLink] = [:]
         for (name, port) in zip(names, ports) {
-            for (group, broker) in zip(plan.groups, brokerPorts) {
-                links["\(group):0 \(name)"] = try TestLink(to: port.port, probes: TestLink(to: broker.port))
+            for (label, broker) in zip(labels, brokerPorts) {
+                links["\(label) \(name)"] = try TestLink(to: port.port, probes: TestLink(to: broker.port))
             }
         }
         for (name, port) in zip(names, gossipPorts) where plan.linksNodes {
@@ -58,20 +64,21 @@ final class GossipCluster {
         }
         let directory = directory
         nodes = zip(names, ports).map { name, port in
-            let detours = zip(plan.groups, brokerPorts).flatMap { group, broker -> [String] in
-                links["\(group):0 \(name)"]?.probes.map { ["--detour", "\(broker.address)=\($0.address)"] } ?? []
+            let detours = zip(labels, brokerPorts).flatMap { label, broker -> [String] in
+                links["\(label) \(name)"]?.probes.map { ["--detour", "\(broker.address)=\($0.address)"] } ?? []
             }
             return ClusterMember(
                 name: name, reservation: port,
                 arguments: ["serve", "--config", directory.file("\(name).yaml"), "--node", name] + detours,
                 greeting: "The Name Server boot success.")
         }
-        brokers = zip(plan.groups, brokerPorts).map { group, port in
-            ClusterMember(
-                name: "\(group):0", reservation: port,
+        brokers = zip(replicas, brokerPorts).map { replica, port in
+            let (group, id) = replica
+            return ClusterMember(
+                name: "\(group):\(id)", reservation: port,
                 arguments: [
-                    "broker", "--config", directory.file("cluster.yaml"), "--group", group, "--id", "0",
-                    "--namesrv", names.compactMap { links["\(group):0 \($0)"]?.address }.joined(separator: ","),
+                    "broker", "--config", directory.file("cluster.yaml"), "--group", group, "--id", "\(id)",
+                    "--namesrv", names.compactMap { links["\(group):\(id) \($0)"]?.address }.joined(separator: ","),
                 ], greeting: "a stand-in for demonstrations")
         }
         self.links = links
@@ -111,8 +118,12 @@ final class GossipCluster {
         if !brokers.isEmpty { lines.append("brokers:") }
         for (group, broker) in zip(plan.groups, brokers) {
             lines += ["  - group: \(group)", "    replicas:", "      - id: 0", "        listen: \(broker.address)"]
-            if !plan.topics.isEmpty { lines.append("    topics:") }
-            for (topic, queues) in plan.topics {
+            if plan.groupsWithSlave.contains(group) {
+                lines += ["      - id: 1", "        listen: \(self.broker("\(group):1").address)"]
+            }
+            let topics = plan.topics + (plan.ownTopics[group].map { [($0, 4)] } ?? [])
+            if !topics.isEmpty { lines.append("    topics:") }
+            for (topic, queues) in topics {
                 lines += ["      - name: \(topic)", "        readQueues: \(queues)", "        writeQueues: \(queues)"]
             }
         }

@@ -206,6 +206,12 @@ public struct HearsayRules {
             || copiesPermissions && hearsay.administered.contains(name) || inherited.contains(name)
     }
 
+    /// Whether the group's master may be excluded, without a connection, or learned.
+    func mayWithholdWrites(of group: BrokerGroup, at now: Instant) -> Bool {
+        let master = group.live.first { group.id(at: $0.key) == 0 }
+        return master.map { isQuiet($0.value, at: now) } ?? mayLearn
+    }
+
     /// Whether a group's replicas may be these, though others are held.
     func allows(_ said: [Int64: String], of name: String, instead group: BrokerGroup, at now: Instant) -> Bool {
         let held = group.data?.brokerAddrs ?? [:]

@@ -45,7 +45,7 @@ extension NameServerModel {
             var answers: [RegistrationAnswer] = []
             var next: [BrokerGroup] = []
             if groups.isUnknown { isNew = [false, true] }
-            for var group in groups.all {
+            for var group in groups.all.flatMap({ $0.states(before: registration, at: now) }) {
                 let (smallest, wasLive) = (group.smallestID, group.live[registration.place] != nil)
                 let answer = group.register(registration, at: now, settings)
                 if settings.notifyMinBrokerIdChanged {

@@ -136,6 +136,11 @@ extension NameServerModel {
         let parts = try parts(of: route, topic)
         let (settings, now) = (settings, now)
         var mayExist = false
+        // Beside such a group, a node omits those whose masters it waits for (readiness.md).
+        let hasWritableGroup = parts.values.contains { part in
+            part.data?.brokerAddrs[0] != nil
+                && part.queues.map { $0.perm & PermissionBits.write != 0 && $0.writeQueueNums > 0 } == true
+        }
         // Filter servers stand by address: of two brokers at one, nobody can say whose they are.
         let shared = Dictionary(grouping: route.brokerDatas.flatMap(\.brokerAddrs.values)) { $0 }.filter {
             $0.value.count > 1
@@ -154,8 +159,10 @@ extension NameServerModel {
                 let isFiltered = zone?.excludes(group.route(of: topic, settings)) == true
                 return isFiltered ? RoutePart(mapping: part.mapping) : part
             }
+            let mayAwait = awaitsBrokers && said.isEmpty && hasWritableGroup
             let isRight = mayShow(name) {
                 shown($0) == said || mayBeDrained && shown($0, isDrained: true) == said
+                    || mayAwait && $0.data?.brokerAddrs[0] == nil
             } byHearsay: {
                 zone != nil && said.queues == nil || $1.allows(said, of: name, topic, instead: $0, at: now)
                     || mayBeDrained && $1.allows(said.undrained, of: name, topic, instead: $0, at: now)
@@ -179,9 +186,13 @@ extension NameServerModel {
         if keyValues.mayHave(name, in: DrainMark.namespace) || rules?.hearsay.drained.contains(name) == true {
             return true
         }
+        let (now, pauses, rules) = (now, pauses, rules)
+        // With gossip, so may a master that is excluded, or that Apache's rule would not list (failure-detection.md).
+        if let rules, withGroup(name, { $0.all.contains { rules.mayWithholdWrites(of: $0, at: now) } }) {
+            return true
+        }
         guard let drainAfter else { return false }
         if hasLostPort(name, drainAfter) { return true }
-        let (now, pauses, rules) = (now, pauses, rules)
         return withGroup(name) { groups in
             groups.all.contains { group in
                 group.live.values.contains { now - $0.sentAt(pauses) >= drainAfter || $0.mayHaveLostAddress(by: now) }

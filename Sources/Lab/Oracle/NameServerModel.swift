@@ -350,8 +350,8 @@ public struct NameServerModel {
                 remembering.expired[place] = same
                 return [group, remembering]
             }
-            // An entry that has lost its id is in no route, so the node need not replace it.
-            groups.mayChange { if $0.live[place].map(yields) == true { $0.remove(place) } }
+            // An entry that has lost its id is in no route. It yields without being late, but not to a handover.
+            groups.mayChange { $0.remove(place) }
             return true
         }
         note(broker.name, isNewAt: broker.address, isCertain: false)

@@ -8,8 +8,10 @@ struct Broker {
     private(set) var state = BrokerState.alive
     /// Whether it could be probed and has been silent for `DetectorTimeouts.suspect`.
     private(set) var isSilent = false
-    /// The same for `DetectorTimeouts.drain`, or its port has been lost for so long.
+    /// The same for `DetectorTimeouts.drain`, or its port has been lost for so long, or `isCutOff`.
     private(set) var isDrainDue = false
+    /// Whether the drain is due only because of `DetectorTimeouts.drainsUnlisted`.
+    private(set) var isCutOff = false
     var excludedAt: Instant?
     var isDrained = false
     var port: ListenPort
@@ -33,6 +35,10 @@ struct Broker {
     private var isConnected = false
     /// Whether its port is known to work although it has not answered here yet, so that a close or a refusal counts.
     private(set) var isPortWitnessed = false
+    /// From when the silence of a witnessed port counts; `.never` if a peer has only heartbeats of the broker.
+    private var witnessedAt = Instant.never
+    /// Stands in for the last answer of a witnessed port at this node, until there is one.
+    private var assumedPortAnswer: Instant?
     private var diedWithConnection = false
     /// When the unanswered probe on the registration connection was sent.
     private var askedAt: Instant?
@@ -124,7 +130,8 @@ struct Broker {
         case .target(let target):
             port.setTarget(step.policy == .apache ? nil : target, &step)
             if port.wantsRetry(at: step.now) { port.probe(&step) }
-        case .portWitnessed: isPortWitnessed = true
+        case .portWitnessed: (isPortWitnessed, witnessedAt, assumedPortAnswer) = (true, step.now, step.now)
+        case .portSilent(let since): assumedPortAnswer = since
         case .replaced(let heartbeat, let timeout, let isConnected):
             (self.heartbeat, self.timeout, self.isConnected) = (heartbeat, timeout, isConnected)
         case .targetShared(let isShared): port.setShared(isShared, &step)
@@ -188,7 +195,12 @@ struct Broker {
             settleReuse(bySignAt: peerHeartbeat)
             settleDoubt(bySignAt: peerHeartbeat, &step)
         case .sign(let instant, let portAnswer):
-            if portAnswer != nil { peerProbedAt = step.now } else { settleReuse(bySignAt: instant) }
+            if portAnswer == nil {
+                settleReuse(bySignAt: instant)
+                witnessedAt = .never
+            } else {
+                peerProbedAt = step.now
+            }
             peerSign = max(peerSign, instant)
             peerPortAnswer = max(peerPortAnswer, portAnswer ?? .never)
             if accepts { settleDoubt(bySignAt: instant, &step) }
@@ -313,7 +325,9 @@ struct Broker {
         isSilent = now >= suspectAt && (mayJudge || isSilent)
         // A firewall may drop the probes and let the registration connection pass.
         if isSilent { askOverRegistration(&step) }
-        isDrainDue = now >= drainAt && (mayJudge || isDrainDue)
+        let cutOffAt = cutOffAt(step.timeouts)
+        isDrainDue = now >= min(drainAt, cutOffAt) && (mayJudge || isDrainDue)
+        isCutOff = isDrainDue && now < drainAt
         if now >= unreachableAt, mayJudge || state == .unreachable {
             state = .unreachable
         } else {
@@ -321,6 +335,7 @@ struct Broker {
         }
         next.add(suspectAt)
         next.add(drainAt)
+        next.add(cutOffAt)
         next.add(unreachableAt)
         next.add(doubt?.deadline ?? .distantFuture)
         next.add(step.pause.graceEnd)
@@ -335,7 +350,19 @@ struct Broker {
         let timeouts = step.timeouts
         // A peer that has restarted or is gone probes no longer, and could not report that the broker is back.
         let portAnswer = max(port.answeredAt, step.now <= peerProbedAt + timeouts.suspect ? peerPortAnswer : .never)
-        return portAnswer != .never && lastSign < portAnswer + timeouts.suspect ? lastSign : .distantFuture
+        if portAnswer != .never { return lastSign < portAnswer + timeouts.suspect ? lastSign : .distantFuture }
+        let isWitnessed = isPortWitnessed && port.isUsable && witnessedAt != .never
+        return isWitnessed && lastSign < witnessedAt + timeouts.suspect ? max(lastSign, witnessedAt) : .distantFuture
+    }
+
+    /// From when on Apache's rule would not list the broker, and its port has been silent at this node. Clients are often beside
+    /// their node, so they probably cannot reach it either. `.distantFuture` if the port is not known to work.
+    private func cutOffAt(_ timeouts: DetectorTimeouts) -> Instant {
+        guard timeouts.drainsUnlisted, port.isUsable, !port.isSparing,
+            let answer = port.workedAt != .never ? port.workedAt : assumedPortAnswer
+        else { return .distantFuture }
+        let unlistedAt = isConnected ? (heartbeat + timeout).advanced(byNanoseconds: 1) : .never
+        return max(unlistedAt, answer + timeouts.suspect)
     }
 
     private var overdueAt: Instant { lastSign.advanced(byNanoseconds: overdueAfter) }
@@ -355,7 +382,7 @@ struct Broker {
         let isWanted = step.policy.isWatching || !isConnected
         // A drain must end soon after the port is back, and must not begin while it answers a peer.
         let lostAt = timeouts.drain == nil ? nil : portLostAt(timeouts)
-        let isProbed = isProbeable || isPortWitnessed || lostAt != nil
+        let isProbed = isProbeable || isPortWitnessed || lostAt != nil || now >= cutOffAt(timeouts)
         let isRegular = isProbed && !port.isSparing
         if isWanted, isProbed {
             let from = isRegular ? .never : overdueAt

@@ -65,6 +65,8 @@ public enum BrokerEvent: Sendable {
     case target(ProbeTarget?)
     /// It is learned, and its port has answered another node or an earlier entry.
     case portWitnessed
+    /// It is learned, and its witnessed port has not answered this node since then; `.never` if it never has.
+    case portSilent(since: Instant)
     /// It is learned in place of its first-hand entry, which had this last heartbeat and timeout.
     case replaced(heartbeat: Instant, timeout: Duration, isConnected: Bool)
     /// Another broker has begun, or ceased, to have the same probe address.

@@ -43,6 +43,10 @@ public struct BrokerReport: Hashable, Sendable {
     package var target: ProbeTarget?
     /// The last answer of its port at any node, if only the port has stopped answering here.
     package var portLostAt: Instant?
+    /// Whether it has been silent for `DetectorTimeouts.suspect`. Its state may be `inDoubt` or `unreachable` meanwhile.
+    package var isSuspect: Bool
+    /// Whether its drain is due only because this node cannot reach it, and Apache's rule would not list it.
+    package var isCutOff: Bool
 
     /// Whether the node wants to probe it, and its port has never answered.
     package var isUnprobed: Bool {
@@ -73,7 +77,7 @@ extension FailureDetector {
     /// The brokers that are left out of answers.
     package var excluded: [BrokerID] { excludedCount == 0 ? [] : brokers.ids.filter { brokers[$0].isExcluded } }
 
-    /// Whether the broker has been silent for `DetectorTimeouts.drain`, so that producers should send to other brokers.
+    /// Whether producers should send to other brokers, because of `DetectorTimeouts.drain` or `drainsUnlisted`.
     public func isDrained(_ id: BrokerID) -> Bool { drainedCount > 0 && brokers.contains(id) && brokers[id].isDrained }
 
     /// Whether so many hosts are silent that nobody is excluded.
@@ -93,7 +97,7 @@ extension FailureDetector {
             excludedAt: broker.excludedAt, keptUntil: broker.peerHeartbeat > broker.heartbeat ? broker.expiry : nil,
             leasedSince: broker.leasedSince, expiry: broker.expiry,
             target: broker.port.answeredAt != .never || broker.isPortWitnessed ? broker.port.target : nil,
-            portLostAt: broker.portLostAt(timeouts))
+            portLostAt: broker.portLostAt(timeouts), isSuspect: broker.isSilent, isCutOff: broker.isCutOff)
     }
 
     /// For how long the port of a broker that is in the routes has not answered; nil until it is `DetectorTimeouts.suspect`.

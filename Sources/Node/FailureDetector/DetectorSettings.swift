@@ -26,6 +26,9 @@ public struct DetectorTimeouts: Hashable, Sendable {
     /// Silence after which a broker is drained until its next sign. At least 5 s, more than two probe intervals. Default nil:
     /// never. It needs a policy that probes regularly.
     public var drain: Duration?
+    /// Whether a broker that Apache's rule would not list is drained when its port has not answered this node for `suspect`.
+    /// Default false. Only gossip mode protect sets it, because mode replicate keeps the routes of all nodes equal.
+    package var drainsUnlisted = false
 
     /// The unit of the timeouts that are not settings.
     private var second = Duration.seconds(1)

@@ -135,7 +135,7 @@ public struct NameServer: ~Copyable {
             try registrations.brokerHeartbeat(header, arrival, &registry, &output, &directives)
         case RequestCode.queryDataVersion:
             try registrations.queryDataVersion(header, body, arrival, &registry, &output, &directives)
-        case RequestCode.getBrokerMemberGroup: responder.answerMembers(header, arrival, registry, &output)
+        case RequestCode.getBrokerMemberGroup: members(header, arrival, &output)
         case RequestCode.unregisterBroker:
             let broker = try registrations.unregisterBroker(header, arrival, &registry, &output, &directives)
             if broker.id == 0, serving.isStarting { directives.append(.masterUnregistered(broker.name)) }
@@ -182,14 +182,27 @@ public struct NameServer: ~Copyable {
         let name = header.field("topic")
         if mayRefuseLookups {
             let audience = Audience(view: arrival.caller.view, zone: header.wantedZone)
-            if refusesLookup(of: name ?? .init(start: nil, count: 0), for: audience, now: arrival.now) {
+            let name = name ?? .init(start: nil, count: 0)
+            if refusesLookup(of: name, for: audience, on: arrival.connection, now: arrival.now) {
                 return refuseLookup(arrival, &output)
             }
         }
         guard let name, let topic = registry.routedTopic(named: name) else {
             return missingRoute(header, arrival, &output)
         }
-        responder.answerRoute(of: topic, header, arrival, registry, keyValues, &callers, &requestCounters, &output)
+        responder.answerRoute(
+            of: topic, header, arrival, awaited: serving.awaitedGroups, registry, keyValues, &callers, &requestCounters,
+            &output)
+    }
+
+    /// GET_BROKER_MEMBER_GROUP (901).
+    private mutating func members(_ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter) {
+        if mayRefuseLookups, let group = header.field("brokerName"),
+            refusesMembers(of: group, on: arrival.connection, now: arrival.now)
+        {
+            return refuseLookup(arrival, &output)
+        }
+        responder.answerMembers(header, arrival, registry, &output)
     }
 
     /// GET_ROUTE_IN_VIEW (29007): 105 with the ext field `view`. It is not counted as a client's lookup.

@@ -39,6 +39,8 @@ package struct ServingState {
     package private(set) var content = TableContent.empty
     /// The expected groups that have no master yet.
     package var missingGroups: Set<String> { expected.missing }
+    /// The groups that no route shows without a master: the missing ones, unless refusals are turned off.
+    package var awaitedGroups: Set<String> { isGated ? expected.missing : [] }
 
     /// The progress of request 106 to the listed nodes.
     private enum Inquiry: Equatable {
@@ -232,21 +234,29 @@ package struct ServingState {
     /// What the tables have for a topic.
     package enum Route: Sendable, CaseIterable {
         case none
-        /// It has no writable queue, and would have one with the master of a missing group.
+        /// It has an awaited group without its master, and no other group takes sends.
         case lacksMaster
         case found
     }
 
-    /// Whether a lookup gets "name server not ready" instead of the answer of the tables.
+    /// Whether a lookup gets "name server not ready" instead of the answer of the tables. `withholdsMembers` decides that for a
+    /// member topic with a route.
     package func refuses(_ topic: UnsafeRawBufferPointer, _ route: Route) -> Bool {
         // A proxy creates this topic at code 17, and exits at any other error.
         if topic.elementsEqual("DefaultHeartBeatSyncerTopic".utf8) { return false }
-        // A broker takes a refusal of this topic for an empty group.
-        if route != .none, topic.starts(with: "rmq_sys_SYNC_BROKER_MEMBER_".utf8) { return false }
         if stage == .copying { return true }
         guard isGated, route != .none || !planted(.gateStaysOpen) else { return false }
         // A producer that gets no route asks for TBW102, and creates its topic on the brokers of that route.
         return route != .found || topic.elementsEqual("TBW102".utf8)
+    }
+
+    /// Brokers read the members of their group from the route of this prefix and their name.
+    package static var memberTopicPrefix: String.UTF8View { "rmq_sys_SYNC_BROKER_MEMBER_".utf8 }
+
+    /// Whether a group's member list may lack a living master, whose next registration is not due yet. A slave that reads such a
+    /// list acts as master.
+    package func withholdsMembers(of group: UnsafeRawBufferPointer, now: Instant) -> Bool {
+        now - startedAt < settings.timeouts.members && awaitedGroups.contains(String(decoding: group, as: UTF8.self))
     }
 
     /// Whether unknown topics are refused.

@@ -7,6 +7,8 @@ package struct ServingTimeouts: Hashable, Sendable {
 
     /// How long after the start a handover may hold back all routes (15 s): half of the clients' usual poll period.
     package let handover: Duration
+    /// How long after the start a group's member list waits for its master (30 s): the time between two registrations.
+    package let members: Duration
     /// How long a group is expected, summed over restarts (65 s). RocketMQ's longest registration period is half the expiry.
     package let group: Duration
     /// How long a gossiping node is not ready if nothing shows which brokers exist (65 s). It follows a shorter heartbeat too.
@@ -22,6 +24,7 @@ package struct ServingTimeouts: Hashable, Sendable {
         // An instant has no fraction of a nanosecond, so a timer for such a wait would fire before its end.
         func rounded(_ wait: Duration) -> Duration { .nanoseconds(wait.wholeNanoseconds) }
         handover = rounded(heartbeat / 2)
+        members = heartbeat
         group = rounded(expiry * 13 / 24)
         firstStart = rounded(max(heartbeat * 7 / 6, min(heartbeat * 13 / 6, group)))
         recheck = max(heartbeat / 6, period * 3)

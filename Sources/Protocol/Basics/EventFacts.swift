@@ -9,6 +9,7 @@ package enum EventFacts: Hashable, Sendable {
     case reconnected
     case registrationRefused(remark: String)
     case conflict(holder: String)
+    case idReturned(taker: String)
     case contested(addresses: String, isDecided: Bool)
     case uncontested(place: String, holder: String?, afterMillis: Int64)
     case unregistered(origin: String?)
@@ -26,6 +27,7 @@ package enum EventFacts: Hashable, Sendable {
     case included
     case includedInOutage
     case autoDrained(silentMillis: Int64?, isHung: Bool)
+    case autoDrainedHere
     case autoUndrained
     case autoUndrainedInOutage
     case unreachable

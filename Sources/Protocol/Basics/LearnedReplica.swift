@@ -16,6 +16,8 @@ public struct LearnedReplica: Hashable, Sendable {
     package var replaces: [ReplicaIdentity] = []
     /// Whether the image is exactly what the broker registered. False if it may contain an operator's change.
     package var isAsRegistered = false
+    /// Whether it comes from the handover at this node's start, and not from a difference to a peer.
+    package var isHandedOver = false
 
     /// Puts the parts together.
     public init(

@@ -153,7 +153,7 @@ extension EventGroup {
         case "closing": "\(brokers) lost their connections, but are still running"
         case "putAside": "\(brokers) were excluded from routes: they answer no node"
         case "broughtBack": "\(brokers) are back in the routes"
-        case "autoDrained": "\(brokers) were drained automatically: they answer no node"
+        case "autoDrained": "\(brokers) were drained automatically: they do not answer"
         case "autoUndrained": "\(brokers) are no longer drained"
         case "held": "\(brokers) stay in the routes without first-hand heartbeats"
         case "released": "\(brokers) send heartbeats again"

@@ -2,6 +2,7 @@ import Basics
 import GossipCore
 import NameServerCore
 import NameServerNode
+import Remoting
 import Simulator
 import Testing
 
@@ -9,9 +10,10 @@ import Testing
 @Suite struct KeptBrokerTests {
     private static let second: Int64 = 1_000_000_000
 
-    private func cluster(_ mode: GossipMode) -> ScriptedCluster {
+    private func cluster(_ mode: GossipMode, nodes: Int = 3, traits: Set<Simulator.Trait> = []) -> ScriptedCluster {
         var options = ClusterOptions(seed: 1)
         (options.mode, options.brokers, options.clients, options.hasShadows) = (mode, 3, 0, false)
+        (options.nodes, options.traits) = (nodes, traits)
         return ScriptedCluster(options)
     }
 
@@ -21,6 +23,12 @@ import Testing
             _ = core.encodeRoute(of: "topic-0", now: .zero, into: &output)
             return String(decoding: output.bytes, as: UTF8.self)
         }
+    }
+
+    /// The permission of broker-1 in the route of topic-0; nil if the route lacks it.
+    private func permission(at node: Int, in run: ScriptedCluster) -> Int32? {
+        let route = route(at: node, in: run).flatMap { try? TopicRouteData.decode(Array($0.utf8)) }
+        return route?.queueDatas.first { $0.brokerName == "broker-1" }?.perm
     }
 
     @Test(arguments: [GossipMode.protect, .replicate]) func aCutOffNodeFollowsEveryChange(mode: GossipMode) {
@@ -33,8 +41,52 @@ import Testing
         run.run(until: 147.5)
         #expect(route(at: 0, in: run) != before && route(at: 0, in: run) == route(at: 1, in: run))
         run.run(until: 345)
-        #expect(route(at: 0, in: run) == before)
+        // In mode protect, producers also need this node's own evidence.
+        #expect(permission(at: 0, in: run) == (mode == .protect ? 4 : 6) && route(at: 1, in: run) == before)
         #expect(run.changes(node: 0, broker: 0, after: 100).isEmpty)
+        run.run(until: 1_005)
+        #expect(route(at: 0, in: run) == before)
+    }
+
+    /// The broker restarts while it is cut from the first nodes.
+    @Test(arguments: [(3, 1, true), (3, 2, false), (2, 1, true), (4, 2, true), (5, 3, false)])
+    func protectAddsABrokerThatHalfOfTheNodesHave(nodes: Int, cut: Int, isAdded: Bool) {
+        let run = cluster(.protect, nodes: nodes)
+        for node in 0..<cut { run.at(100, .partition(.broker(0), .node(node), for: 400 * Self.second)) }
+        run.at(110, .stop(broker: 0, restartAfter: 150 * Self.second))
+        run.run(until: 259)
+        #expect(permission(at: 0, in: run) == nil)
+        run.run(until: 300)
+        #expect(permission(at: 0, in: run) == (isAdded ? 4 : nil))
+        #expect(
+            run.cluster.nodes[0].node?.inspectTables { $0.token(of: run.cluster.brokers[0].replica) == nil } == true)
+        run.run(until: 540)
+        #expect(permission(at: 0, in: run) == 6)
+    }
+
+    /// The first restart comes before or after the broker is suspect.
+    @Test(arguments: [1.0, 15]) func aRollingRestartKeepsNoDeadBroker(delay: Double) {
+        let run = cluster(.replicate)
+        run.at(100, .powerLoss(.broker(0), restartAfter: nil))
+        for node in 0..<3 { run.at(100 + delay + 2.5 * Double(node), .kill(.node(node), restartAfter: 0)) }
+        run.run(until: delay > 10 ? 125 : 142)
+        #expect((0..<3).map { permission(at: $0, in: run) } == [nil, nil, nil])
+    }
+
+    @Test func aReplicatedWipeEndsWhenALearnedBrokerLeaves() {
+        let run = cluster(.replicate, traits: [.replicatePermissions])
+        run.run(until: 100)
+        let start = run.lastHeard(0) + 31
+        run.at(100, .command(.wipeWritePermission(broker: "broker-1"), nodes: 0b111))
+        run.at(start, .kill(.node(0), restartAfter: 0))
+        run.run(until: start + 10)
+        #expect(permission(at: 0, in: run) == 4)
+        run.at(start + 11, .stop(broker: 0, restartAfter: 5 * Self.second))
+        // Permissions are settled while the nodes differ.
+        run.at(start + 40, .partition(.broker(1), .node(2), for: 20 * Self.second))
+        run.at(start + 41, .topics(broker: 1, creates: true))
+        run.run(until: start + 100)
+        #expect((0..<3).map { permission(at: $0, in: run) } == [6, 6, 6])
     }
 
     @Test(arguments: [GossipMode.protect, .replicate]) func aBrokerThatAllNodesHaveLearnedIsProbed(mode: GossipMode) {

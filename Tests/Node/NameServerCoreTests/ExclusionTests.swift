@@ -51,9 +51,8 @@ import Testing
         #expect(node.core.hearing(of: node.token(of: Self.other)!)?.aside == nil)
     }
 
-    @Test("Without its master a group stays readable, and its slave acts where it may", arguments: [nil, "true"])
-    func leavesSlave(_ acting: String?) {
-        let (node, gone) = (cluster(acting: acting), cluster(acting: acting))
+    @Test("A slave acts for an excluded master as for one that has left") func leavesSlave() {
+        let (node, gone) = (cluster(acting: "true"), cluster(acting: "true"))
         for node in [node, gone] { _ = node.call(RequestCode.updateNameServerConfig, body: "supportActingMaster=true") }
         let before = answers(node)
         node.exclude(Registration())

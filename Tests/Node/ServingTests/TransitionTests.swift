@@ -60,7 +60,6 @@ import Testing
             ("orders", [.none]), ("TBW102", [.none, .found]),
             // A node without brokers has no route.
             ("orders", phase == .empty ? [] : [.lacksMaster]), ("orders", [.found]),
-            ("rmq_sys_SYNC_BROKER_MEMBER_a", [.lacksMaster, .found]),
             ("DefaultHeartBeatSyncerTopic", ServingState.Route.allCases),
         ]
         let (rows, bench) = (Self.table("| lookup |"), try node(in: phase))

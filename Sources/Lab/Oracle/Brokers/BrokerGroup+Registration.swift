@@ -34,12 +34,39 @@ extension BrokerGroup {
             self = before
             return RegistrationAnswer(code: ResponseCode.systemError, remark: "register broker failed")
         }
-        isFirst = group.brokerAddrs.updateValue(new.place.address, forKey: new.id) == nil || isFirst  // 8
+        let holder = group.brokerAddrs.updateValue(new.place.address, forKey: new.id)  // 8
+        // differences.md: an id that has changed hands, and a closed connection, count as a new DataVersion.
+        let countsAsNew = holder != new.place.address || live[new.place]?.isVersionVoid == true
+        isFirst = isFirst || holder == nil || new.mayBeOvertaken && countsAsNew
         data = group
         forgetExpired(at: new.place.address, orAs: new.id)
         if contributesTopics(new) { takeTopics(of: new, isFirst: isFirst, settings) }  // 9, 10
+        var displaced = live[new.place]?.displaced
+        if holder != new.place.address {
+            let master = live.keys.sorted().first { $0.address == holder && new.id == 0 }
+            displaced = master.map { .init(master: $0, at: now) }
+        }
         refreshLiveEntry(new, isFirst: isFirst, at: now)  // 11, 12
+        live[new.place]?.displaced = displaced
         return RegistrationAnswer(fields: masterFields(for: new))  // 13
+    }
+
+    /// The states from which a registration may start. If its sender gives up an id 0 that it took at most 30 s ago, the displaced
+    /// master may get that back (failure-detection.md). The model sees no probes, so it cannot know whether that master is suspect.
+    func states(before new: Registration, at now: Instant) -> [BrokerGroup] {
+        guard new.mayBeOvertaken, new.id != 0, id(at: new.place) == 0, let taken = live[new.place]?.displaced,
+            now - taken.at <= .seconds(30), let master = live[taken.master], master.id == 0, master.connection != 0,
+            new.table.version.stateVersion <= master.version.stateVersion,
+            live.allSatisfy({ id(at: $0.key) == nil || $0.value.version.stateVersion <= master.version.stateVersion })
+        else { return [self] }
+        var restored = self
+        restored.data?.brokerAddrs[0] = taken.master.address
+        restored.clusters.insert(taken.master.cluster)
+        restored.live[taken.master]?.isVersionVoid = true
+        // A registration that is refused or ignored changes nothing.
+        var tried = restored
+        let isAccepted = tried.register(new, at: now, AnswerSettings()).code == ResponseCode.success
+        return isAccepted && tried.id(at: new.place) == new.id ? [self, restored] : [self]
     }
 
     /// Registers an expired broker again, and returns the notice that its group is owed.

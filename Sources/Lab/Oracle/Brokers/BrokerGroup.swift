@@ -42,6 +42,10 @@ struct LiveBroker: Hashable {
     var addressTakenAt: Instant?
     /// Its connection has ended, which may or may not have been its own end: then it may go at any time, and has to by this one.
     var leavesBy: Instant?
+    /// Whether its next registration counts as a new DataVersion: its connection has closed, or it has lost its id meanwhile.
+    var isVersionVoid = false
+    /// The master whose id it has taken, and when.
+    var displaced: Displacement?
     /// What it registered, if to register it again would change no topic.
     var standing = Standing()
 
@@ -49,6 +53,11 @@ struct LiveBroker: Hashable {
     mutating func hear(at now: Instant, on other: UInt64) {
         (heardAt, addressTakenAt) = (now, nil)
         if leavesBy != nil { (leavesBy, connection) = (nil, other) }
+    }
+
+    struct Displacement: Hashable {
+        var master: BrokerPlace
+        var at: Instant
     }
 
     /// Equal whatever it holds: it saves work and says nothing that the topics do not.
@@ -100,6 +109,7 @@ struct BrokerGroup: Hashable {
             // States that differ only in these fields become one.
             (entry.connection, entry.formerConnections, entry.leavesBy) = (0, [], nil)
             (entry.since, entry.named, entry.addressTakenAt) = (.zero, nil, nil)
+            (entry.isVersionVoid, entry.displaced) = (false, nil)
             expired[place] = ExpiredBroker(
                 id: id, entry: entry, until: entry.heardAt + window, topics: topics, mappings: mappings,
                 repeatedMappings: repeatedMappings)
@@ -147,6 +157,7 @@ struct BrokerGroup: Hashable {
             if let grace {
                 live[place]?.leavesBy = min(now + grace, entry.heardAt + entry.timeout)
                 live[place]?.connection = 0
+                live[place]?.isVersionVoid = true
             } else {
                 remove(place)
             }

@@ -3,8 +3,8 @@ import GossipCore
 import NameServerCore
 import NameServerNode
 
-/// 34: a broker that enough peers have heard well for two minutes, while all compared, stays in a node's answers; in mode replicate it
-/// comes into them.
+/// 34: a broker that enough peers have heard well for two minutes, while all compared, stays in a node's answers. It comes into them
+/// in mode replicate, and in mode protect if those peers are half of the nodes.
 final class GapsAreBridged: Invariant {
     let number = 34
     let name = "gaps are bridged"
@@ -32,7 +32,7 @@ final class GapsAreBridged: Invariant {
                     continue
                 }
                 let isDropped = changes.contains { $0.node == node.index && $0.broker == broker.index }
-                guard isDropped || settings.mode == .replicate else { continue }
+                guard isDropped || settings.mode == .replicate || 2 * witnesses >= cluster.nodes.count else { continue }
                 // The goodbye of its former life may come late, and is obeyed.
                 if watch.goodbyes[node.index][broker.index].map({ watch.time - $0 <= Self.twoHeartbeats }) == true {
                     continue

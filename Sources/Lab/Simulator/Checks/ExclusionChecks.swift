@@ -30,7 +30,9 @@ final class NotExcludedEarly: Invariant {
                 if node.startedWith?.gossip?.settings.mode == .observe {
                     return "\(node.host.name) excludes \(broker.replica.label) in mode observe"
                 }
-                let silence = (node.host.now - report.lastSign).wholeNanoseconds
+                // A learned broker may have given no sign at all.
+                let silence = (node.host.now - (report.lastSign == .never ? node.startedByItsClock : report.lastSign))
+                    .wholeNanoseconds
                 if silence < unreachable(cluster) {
                     return
                         "\(node.host.name) excludes \(broker.replica.label) \(seconds(silence)) after its last answer"

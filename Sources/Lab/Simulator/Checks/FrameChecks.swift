@@ -87,7 +87,7 @@ final class FrameChecks: Invariant {
         // XOR over what the tables hold themselves, made anew.
         let server = watch.cluster.nodes[frame.from].node
         let items = server?.inspectTables { tables in
-            tables.firstHandTokens.compactMap { tables.summary(of: $0) }.map {
+            tables.tokensWithID.compactMap { tables.summary(of: $0) }.map {
                 SimulatedNode.hash.item(
                     replica: SimulatedNode.hash.replica($0.identity), registration: $0.registrationHash)
             }

@@ -97,7 +97,7 @@ final class StatesInTime: Invariant {
 
     private func hearsNobody(_ node: SimulatedNode) -> Bool {
         node.node?.inspectTables { tables in
-            let hearings = tables.firstHandTokens.compactMap { tables.hearing(of: $0) }
+            let hearings = tables.tokensWithID.compactMap { tables.hearing(of: $0) }
             // An answer to a probe counts as a heartbeat does.
             let isLearnedAlive = tables.learned.map(\.summary).contains { summary in
                 tables.hearing(ofLearned: summary.identity).map {

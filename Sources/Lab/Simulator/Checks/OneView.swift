@@ -97,7 +97,8 @@ final class OneView: Invariant {
             ? nil : "304 names \(names), 106 \(listed)"
     }
 
-    /// But that a slave may act under the id 0, and that excluded masters are restored if no other master takes sends.
+    /// But that a slave may act under the id 0, that an excluded master stays listed beside a slave that cannot, and that excluded
+    /// masters are restored if no other master takes sends.
     private func replicas(of route: TopicRouteData?, _ all: ClusterInfo, _ node: SimulatedNode) -> String? {
         // A route names excluded brokers if it has no others.
         guard route?.brokerDatas.contains(where: { all.brokerAddrTable[$0.brokerName] != nil }) == true else {
@@ -105,9 +106,11 @@ final class OneView: Invariant {
         }
         let writable = route?.writableGroups ?? []
         let restored = writable.allSatisfy { all.brokerAddrTable[$0]?.brokerAddrs[0] == nil } ? writable : []
-        let excluded = restored.isEmpty ? [:] : node.excludedAddresses
+        let excluded = node.excludedAddresses
         for shown in route?.brokerDatas ?? [] {
-            if restored.contains(shown.brokerName) {
+            let staysListed = node.keepsExcludedMaster(of: shown) && all.brokerAddrTable[shown.brokerName] != nil
+            if staysListed, shown.brokerAddrs[0] == nil { return "\(shown) lacks its excluded master" }
+            if restored.contains(shown.brokerName) || staysListed && !writable.contains(shown.brokerName) {
                 let others = shown.brokerAddrs.filter { excluded[shown.brokerName]?.contains($0.value) != true }
                 if others == all.brokerAddrTable[shown.brokerName]?.brokerAddrs ?? [:] { continue }
                 return "\(shown) has other replicas than the excluded ones and those of 106"

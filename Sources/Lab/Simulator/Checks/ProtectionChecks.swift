@@ -217,7 +217,9 @@ final class WarmUpChecks: Invariant {
         guard watch.time - node.startedAt < 3_000_000_000, watch.aged.allSatisfy({ $0 == 0 }) else { return nil }
         for broker in cluster.brokers where broker.isUp && !cluster.truth.views[node.index][broker.index].isServed {
             let isHeard = peers.allSatisfy { peer in
-                watch.hearing(of: broker.index, at: peer).map { $0.isConnected && !$0.isLate(at: peer.host.now) }
+                watch.hearing(of: broker.index, at: peer).map {
+                    $0.isConnected && !$0.isSuspect && !$0.isLate(at: peer.host.now)
+                }
                     == true
             }
             let isSettled = !cluster.truth.changes.contains {

@@ -30,7 +30,7 @@ extension SimulatedNode {
     var heardRegistrations: [ReplicaIdentity: Registered] {
         var all: [ReplicaIdentity: Registered] = [:]
         node?.inspectTables { tables in
-            for token in tables.firstHandTokens {
+            for token in tables.tokensWithID {
                 if let summary = tables.summary(of: token) { all[summary.identity] = Registered(token, in: tables) }
             }
         }
@@ -39,7 +39,7 @@ extension SimulatedNode {
 
     /// The DataVersions of those.
     var heardVersions: [ReplicaIdentity: RegistrationVersion] {
-        let summaries = node?.inspectTables { tables in tables.firstHandTokens.compactMap { tables.summary(of: $0) } }
+        let summaries = node?.inspectTables { tables in tables.tokensWithID.compactMap { tables.summary(of: $0) } }
         return Dictionary((summaries ?? []).map { ($0.identity, $0.version) }) { $1 }
     }
 
@@ -63,6 +63,11 @@ extension SimulatedNode {
         }
         return all
     }
+}
+
+extension NameServer {
+    /// The first-hand entries that hold their id in their group. Only these are gossiped.
+    var tokensWithID: [ReplicaToken] { firstHandTokens.filter { inspectHoldsID($0) } }
 }
 
 extension Hearing {

@@ -36,7 +36,7 @@ final class RoutingRules: Invariant {
             let answer = place == .inside ? inside : reader.lookUp(topic, from: place)
             let wrong =
                 drains(answer.route, server.drainMarks)
-                ?? exclusion(answer.route, of: topic, excluded, server)
+                ?? exclusion(answer.route, of: topic, excluded, node, server)
                 ?? (place == .outside ? view(answer, inside: inside, excluded, node, cluster) : nil)
             if let wrong { return "\(node.host.name), route of \(topic) \(place): \(wrong)" }
         }
@@ -51,10 +51,17 @@ final class RoutingRules: Invariant {
     }
 
     /// A route names excluded brokers only if it has no others, or in a group whose excluded master takes sends because no other
-    /// master can. A master that is drained without `--force` can.
+    /// master can. A master that is drained without `--force` can. Apart from that, an excluded master whose slave cannot act for
+    /// it stays listed, and takes no sends.
     private func exclusion(
-        _ route: TopicRouteData, of topic: String, _ excluded: [String: Set<String>], _ server: NameServerNode
+        _ route: TopicRouteData, of topic: String, _ excluded: [String: Set<String>], _ node: SimulatedNode,
+        _ server: NameServerNode
     ) -> String? {
+        var route = route
+        let takers = route.writableGroups
+        route.brokerDatas.removeAll {
+            node.keepsExcludedMaster(of: $0) && !takers.contains($0.brokerName) && node.servesAny(of: $0.brokerName)
+        }
         func excludedIDs(_ group: BrokerData) -> [Int64] {
             group.brokerAddrs.filter {
                 excluded[group.brokerName]?.contains(Gateway.inner($0.value) ?? $0.value) == true
@@ -84,21 +91,13 @@ final class RoutingRules: Invariant {
         return nil
     }
 
-    /// A node refuses a route that lacks an expected master and has no writable queue. A view can omit the other writable brokers,
-    /// or the group of that master.
+    /// A node refuses a route that lacks an expected master and has no writable queue. A view can omit the other writable brokers.
     private func refusalMayDiffer(
         _ answer: RemotingCommand, inside: RemotingCommand, inView groups: [BrokerData], _ node: SimulatedNode
     ) -> Bool {
-        let missing = node.node?.inspectTables { $0.serving.missingGroups } ?? []
-        switch (answer.code, inside.code) {
-        case (ResponseCode.systemError, ResponseCode.success):
-            // The missing master can have an outer address although its slave has none.
-            return Set(groups.map(\.brokerName)).isDisjoint(with: inside.route.writableGroups)
-                && inside.route.brokerDatas.contains { missing.contains($0.brokerName) }
-        case (ResponseCode.success, ResponseCode.systemError):
-            return !missing.isEmpty && answer.route.writableGroups.isEmpty
-        default: return false
-        }
+        answer.code == ResponseCode.systemError && inside.code == ResponseCode.success
+            && node.node?.inspectTables { $0.serving.missingGroups.isEmpty } == false
+            && Set(groups.map(\.brokerName)).isDisjoint(with: inside.route.writableGroups)
     }
 
     /// A view has the route of the main port with outer addresses. It omits brokers without one, and the slaves of such a master.
@@ -149,7 +148,9 @@ final class RoutingRules: Invariant {
         for (queues, group) in zip(route.queueDatas, route.brokerDatas) where !differing.contains(group.brokerName) {
             var same = main.queueDatas.first { $0.brokerName == group.brokerName }
             // The view may lack the other brokers, and then a drained one is the last.
-            if node.isDrained(group.brokerName) { same?.perm |= queues.perm & PermissionBits.write }
+            if node.isDrained(group.brokerName) || node.excludesMaster(of: group.brokerName) {
+                same?.perm |= queues.perm & PermissionBits.write
+            }
             if queues != same { return "\(group.brokerName) has other queues than at the main port" }
         }
         return route.queueDatas.count == route.brokerDatas.count ? nil : "has queues of other brokers than it names"

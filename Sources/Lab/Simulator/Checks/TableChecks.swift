@@ -56,8 +56,8 @@ final class OneAddress: Invariant {
     }
 }
 
-/// 20, of late entries: a later, different registration at the witnesses replaces one within 10 s. Mode protect learns no other
-/// broker after its warm-up. Invariant 32 checks that no fresh entry is replaced.
+/// 20, of late entries: a later, different registration at the witnesses replaces one within 10 s. After its warm-up, mode protect
+/// learns another broker only if half of the nodes have it. Invariant 32 checks that no fresh entry is replaced.
 final class LateEntriesAreReplaced: Invariant {
     let number = 20
     let name = "late entries are replaced"
@@ -65,6 +65,8 @@ final class LateEntriesAreReplaced: Invariant {
     private var outdated = Lasting()
     /// The pairs of node and broker that had no entry at the last look.
     private var absent: Set<Int> = []
+    /// For such a pair: true time when at least half of the nodes last had the broker first-hand.
+    private var widespreadAt: [Int: Int64] = [:]
 
     private static let limit: Int64 = 10_000_000_000
     /// A request for an image that was lost before the calm is repeated after 20 s.
@@ -85,10 +87,15 @@ final class LateEntriesAreReplaced: Invariant {
                         "\(node.host.name) keeps a registration of \(broker.replica.label) that is older than its peers'"
                 }
                 guard view.token == nil, node.startedWith?.gossip?.settings.mode == .protect else { continue }
+                let holders = cluster.truth.views.count { $0[broker.index].token != nil }
+                // With discovery a node counts the peers that it has met.
+                if 2 * holders > watch.peers[node.index].count { widespreadAt[key] = watch.time }
                 if node.node?.inspectTables({ $0.learned(broker.replica) }) == nil {
                     absent.insert(key)
-                } else if wasAbsent.contains(key), isPastWarmUp(node), !cluster.hasJustResumed(node.host) {
-                    return "\(node.host.name) adds \(broker.replica.label) in mode protect"
+                } else if wasAbsent.contains(key), isPastWarmUp(node), !cluster.hasJustResumed(node.host),
+                    widespreadAt[key].map({ watch.time - $0 > Self.retry }) ?? true
+                {
+                    return "\(node.host.name) adds \(broker.replica.label), which less than half of the nodes have"
                 }
             }
         }
@@ -114,7 +121,8 @@ final class LateEntriesAreReplaced: Invariant {
         let age = min(node.host.now - own.lastHeard - .seconds(5), .nanoseconds(watch.calm.duration))
         let later = watch.cluster.nodes.filter { peer in
             guard let theirs = watch.hearing(of: broker.index, at: peer) else { return false }
-            return theirs.isConnected && !theirs.isLate(at: peer.host.now) && peer.host.now - theirs.registeredAt < age
+            return theirs.isConnected && !theirs.isSuspect && !theirs.isLate(at: peer.host.now)
+                && peer.host.now - theirs.registeredAt < age
         }.map(content)
         return later.count >= wanted && Set(later).count == 1 && later[0] != content(at: node)
     }

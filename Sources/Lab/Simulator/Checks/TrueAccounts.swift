@@ -171,7 +171,7 @@ final class TrueAccounts: Invariant {
                 }
                 let kept = status.replicas.filter { $0.source == .protected }.map(\.identity)
                 // A peer's newer heartbeat is known earlier, but it matters only once the broker is late here.
-                let untold = tables.firstHandTokens.filter { token in
+                let untold = tables.tokensWithID.filter { token in
                     tables.hearing(of: token).map { $0.heldUntil ?? .zero > now && $0.isLate(at: now + .seconds(-3)) }
                         == true
                 }.compactMap { tables.summary(of: $0)?.identity }.first { !kept.contains($0) }

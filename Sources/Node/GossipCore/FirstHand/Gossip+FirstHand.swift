@@ -12,7 +12,9 @@ extension Gossip {
         case .removed(let replica, let identity, let cause):
             removed(replica, cause, now: now)
             writes.replicaLeft(broker: identity.name, tables: tables)
-        case .saidGoodbye(let identity): saidGoodbye(identity, now: now)
+        case .saidGoodbye(let identity):
+            saidGoodbye(identity, now: now)
+            writes.replicaLeft(broker: identity.name, tables: tables)
         case .administered:
             keyValueDigest = tables.keyValueDigest(hash: settings.hash)
             administrationDigest = tables.administrationDigest(hash: settings.hash)
@@ -27,22 +29,21 @@ extension Gossip {
     private mutating func registered(
         _ replica: ReplicaToken, tables: borrowing some FirstHandTables & ~Copyable, now: Instant
     ) {
-        guard let summary = tables.summary(of: replica),
-            summary.isCarriable
+        guard let summary = tables.summary(of: replica), summary.isCarriable, let hearing = tables.hearing(of: replica)
         else {
             if let old = own[replica] { forget(old, now: now) }
             return
         }
         let hash = settings.hash.replica(summary.identity)
-        if let old = own[replica], old.hash != hash, let hearing = tables.hearing(of: replica) {
+        // An entry that has changed or lost its id is no longer compared under it.
+        if let old = own[replica], old.hash != hash || hearing.isDisplaced {
             if hearing.heldUntil != nil { outbox.append(.evidence(replica, .heartbeat(nil))) }
             setFloor(of: old.hash, at: hearing.registeredAt, timeout: old.timeout, now: now)
             forget(old, now: now)
         }
+        if hearing.isDisplaced { return }
         own.set(replica, summary, replicaHash: hash)
-        guard departures.remembers(hash) || learned.hasGroup(summary.identity.name),
-            let hearing = tables.hearing(of: replica)
-        else { return }
+        guard departures.remembers(hash) || learned.hasGroup(summary.identity.name) else { return }
         departures.returned(hash, at: hearing.registeredAt)
         learned.remove(hash)
         for rival in learned.rivals(of: summary.identity) {

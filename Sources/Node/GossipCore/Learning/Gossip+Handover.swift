@@ -71,7 +71,7 @@ extension Gossip {
         return tables.hearing(ofLearned: identity)?.probeTarget ?? learned[settings.hash.replica(identity)]?.probeTarget
     }
 
-    /// Nil for what nobody may serve any more, or what may not travel.
+    /// Nil for a broker that is suspect or has lost its id, for a lease that has ended, and for what no frame can carry.
     private func entry(
         for served: ServedRegistration, _ tables: borrowing some FirstHandTables & ~Copyable, now: Instant
     ) -> HandoverEntry? {
@@ -79,7 +79,9 @@ extension Gossip {
         let replica = settings.hash.replica(served.summary.identity)
         let item: UInt64
         if let token = served.token {
-            guard let known = own[token], let hearing = tables.hearing(of: token) else { return nil }
+            guard let known = own[token], let hearing = tables.hearing(of: token), hearing.mayBeCopied else {
+                return nil
+            }
             // One that is held is served on a peer's word: that is what can be handed on.
             guard hearing.heldUntil != nil, late.contains(token.number) else {
                 return HandoverEntry(
@@ -88,7 +90,9 @@ extension Gossip {
             }
             item = known.item
         } else {
-            guard let known = learned[replica], known.usableUntil > now else { return nil }
+            guard let known = learned[replica], known.usableUntil > now,
+                tables.hearing(ofLearned: known.identity)?.mayBeCopied != false
+            else { return nil }
             item = known.registeredItem
         }
         guard let latest = learned.latestLife(of: replica, peerReports(at: now)) else { return nil }
@@ -138,4 +142,9 @@ extension RegistrationSummary {
     func isSameState(as other: RegistrationSummary) -> Bool {
         identity == other.identity && registrationHash == other.registrationHash
     }
+}
+
+extension Hearing {
+    /// Whether a peer may learn the broker. It would serve a suspect or excluded one until it has asked about it.
+    var mayBeCopied: Bool { !isSuspect && aside == nil }
 }

@@ -24,7 +24,7 @@ extension Gossip {
             }
             let rivals = rivals(of: remote, tables)
             raiseFloor(of: remote, below: rivals, now: now)
-            guard isWanted(remote, rivals, now: now) else { continue }
+            guard isWanted(remote, item: item, rivals, now: now) else { continue }
             if !rivals.isEmpty || settings.mode == .protect {
                 peers[peer].session.contested.formUnion([remote.replica] + rivals.map(\.replica))
             }
@@ -44,7 +44,8 @@ extension Gossip {
     ) {
         while let item = peers[peer].session.images.next() {
             guard let remote = peers[peer].session.remote[item], remote.restsUntil <= now,
-                learned[remote.replica]?.item != item, admission(of: remote, from: peer, tables, now: now) != nil
+                learned[remote.replica]?.item != item,
+                admission(of: remote, item: item, from: peer, tables, now: now) != nil
             else { continue }
             return askForImage(of: item, from: peer, now: now)
         }
@@ -83,7 +84,7 @@ extension Gossip {
         if record.summary.isSameState(as: remote.summary) { remote.summary.version = record.summary.version }
         peers[peer].session.remote[item] = remote
         if learned[remote.replica]?.item != item,
-            let (rivals, until) = admission(of: remote, from: peer, tables, now: now)
+            let (rivals, until) = admission(of: remote, item: item, from: peer, tables, now: now)
         {
             counters.learned += 1
             let replica = learned.learn(
@@ -112,19 +113,27 @@ extension Gossip {
         return rivals
     }
 
-    /// A first-hand entry stays until it is late, and mode protect adds no broker that it did not serve.
-    private func isWanted(_ remote: RemoteItem, _ rivals: [Rival], now: Instant) -> Bool {
-        if rivals.isEmpty { return settings.mode == .replicate || learned.wasDisplaced(remote.summary.identity) }
+    /// A first-hand entry stays until it is late. Mode protect adds a broker that it has served before, or that enough nodes have.
+    private func isWanted(_ remote: RemoteItem, item: UInt64, _ rivals: [Rival], now: Instant) -> Bool {
+        if rivals.isEmpty {
+            return settings.mode == .replicate || learned.wasDisplaced(remote.summary.identity) || isAtHalfOfNodes(item)
+        }
         return rivals.compactMap(\.hearing).allSatisfy { $0.lastHeard + Self.lateAfter($0) <= now }
+    }
+
+    /// Whether at least half of the listed nodes, this one included, are witnesses with this first-hand registration.
+    private func isAtHalfOfNodes(_ item: UInt64) -> Bool {
+        2 * peers.count { $0.isWitness && $0.session.remote[item] != nil } >= peers.count { isMember($0) } + 1
     }
 
     /// The entries that a peer's registration replaces, and the end of its lease; nil if it may not be served.
     private func admission(
-        of remote: RemoteItem, from peer: Int, _ tables: borrowing some FirstHandTables & ~Copyable, now: Instant
+        of remote: RemoteItem, item: UInt64, from peer: Int, _ tables: borrowing some FirstHandTables & ~Copyable,
+        now: Instant
     ) -> (rivals: [Rival], until: Instant)? {
         guard let until = usableUntil(remote, now: now) else { return nil }
         let (rivals, reports) = (rivals(of: remote, tables), peerReports(at: now))
-        guard isWanted(remote, rivals, now: now),
+        guard isWanted(remote, item: item, rivals, now: now),
             rivals.allSatisfy({ $0.yields(to: remote, at: peer, learned, reports, settings) })
         else { return nil }
         return (rivals, until)
@@ -182,6 +191,11 @@ extension Gossip {
         let replica = settings.hash.replica(identity)
         setFloor(of: replica, at: now, timeout: learned[replica]?.timeout ?? settings.expiry, now: now)
         refusedToLearn(identity, now: now)
+    }
+
+    /// A learned broker has left the tables. A replicated permission must not return with its next start.
+    package mutating func learnedLeft(_ identity: ReplicaIdentity, tables: borrowing some FirstHandTables & ~Copyable) {
+        writes.replicaLeft(broker: identity.name, tables: tables)
     }
 
     /// This node received a light heartbeat (322, 904) from a learned broker. The lease then lasts at least the broker's timeout,

@@ -233,7 +233,7 @@ extension Gossip {
         var next = Int(clamping: request.cursor)
         while let entry = own.replica(from: next) {
             guard let record = record(ofItem: entry.item, tables, now: now),
-                tables.hearing(of: entry.token)?.aside == nil
+                tables.hearing(of: entry.token)?.mayBeCopied == true
             else {
                 next = Int(entry.token.number) + 1
                 continue

@@ -140,7 +140,7 @@ struct LearnedBrokers {
         var result = LearnedReplica(
             summary: summary, origin: source.name, originSource: entry.origin, isProvisional: proven == nil,
             usableUntil: until)
-        (result.probeTarget, result.isAsRegistered) = (added.probeTarget, !added.isEdited)
+        (result.probeTarget, result.isAsRegistered, result.isHandedOver) = (added.probeTarget, !added.isEdited, true)
         return result
     }
 

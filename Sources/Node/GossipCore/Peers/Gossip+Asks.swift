@@ -25,7 +25,8 @@ extension Gossip {
         for (hash, replica) in learned.all {
             // What no peer lists any more has probably left; what is old may be dead.
             let isListed = peers.contains { $0.session.remote[replica.item] != nil }
-            guard !isListed || replica.wantsEvidence(at: now) else { continue }
+            let isConsulted = !peers[peer].tellsSigns && consultations.askedAt[hash] != nil
+            guard !isListed || isConsulted || replica.wantsEvidence(at: now) else { continue }
             wanted.append((replica.usableUntil, hash))
         }
         if settings.mode == .replicate { wanted += unprovenElsewhere(now: now).map { (.distantFuture, $0) } }

@@ -275,8 +275,9 @@ extension Gossip {
     private func imageChunk(
         ofItem item: UInt64, from offset: Int, room: Int, _ tables: borrowing some FirstHandTables & ~Copyable
     ) -> ImageChunk? {
-        // A node that learned an excluded replica would serve it until it has asked about it.
-        guard let entry = own.replica(item: item), tables.hearing(of: entry.token)?.aside == nil else { return nil }
+        guard let entry = own.replica(item: item), tables.hearing(of: entry.token)?.mayBeCopied == true else {
+            return nil
+        }
         var image = ByteWriter(capacity: 4_096)
         tables.encodeImages(of: [entry.token], into: &image)
         guard offset <= image.count, image.count <= WireLimits.imageBytes else { return nil }

@@ -10,6 +10,12 @@ extension Gossip {
         _ report: AgeReport, by peer: Int, _ tables: borrowing some FirstHandTables & ~Copyable, now: Instant
     ) {
         refresh(report.replica, now: now)
+        // A peer of an older version reports no signs, so its heartbeats must keep a learned broker from being excluded.
+        if !peers[peer].tellsSigns, let known = learned[report.replica],
+            let life = evidence[report.replica, from: peer]?.life
+        {
+            outbox.append(.learnedEvidence(known.identity, .sign(life.earliest, portAnswer: nil)))
+        }
         guard let entry = own.replica(hash: report.replica), let hearing = tables.hearing(of: entry.token) else {
             return
         }

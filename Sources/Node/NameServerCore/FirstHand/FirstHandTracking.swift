@@ -32,7 +32,8 @@ struct FirstHandTracking: ~Copyable {
         let entry = tables.live[live.index]
         let image = images[live.index]
         return FirstHandMark(
-            registeredAt: entry.registeredAt, brokerID: entry.brokerID, version: entry.dataVersion,
+            registeredAt: entry.registeredAt, brokerID: entry.brokerID, isDisplaced: entry.isDisplaced,
+            version: entry.dataVersion,
             registrationHash: image.registrationHash, topicCount: image.entries.count,
             isWhole: tables.exists(entry.group) && image.countedAt == tables.groups[entry.group.index].revisedAt
                 && image.presentCount == image.entries.count)
@@ -282,6 +283,7 @@ struct FirstHandTracking: ~Copyable {
 struct FirstHandMark {
     var registeredAt: Instant
     var brokerID: Int64
+    var isDisplaced: Bool
     var version: DataVersion
     var registrationHash: UInt64
     var topicCount: Int
@@ -293,7 +295,7 @@ extension FirstHandMark {
     /// Whether the gossip layer sees a difference.
     fileprivate func differs(from mark: FirstHandMark?) -> Bool {
         guard let mark else { return true }
-        return brokerID != mark.brokerID || version != mark.version
+        return brokerID != mark.brokerID || isDisplaced != mark.isDisplaced || version != mark.version
             || registrationHash != mark.registrationHash || topicCount != mark.topicCount
     }
 }

@@ -39,8 +39,7 @@ extension NameServer {
         var broken: [(topic: String, missing: [String])] = []
         for (name, order) in orders {
             guard let topic = name.withBytes({ registry.routedTopic(named: $0) }) else { continue }
-            let routed = Set(
-                responder.route(of: topic, for: Audience(), registry, keyValues).shown.map(\.group.served.name))
+            let routed = Set(route(of: topic, for: Audience()).shown.map(\.group.served.name))
             let listed = Set(order.split(separator: ";").map { String($0.prefix { $0 != ":" }) })
             if !listed.isSubset(of: routed) { broken.append((name, listed.subtracting(routed).sorted())) }
         }

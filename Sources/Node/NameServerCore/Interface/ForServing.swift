@@ -8,18 +8,37 @@ extension NameServer {
     /// Whether a lookup may be refused. It is false nearly always, and then `refusesLookup` need not be called.
     var mayRefuseLookups: Bool { !serving.refusesNothing || registry.properties.needWaitForService }
 
+    /// The route that the audience gets, unless the lookup is refused.
+    func route(of topic: ShownTopic, for audience: Audience, marks: [String: DrainMark]? = nil) -> Route {
+        responder.route(of: topic, for: audience, marks: marks, awaited: serving.awaitedGroups, registry, keyValues)
+    }
+
     /// Whether a lookup of the topic gets "name server not ready".
-    func refusesLookup(of name: UnsafeRawBufferPointer, for audience: Audience, now: Instant) -> Bool {
+    ///
+    /// - Parameter connection: the one that asks; 0 for a report.
+    func refusesLookup(
+        of name: UnsafeRawBufferPointer, for audience: Audience, on connection: UInt64 = 0, now: Instant
+    ) -> Bool {
         if waitForService(now: now) != nil { return true }
         guard let topic = registry.routedTopic(named: name) else { return serving.refuses(name, .none) }
+        if name.starts(with: ServingState.memberTopicPrefix) {
+            let group = UnsafeRawBufferPointer(rebasing: name.dropFirst(ServingState.memberTopicPrefix.count))
+            return refusesMembers(of: group, on: connection, now: now)
+        }
         return serving.refuses(name, lacksExpectedMaster(topic, audience) ? .lacksMaster : .found)
     }
 
+    /// Whether a request for the members of a group gets "name server not ready". A running broker ignores that, but one that
+    /// has not registered yet would conclude that it is alone.
+    func refusesMembers(of group: UnsafeRawBufferPointer, on connection: UInt64, now: Instant) -> Bool {
+        registry.hasBroker(on: connection) && serving.withholdsMembers(of: group, now: now)
+    }
+
     private func lacksExpectedMaster(_ topic: ShownTopic, _ audience: Audience) -> Bool {
-        guard !serving.missingGroups.isEmpty, registry.hasGroupWithoutMaster(topic) else { return false }
-        let entries = responder.route(of: topic, for: audience, registry, keyValues).entries
-        return !entries.contains(where: \.takesSends)
-            && entries.contains { $0.lacksOnlyMaster && serving.missingGroups.contains($0.group.served.name) }
+        guard !serving.awaitedGroups.isEmpty, registry.hasGroupWithoutMaster(topic) else { return false }
+        return route(of: topic, for: audience).entries.contains {
+            !$0.isAwaited && $0.lacksMaster(of: serving.awaitedGroups)
+        }
     }
 
     private var serviceWait: Duration {

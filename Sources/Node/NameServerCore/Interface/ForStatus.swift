@@ -53,7 +53,7 @@ extension NameServer {
     public func encodeRoute(of topic: String, now: Instant, into output: inout ByteWriter) -> RouteView {
         if topic.withBytes({ refusesLookup(of: $0, for: Audience(), now: now) }) { return .notReady }
         guard let shown = topic.withBytes({ registry.routedTopic(named: $0) }) else { return .missing }
-        responder.route(of: shown, for: Audience(), registry, keyValues).encode(.standard, registry, keyValues, &output)
+        route(of: shown, for: Audience()).encode(.standard, registry, keyValues, &output)
         return .route
     }
 

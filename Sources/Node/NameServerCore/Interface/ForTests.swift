@@ -14,6 +14,9 @@ extension NameServer {
         registry.includedReplicas(of: replica.name).contains { $0.id == replica.id && $0.address == replica.address }
     }
 
+    /// Whether a first-hand entry has the place in its group that it registered for.
+    package func inspectHoldsID(_ replica: ReplicaToken) -> Bool { registry.tables.isInPlace(replica) }
+
     /// Whether the broker's first-hand queues of the topic may be written to.
     public func inspectIsWritable(_ topic: String, at broker: String) -> Bool {
         (inspectPermission(topic, at: broker) ?? 0) & PermissionBits.write != 0

@@ -90,8 +90,8 @@ extension IncomingRegistration {
         let given = tables.removeSlots(in: names.group) {
             $0.address == names.address && $0.brokerID != request.brokerID
         }
-        if given > 0 {
-            tables.groupChanged(names.group, at: tick)
+        if given > 0 { tables.groupChanged(names.group, at: tick) }
+        if given > 0 || standing.live.map({ tables.live[$0.index].brokerID != request.brokerID }) == true {
             difference.isNewRole = true
             difference.details.append("its id changed to \(request.brokerID)")
         }
@@ -105,7 +105,7 @@ extension IncomingRegistration {
         let group = names.group
         let hadConnection = tables.live[id.index].connection
         tables.bind(id, to: arrival.connection)
-        if hadConnection != 0, hadConnection != arrival.connection {
+        if hadConnection != arrival.connection, hadConnection != 0 || tables.live[id.index].isVersionVoid {
             difference.isNewConnection = true
             difference.details.append("new connection")
         }

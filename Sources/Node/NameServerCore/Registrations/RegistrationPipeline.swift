@@ -104,7 +104,7 @@ struct RegistrationPipeline: ~Copyable {
                 && !registry.properties.deleteTopicWithBrokerRegistration
         // A piece of a split registration cannot be compared with the whole table.
         guard runs.isKnown, registry.tables.live[live.index].pieces.isEmpty, isPlain, registry.tables.isInPlace(live),
-            !isEntering(group),
+            !registry.tables.live[live.index].isVersionVoid, !isEntering(group),
             haveEntered == registry.tables.contributesTopics(live)
         else { return nil }
         return RegistrationBody.difference(
@@ -179,6 +179,8 @@ struct RegistrationPipeline: ~Copyable {
             outcome = .done(nil)
         case .accepted:
             lastTicket += 1
+            let isReturned = registry.returnMasterID(before: registration, body, standing.live, &directives)
+            let standing = isReturned ? registration.standing(in: registry.tables) : standing
             var step = registry.start(registration, body, change, standing, number: lastTicket, &directives)
             step.applyTopics(atMost: budget, &registry.tables)
             if step.remaining > 0 {

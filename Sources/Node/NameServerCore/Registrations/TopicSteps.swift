@@ -25,7 +25,7 @@ struct RegistrationUnderWay {
     let live: LiveID
     /// The replica's slot. The registration is cancelled if the replica loses it.
     let slot: ReplicaSlot
-    /// Whether the DataVersion differs from the registered one. Then every topic overwrites its entry.
+    /// Whether the DataVersion differs from the registered one, or counts as new. Then every topic overwrites its entry.
     let isNewVersion: Bool
     /// What the gossip layer knows of the replica.
     var mark: FirstHandMark?
@@ -189,6 +189,7 @@ struct RegistrationUnderWay {
         tables.remember(body, registration.fingerprint, of: live, registration.arrival)
         tables.live[index].pieces = isPiece ? pieces : []
         tables.live[index].underWay = 0
+        tables.live[index].isVersionVoid = false
     }
 
     /// The numbers of the body's topics whose names are in the tables, from any broker.

@@ -28,10 +28,12 @@ extension BrokerRegistry {
             tables.setSlot(slot, in: names.group)
             tables.groupChanged(names.group, at: tick)
         }
-        let isNewVersion =
-            standing.isFirst || standing.live.map { tables.live[$0.index].dataVersion != body.dataVersion } ?? true
         let live =
             standing.live ?? tables.createLive(cluster: names.cluster, address: names.address, group: names.group)
+        let isNewVersion =
+            standing.isFirst || standing.live == nil || tables.live[live.index].dataVersion != body.dataVersion
+            || (former != slot || tables.live[live.index].isVersionVoid) && detector.policy != .apache
+        if former != slot { tookID(live, from: former, registration, &directives) }
         var pieces = isNewVersion ? [] : registration.registeredPieces(of: live, tables)
         let formerConnection = tables.live[live.index].connection
         registration.update(

@@ -29,6 +29,7 @@ extension BrokerRegistry {
         tables.forgetAsOther(connection)
         for id in tables.live(on: connection) {
             tables.unbind(id)
+            tables.live[id.index].forgetVersion()
             detect(.broker(.firstHand(id), .disconnected), arrival, &directives)
         }
         for id in learnedTable.entries(on: connection) {
@@ -164,6 +165,9 @@ extension BrokerRegistry {
             log(
                 .autoUndrained, id, detector.isOutage ? .autoUndrainedInOutage : .autoUndrained,
                 "is no longer drained: \(cause)", arrival, &directives)
+        } else if detector.report(id)?.isCutOff == true {
+            let cause = "it does not register here, and its port does not answer this node"
+            log(.autoDrained, id, .autoDrainedHere, "is drained at this node: \(cause)", arrival, &directives)
         } else {
             let (time, isHung) = silenceFacts(of: id, arrival.now)
             log(

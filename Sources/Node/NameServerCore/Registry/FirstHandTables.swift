@@ -24,6 +24,7 @@ extension BrokerRegistry {
             interval: Duration(wholeNanoseconds: entry.interval), timeout: Duration(wholeNanoseconds: entry.timeout),
             aside: report.excludedAt == nil ? nil : report.silence, heldUntil: report.keptUntil)
         hearing.add(report)
+        hearing.isDisplaced = entry.isDisplaced
         return hearing
     }
 
@@ -126,6 +127,7 @@ extension BrokerRegistry {
 extension Hearing {
     fileprivate mutating func add(_ report: BrokerReport) {
         (lastSign, portAnswer, isUnreachable) = (report.ownSign, report.portAnswer, report.state == .unreachable)
+        isSuspect = report.isSuspect
         probeTarget = report.target.map { ProbeEndpoint($0.address, isSecure: $0.isSecure) }
     }
 }

@@ -39,7 +39,7 @@ struct ServedGroup {
         var address: String
         /// Whether the failure detector has excluded it from routes.
         var isExcluded: Bool
-        /// Whether it has been silent for `probes.drainAfter`.
+        /// Whether the failure detector has drained it.
         var isSilent: Bool
         var filterServers: [String] = []
     }

@@ -39,6 +39,9 @@ struct Route {
             entries.contains { $0.showsExcluded && $0.group.served.name == name }
         }
         if var mappings {
+            mappings.removeAll { mapping in
+                entries.contains { $0.isAwaited && $0.group.served.name == mapping.brokerName }
+            }
             if view != .mainPort {
                 mappings.removeAll { mapping in !shown.contains { $0.group.served.name == mapping.brokerName } }
             }

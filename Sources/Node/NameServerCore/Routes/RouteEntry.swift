@@ -5,7 +5,7 @@ import Remoting
 struct RouteEntry {
     /// Why clients do not get the entry.
     enum Omission {
-        case excluded, otherZone, noOuterAddress
+        case excluded, awaited, otherZone, noOuterAddress
     }
 
     let group: ClientGroup
@@ -18,7 +18,9 @@ struct RouteEntry {
     var showsExcluded = false
     /// An operator's drain.
     var mark: DrainMark?
-    /// Whether the automatic drain applies.
+    /// Whether the group is omitted until its expected master registers.
+    var isAwaited = false
+    /// Whether the automatic drain applies, or the master is listed although it is excluded.
     var isSilent = false
     /// Whether it keeps the write bit although it is drained.
     var ignoresDrain = false
@@ -28,6 +30,7 @@ struct RouteEntry {
     /// A zone omits only groups with a master or an acting master (protocol.md 2.7).
     var omission: Omission? {
         if group.isExcluded, !showsExcluded { return .excluded }
+        if isAwaited { return .awaited }
         if isInOtherZone, hasMaster || hasActingMaster(undrainedPermission) { return .otherZone }
         return group.addresses(showsExcluded: showsExcluded).isEmpty ? .noOuterAddress : nil
     }
@@ -43,11 +46,8 @@ struct RouteEntry {
         hasMaster && permission & PermissionBits.write != 0 && queues.writeQueues > 0 && omission == nil
     }
 
-    /// Whether the group would take sends if its master registered. A slave that may act as master hides the write bit.
-    var lacksOnlyMaster: Bool {
-        !group.hasMaster && !isInOtherZone && mark?.isForced != true && queues.writeQueues > 0
-            && (queues.permission & PermissionBits.write != 0 || group.served.actsAsMaster)
-    }
+    /// Whether it is one of these groups, and has only slaves.
+    func lacksMaster(of groups: Set<String>) -> Bool { !group.hasMaster && groups.contains(group.served.name) }
 
     /// The entry with its master, and without a drain.
     var restored: RouteEntry {

@@ -1,5 +1,6 @@
 import Basics
 import Remoting
+import Serving
 
 /// Turns the registry's content into the answers to 105, 106, 304 and 901, and caches them.
 ///
@@ -25,34 +26,43 @@ struct RouteResponder: ~Copyable {
 
     /// Decides the route of a topic. Lookups and all reports about routes come from here.
     ///
-    /// - Parameter marks: the drain marks to assume; nil for those in force.
+    /// A client has one table of addresses for all its topics, so a group must have the same addresses in every route.
+    ///
+    /// - Parameters:
+    ///   - marks: the drain marks to assume; nil for those in force.
+    ///   - awaited: the groups whose masters a starting node waits for.
     func route(
-        of topic: ShownTopic, for audience: Audience, marks: [String: DrainMark]? = nil,
+        of topic: ShownTopic, for audience: Audience, marks: [String: DrainMark]? = nil, awaited: Set<String>,
         _ registry: borrowing BrokerRegistry, _ keyValues: KeyValueStore
     ) -> Route {
         let (marks, zone) = (marks ?? keyValues.drains, audience.zone?.lowercased())
         let groups = ports[Int(audience.view) + 1].groups
         // Brokers read the real ids of their group from this topic.
-        let allowsActingMaster =
-            registry.properties.supportActingMaster
-            && !registry.name(of: topic).starts(with: "rmq_sys_SYNC_BROKER_MEMBER_".utf8)
+        let isMemberList = registry.name(of: topic).starts(with: ServingState.memberTopicPrefix)
+        let allowsActingMaster = registry.properties.supportActingMaster && !isMemberList
         var entries = registry.queues(of: topic).map { queue in
             // View: the group has its outer addresses, and is omitted without them.
             let group = groups.group(queue.group, registry)
             var entry = RouteEntry(group: group, queues: queue.settings, allowsActingMaster: allowsActingMaster)
             // Zone: masters of other zones are omitted.
             entry.isInOtherZone = zone != nil && group.zoneKey != zone
-            // Exclusion: unreachable replicas are omitted.
-            entry.showsExcluded = false
+            // Exclusion: unreachable replicas are omitted. A master stays, read-only, if no slave can take its place.
+            let slaveActs = group.served.actsAsMaster && (allowsActingMaster || isMemberList)
+            entry.showsExcluded = group.isMasterExcluded && !group.isExcluded && !slaveActs
             // Drain: the group loses the write bit. The automatic drain spares topics whose order could break.
             if !marks.isEmpty { entry.mark = marks[group.served.name] }
             entry.isSilent =
-                group.isMasterSilent && !registry.mayBeOrdered(topic)
-                && keyValues[KeyValueStore.orderTopicNamespace, registry.text(of: topic)] == nil
+                entry.showsExcluded
+                || group.isMasterSilent && !registry.mayBeOrdered(topic)
+                    && keyValues[KeyValueStore.orderTopicNamespace, registry.text(of: topic)] == nil
             return entry
         }
         // Guard: neither exclusion nor a drain without force takes the last broker.
         if !entries.contains(where: \.takesSends) { Self.restoreLastBrokers(&entries) }
+        // Wait: a group whose master is expected is omitted. Where no other group takes sends, the node refuses the lookup.
+        if !awaited.isEmpty, entries.contains(where: \.takesSends) {
+            for index in entries.indices { entries[index].isAwaited = entries[index].lacksMaster(of: awaited) }
+        }
         return Route(topic: topic, view: audience.view, entries: entries)
     }
 
@@ -87,16 +97,17 @@ struct RouteResponder: ~Copyable {
 
     // MARK: Requests
 
-    /// Answers GET_ROUTEINFO_BY_TOPIC (105) for a topic that has a broker. Routes for a zone are not cached.
+    /// Answers GET_ROUTEINFO_BY_TOPIC (105) for a topic that has a broker. Routes for a zone are not cached, nor are those
+    /// that depend on `awaited`.
     mutating func answerRoute(
-        of topic: ShownTopic, _ header: borrowing CommandHeader, _ arrival: Arrival,
+        of topic: ShownTopic, _ header: borrowing CommandHeader, _ arrival: Arrival, awaited: Set<String>,
         _ registry: borrowing BrokerRegistry, _ keyValues: KeyValueStore, _ callers: inout CallerLog,
         _ counters: inout Counters, _ output: inout ByteWriter
     ) {
         let (view, zone, dialect) = (arrival.caller.view, header.wantedZone, header.routeDialect)
         let (port, index) = (Int(view) + 1, topic.index)
-        let slot =
-            zone == nil && index < ports[port].routes.count ? ports[port].routes[index][dialect] : -1
+        let isCached = zone == nil && (awaited.isEmpty || !registry.hasGroupWithoutMaster(topic))
+        let slot = isCached && index < ports[port].routes.count ? ports[port].routes[index][dialect] : -1
         let mark = output.beginAnswer(arrival)
         defer { ResponseFrame.end(&output, mark) }
         if let (body, goodAt, asked) = cache.body(at: slot, topic: topic, dialect: dialect, view: view),
@@ -110,9 +121,9 @@ struct RouteResponder: ~Copyable {
         let (name, start) = (registry.name(of: topic), output.count)
         let asked = callers.id(ofRouted: name, namesBrokers: registry.isClusterOrGroup(name))
         callers.asked(for: asked, by: arrival.caller.slot, now: arrival.now)
-        route(of: topic, for: Audience(view: view, zone: zone), registry, keyValues).encode(
+        route(of: topic, for: Audience(view: view, zone: zone), awaited: awaited, registry, keyValues).encode(
             dialect, registry, keyValues, &output)
-        guard zone == nil else { return }
+        guard isCached else { return }
         counters.encodedRoutes += 1
         let body = UnsafeRawBufferPointer(rebasing: output.bytes[start...])
         let stored = cache.store(

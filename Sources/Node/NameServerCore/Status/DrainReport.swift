@@ -70,8 +70,7 @@ enum DrainReport {
             let name = node.registry.text(of: topic)
             var affected: [Audience] = []
             for (index, audience) in audiences.enumerated() where !affected.contains(where: { $0.includes(audience) }) {
-                var others = node.responder.route(of: topic, for: audience, marks: marks, node.registry, node.keyValues)
-                    .shown
+                var others = node.route(of: topic, for: audience, marks: marks).shown
                 guard let place = others.firstIndex(where: { $0.group.served.name == broker }) else { continue }
                 let own = others.remove(at: place)
                 if own.undrainedPermission & PermissionBits.write != 0 { effect.writable.insert(name) }

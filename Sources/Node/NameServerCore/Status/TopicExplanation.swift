@@ -38,7 +38,7 @@ enum TopicExplanation {
         of topic: ShownTopic, for audience: Audience, withKinds: Bool, _ node: borrowing NameServer,
         to json: inout JSONWriter
     ) {
-        let entries = node.responder.route(of: topic, for: audience, node.registry, node.keyValues).entries
+        let entries = node.route(of: topic, for: audience).entries
         let isWritable = entries.contains(where: \.takesSends)
         json.member("state", isWritable ? "writable" : "notWritable")
         let found = obstacles(in: entries, for: audience, node)
@@ -57,7 +57,7 @@ enum TopicExplanation {
         var blocked: [(audience: Audience, obstacles: [String])] = []
         for other in node.responder.audiences(zones: Array(zones))
         where !blocked.contains(where: { $0.audience.includes(other) }) {
-            let entries = node.responder.route(of: topic, for: other, node.registry, node.keyValues).entries
+            let entries = node.route(of: topic, for: other).entries
             if !entries.contains(where: \.takesSends) {
                 blocked.append((other, obstacles(in: entries, for: other, node).map(\.text)))
             }
@@ -83,9 +83,12 @@ enum TopicExplanation {
             case .excluded: return (name, "excluded", "\(name) is excluded from routes")
             case .otherZone: return (name, "otherZone", "\(name) is not in zone \(audience.zone ?? "")")
             case .noOuterAddress: return (name, "noOuterAddress", "\(name) has no outer address in view \(view ?? "")")
-            case nil: break
+            case .awaited, nil: break
             }
             if !entry.hasMaster { return (name, "noMaster", "\(name) has no master") }
+            if entry.group.isMasterExcluded, entry.mark == nil, entry.permission != entry.undrainedPermission {
+                return (name, "excluded", "the master of \(name) is excluded, so producers do not use it")
+            }
             if entry.permission & PermissionBits.write != 0 { return (name, "noQueues", "\(name) has 0 write queues") }
             if wiped.contains(name) { return (name, "wiped", "the write permission of \(name) is wiped") }
             return entry.permission != entry.undrainedPermission

@@ -49,11 +49,21 @@ struct LiveEntry {
 
     var registeredAt: Instant = .zero
     var dataVersion = DataVersion.zero
+    /// Whether the next registration counts as a new DataVersion, whichever it has; see `forgetVersion`.
+    var isVersionVoid = false
+    /// Whether another broker has taken its id since its last registration.
+    var isDisplaced = false
+    /// The master that it has displaced, and when; nil once it has registered under another id.
+    var displacedMaster: (entry: LiveID, at: Instant)?
     /// The replica's own zone. Its group has that of whoever registered last.
     var zone: String?
     var filterServers: [String] = []
     /// Changed by `RouteTables.setTopics`.
     var topics = RegisteredTopics()
+
+    /// Makes the next registration overwrite the group's topics. A restarted broker can register other values under an old
+    /// DataVersion, and a broker that had the same id may have left its own.
+    mutating func forgetVersion() { (isVersionVoid, body, pieces) = (true, nil, []) }
 
     /// Records a heartbeat, and updates the observed interval.
     @inline(__always)

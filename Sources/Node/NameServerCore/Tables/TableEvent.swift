@@ -34,7 +34,7 @@ public struct TableEvent: Hashable, Sendable {
         case putAside
         /// They name it again.
         case broughtBack
-        /// A master has been silent for `probes.drainAfter`, and routes no longer offer it to producers.
+        /// Routes no longer offer a master to producers. It has been silent for `probes.drainAfter`, or only peers reach it.
         case autoDrained
         /// They offer it again.
         case autoUndrained

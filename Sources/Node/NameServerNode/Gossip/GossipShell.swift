@@ -202,12 +202,13 @@ final class GossipShell {
 
     /// The tables dropped something learned, though gossip did not ask for it.
     func learnedDropped(_ replica: ReplicaIdentity, _ drop: LearnedDrop) {
-        hand { core, _, now in
+        hand { core, tables, now in
             switch drop {
             case .unregistered: core.saidGoodbye(replica, now: now)
             case .dead: core.learnedDied(replica, now: now)
             default: core.refusedToLearn(replica, now: now)
             }
+            if drop != .heardFirstHand, drop != .outranked { core.learnedLeft(replica, tables: tables) }
         }
     }
 
@@ -305,6 +306,7 @@ final class GossipShell {
         case .forget(let identity, let cause):
             hot.pointee.core.forgetLearned(
                 identity, cause: cause, now: now, wallTime: wallTime, directives: &hot.pointee.directives)
+            core.pointee.learnedLeft(identity, tables: hot.pointee.core)
         case .applyKeyValues(let operations):
             hot.pointee.core.applyKeyValues(
                 operations, now: now, wallTime: wallTime, directives: &hot.pointee.directives)

@@ -48,7 +48,7 @@ extension FailureDetector {
         let gossip = options.gossip?.settings
         let mode = gossip?.mode ?? .off
         var timeouts = DetectorTimeouts()
-        timeouts.drain = options.probes.drainAfter
+        (timeouts.drain, timeouts.drainsUnlisted) = (options.probes.drainAfter, mode == .protect)
         if let gossip {
             let scaled = min(timeouts.unreachable, gossip.heartbeat * options.probes.timeScale * 34 / 30)
             timeouts.unreachable = max(DetectorTimeouts.shortestUnreachable, gossip.unreachableAfter ?? scaled)

@@ -41,7 +41,9 @@ extension BrokerRegistry {
             let topic = tables.topicNames.lookup(learnedTable.topicNames.bytes(of: place.topic))
             return topic.flatMap { tables.entry(of: group, in: $0) } != nil
         }
-        if isComplete || !step.standing.contributesTopics { endGivingWay(id) }
+        // With this setting a registration is the whole table, so no piece follows.
+        let isWhole = properties.deleteTopicWithBrokerRegistration && step.body.mappingInfos.isEmpty
+        if isComplete || isWhole || !step.standing.contributesTopics { endGivingWay(id) }
     }
 
     /// Under one DataVersion, a topic that was learned with another permission and the same queues shows that an operator has set

@@ -37,7 +37,8 @@ extension BrokerRegistry {
         if !isImage(image, of: summary) { return .imageMismatch }
         if exceedsTopicLimits(image) { return .limit }
         willTakePlace(identity, learnedHash: summary.registrationHash)
-        let target = probeTarget(of: replica)
+        let former = formerReport(of: identity)
+        let target = probeTarget(of: replica, former)
         let permissions = replica.isAsRegistered ? handedOverPermissions(of: summary) : [:]
         let replaced = tables.live(of: identity).map { tables.live[$0.index] }
         let known = removeRivals(of: replica, arrival, &directives)
@@ -46,7 +47,12 @@ extension BrokerRegistry {
         if let hash = imageHash { learnedTable.restore(permissions, on: id, hash: hash) }
         // An entry that is refreshed gets its number back, so the detector keeps its evidence and its probe connection.
         if let known { keep(known.edits, on: id) } else { watch(.learned(id), as: identity, arrival, &directives) }
-        if known == nil, target != nil { detect(.broker(.learned(id), .portWitnessed), arrival, &directives) }
+        if known == nil, target != nil {
+            detect(.broker(.learned(id), .portWitnessed), arrival, &directives)
+            // Outside a handover a broker is learned because its registrations do not arrive, so its port is in question too.
+            let since = replica.isHandedOver ? arrival.now : former?.portAnswer ?? .never
+            detect(.broker(.learned(id), .portSilent(since: since)), arrival, &directives)
+        }
         if let replaced { takeOver(replaced, as: id, arrival, &directives) }
         directives.append(.learned(.learned(id), address: identity.address, witnessed: target))
         if known?.learnedHash != summary.registrationHash {
@@ -123,7 +129,7 @@ extension BrokerRegistry {
         let identity = replica.summary.identity
         if replica.usableUntil < now { return .outdated }
         let holders = firstHandRivals(of: identity)
-        if !holders.allSatisfy({ replica.replaces.contains(tables.identity(of: $0)) }),
+        if !holders.allSatisfy({ isReplaced($0, by: replica) }),
             !planted(.learnedBesideFirstHand)
         {
             return tables.live(of: identity) == nil ? .slotTaken : .isFirstHand
@@ -131,6 +137,12 @@ extension BrokerRegistry {
         let rivals = learnedTable.entries(excludedBy: identity)
         for rival in rivals where !outranks(replica, learnedTable[rival].replica) { return .slotTaken }
         return exceedsNameLimits(replica.summary, replacing: rivals.count + holders.count) ? .limit : nil
+    }
+
+    /// The gossip layer names the entries to replace, but it does not know those that have lost their id.
+    private func isReplaced(_ live: LiveID, by replica: LearnedReplica) -> Bool {
+        replica.replaces.contains(tables.identity(of: live))
+            || tables.live[live.index].isDisplaced && !replica.isHandedOver
     }
 
     /// The first-hand entries that conflict with the replica: its own, and those with its id or its address in the group.
@@ -148,13 +160,16 @@ extension BrokerRegistry {
         return rivals
     }
 
-    /// Where the replica is to be probed: where it has answered this node before, or else where the witness probes it.
-    private func probeTarget(of replica: LearnedReplica) -> ProbeTarget? {
-        let identity = replica.summary.identity
+    /// What the detector knows of the first-hand or learned entry that the replica has had until now.
+    private func formerReport(of identity: ReplicaIdentity) -> BrokerReport? {
         let former =
             tables.live(of: identity).map(BrokerID.firstHand)
             ?? learnedTable.entry(name: identity.name, address: identity.address).map(BrokerID.learned)
-        let report = former.flatMap { detector.report($0) }
+        return former.flatMap { detector.report($0) }
+    }
+
+    /// Where the replica is to be probed: where it has answered this node before, or else where the witness probes it.
+    private func probeTarget(of replica: LearnedReplica, _ report: BrokerReport?) -> ProbeTarget? {
         guard let witnessed = replica.probeTarget, report?.probe != .probed else { return report?.target }
         return ProbeTarget(witnessed.address, isSecure: witnessed.isSecure)
     }
@@ -204,7 +219,7 @@ extension BrokerRegistry {
         -> LearnedEntry?
     {
         let identity = newcomer.summary.identity
-        for live in newcomer.replaces.compactMap({ token(of: $0) }) {
+        for live in firstHandRivals(of: identity) where isReplaced(live, by: newcomer) {
             let cause = "its heartbeats do not reach this node, and \(newcomer.origin) has a later registration"
             remove(live, .replaced, .replaced(origin: newcomer.origin), cause, as: .replaced, arrival, &directives)
         }

@@ -1,0 +1,76 @@
+// A broker is displaced when another address registers under its name and id. It keeps its live entry, but no route names it, and
+// it is not gossiped.
+//
+// A DLedger master that returns from a partition may register with id 0 once more before it learns of the election, and some
+// seconds later as a slave. The elected master would then be missing until its next registration, so it gets its id back.
+
+import Basics
+import FailureDetector
+import Remoting
+
+extension BrokerRegistry {
+    /// How long after it took id 0 a broker's registration as a slave gives that id back. DLedger needs up to 10 s, and after 30 s
+    /// a living master has registered again anyway.
+    private static let returnWindow = Duration.seconds(30)
+
+    /// Records that a registration has given a replica its id, which `former` had before.
+    mutating func tookID(
+        _ live: LiveID, from former: ReplicaSlot?, _ registration: IncomingRegistration, _ directives: inout [Directive]
+    ) {
+        (tables.live[live.index].isDisplaced, tables.live[live.index].displacedMaster) = (false, nil)
+        guard let former,
+            let loser = tables.live(cluster: former.cluster, address: former.address, group: registration.names.group)
+        else { return }
+        if former.brokerID == 0 { tables.live[live.index].displacedMaster = (loser, registration.arrival.now) }
+        tables.live[loser.index].forgetVersion()
+        setDisplaced(true, loser, &directives)
+    }
+
+    /// Call before an accepted registration of the entry `taker` is applied. If it gives up an id 0 that it has only just taken, the
+    /// displaced master gets that back. Returns whether it did.
+    mutating func returnMasterID(
+        before registration: IncomingRegistration, _ body: RegistrationBody, _ taker: LiveID?,
+        _ directives: inout [Directive]
+    ) -> Bool {
+        let (group, arrival) = (registration.names.group, registration.arrival)
+        guard registration.request.brokerID != 0, let taker,
+            let (master, since) = tables.live[taker.index].displacedMaster,
+            arrival.now - since <= Self.returnWindow, detector.policy != .apache, tables.isInPlace(taker),
+            isStillMaster(master, of: group, stateVersion: body.dataVersion.stateVersion)
+        else { return false }
+        let (broker, entry) = (tables.identity(of: master), tables.live[master.index])
+        willTakePlace(broker)
+        tables.setSlot(ReplicaSlot(brokerID: 0, address: entry.address, cluster: entry.cluster), in: group)
+        tables.list(group, in: entry.cluster)
+        tables.groupChanged(group, at: tables.tick())
+        setDisplaced(false, master, &directives)
+        contested.claim(broker, from: nil, group, arrival, tables)
+        let address = registration.request.address
+        events.note(
+            .reregistered, broker, .idReturned(taker: address),
+            "\(broker.label) is the master again: \(address) had its id only briefly, and is a slave now", arrival,
+            &directives)
+        return true
+    }
+
+    /// Whether a displaced entry claims id 0, is alive, and no member of its group has reported a later election.
+    private func isStillMaster(_ id: LiveID, of group: GroupID, stateVersion: Int64) -> Bool {
+        let entry = tables.live[id.index]
+        guard entry.isDisplaced, entry.group == group, entry.brokerID == 0, entry.connection != 0,
+            detector.report(.firstHand(id))?.state == .alive
+        else { return false }
+        let members = tables.groups[group.index].slots.compactMap {
+            tables.live(cluster: $0.cluster, address: $0.address, group: group)
+        }
+        let learned = shownGroup(group).learned.map { learnedTable.groups[$0.index].slots } ?? []
+        let versions =
+            members.map { tables.live[$0.index].dataVersion.stateVersion }
+            + learned.map { learnedTable[$0.replica].replica.summary.version.stateVersion }
+        return (versions + [stateVersion]).allSatisfy { $0 <= entry.dataVersion.stateVersion }
+    }
+
+    private mutating func setDisplaced(_ isDisplaced: Bool, _ id: LiveID, _ directives: inout [Directive]) {
+        tables.live[id.index].isDisplaced = isDisplaced
+        firstHand?.report(id, tables, &directives)
+    }
+}

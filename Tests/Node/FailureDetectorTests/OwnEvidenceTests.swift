@@ -1,0 +1,109 @@
+import Basics
+import FailureDetector
+import Testing
+
+/// Brokers that only the peers reach: producers also need this node's own evidence, and a witnessed port's silence counts.
+@Suite struct OwnEvidenceTests {
+    private static let learned = BrokerID.learned(ReplicaToken(number: 0))
+    private static let target = ProbeTarget(Address(host: "10.0.0.9", port: 10_911))
+
+    private func bench(drainsUnlisted: Bool = true, answers: Bool = true) -> Bench {
+        var timeouts = DetectorTimeouts()
+        timeouts.drainsUnlisted = drainsUnlisted
+        let bench = Bench(.protect, timeouts: timeouts, otherHosts: 4)
+        if answers { bench.answer() }
+        return bench
+    }
+
+    /// Time passes, in which a peer has heartbeats and answers.
+    private func waitCutOff(_ bench: Bench, _ duration: Duration) {
+        bench.wait(duration) {
+            bench.send(.peer(.heartbeat(bench.now)))
+            bench.send(.peer(.sign(bench.now, portAnswer: bench.now)))
+        }
+    }
+
+    private func learn(_ bench: Bench, target: ProbeTarget? = target, isAdded: Bool = false) {
+        bench.handle(.added(Self.learned, host: "10.0.0.9"))
+        bench.handle(.broker(Self.learned, .portWitnessed))
+        if isAdded { bench.handle(.broker(Self.learned, .portSilent(since: .never))) }
+        bench.handle(.broker(Self.learned, .target(target)))
+    }
+
+    @Test(arguments: [true, false]) func aKeptBrokerIsDrainedFromItsTimeoutUntilItReturns(byHeartbeat: Bool) {
+        let bench = bench()
+        waitCutOff(bench, .seconds(120))
+        #expect(bench.detector.drainedCount == 0)
+        waitCutOff(bench, .milliseconds(1))
+        #expect(bench.detector.isDrained(Bench.id) && bench.state == .alive)
+        if byHeartbeat { bench.heartbeat() } else { bench.answer() }
+        #expect(bench.detector.drainedCount == 0)
+    }
+
+    @Test func aKeptBrokerIsDrainedTenSecondsAfterItsLastAnswer() {
+        let bench = bench()
+        bench.wait(.seconds(200)) {
+            bench.send(.peer(.heartbeat(bench.now)))
+            bench.answer()
+        }
+        waitCutOff(bench, .seconds(7.9))
+        #expect(!bench.effects.contains(.drain(Bench.id, isOver: false)))
+        waitCutOff(bench, .seconds(2.1))
+        #expect(bench.detector.isDrained(Bench.id))
+    }
+
+    /// A firewall rejects both the registration connection and the probes.
+    @Test func aRefusingPortIsProbedUntilItAnswers() {
+        let bench = bench()
+        bench.send(.disconnected)
+        bench.end(.closed)
+        bench.end(.refused)
+        bench.send(.peer(.sign(bench.now, portAnswer: bench.now)))
+        waitCutOff(bench, .seconds(10))
+        #expect(bench.detector.isDrained(Bench.id))
+        bench.wait(.seconds(2)) { bench.answer() }
+        #expect(bench.detector.drainedCount == 0)
+    }
+
+    @Test func inReplicateAndWithoutAnAnswerEverItStaysWritable() {
+        for bench in [bench(drainsUnlisted: false), bench(answers: false)] {
+            bench.send(.peer(.heartbeat(bench.now + .seconds(60))))
+            waitCutOff(bench, .seconds(150))
+            #expect(bench.state == .alive && bench.detector.drainedCount == 0)
+        }
+    }
+
+    @Test func anAddedBrokerIsDrainedUntilItAnswers() {
+        let bench = bench()
+        learn(bench, isAdded: true)
+        #expect(bench.detector.isDrained(Self.learned))
+        bench.answer()
+        #expect(!bench.detector.isDrained(Self.learned))
+    }
+
+    @Test func aSilentWitnessedPortDrainsAndThenExcludes() {
+        let bench = bench()
+        learn(bench)
+        bench.wait(.seconds(9.9))
+        #expect(!bench.detector.isDrained(Self.learned))
+        bench.wait(.seconds(24))
+        #expect(bench.detector.isDrained(Self.learned) && !bench.detector.isExcluded(Self.learned))
+        bench.wait(.seconds(0.1))
+        #expect(bench.detector.isExcluded(Self.learned))
+    }
+
+    @Test func itsSilenceMeansNothingIfAPeerHasOnlyHeartbeats() {
+        let bench = bench()
+        learn(bench)
+        bench.handle(.broker(Self.learned, .peer(.sign(bench.now, portAnswer: nil))))
+        bench.wait(.seconds(60))
+        #expect(bench.detector.report(Self.learned)?.state == .alive)
+    }
+
+    @Test func aNodeThatMayNotDialItConcludesNothing() {
+        let bench = bench()
+        learn(bench, target: nil, isAdded: true)
+        bench.wait(.seconds(60))
+        #expect(bench.detector.report(Self.learned)?.state == .alive && !bench.detector.isDrained(Self.learned))
+    }
+}
