@@ -133,10 +133,9 @@ final class OutageChecks: Invariant {
             guard let report = tables.brokerID(of: replica).flatMap({ tables.detector.report($0) }) else { continue }
             // A broker whose address another name has taken is unreachable without a long silence.
             let isSilent = report.ownSign + suspect <= now || report.state == .unreachable
-            let host = hosts[Address(replica.address)?.host] ?? (true, true)
-            hosts[Address(replica.address)?.host] = (
-                host.isSilent && isSilent, host.isExcluded && report.excludedAt != nil
-            )
+            let name = String(replica.address.utf8.prefix { $0 != UInt8(ascii: ":") })
+            let host = hosts[name] ?? (true, true)
+            hosts[name] = (host.isSilent && isSilent, host.isExcluded && report.excludedAt != nil)
         }
         return (
             hosts.values.count { $0.isSilent }, hosts.values.count { $0.isExcluded }, hosts.count,

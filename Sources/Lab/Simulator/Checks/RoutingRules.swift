@@ -33,7 +33,7 @@ final class RoutingRules: Invariant {
         let inside = reader.lookUp(topic, from: .inside)
         let excluded = node.excludedAddresses
         for place in ClientPlace.all(cluster.options.traits) {
-            let answer = place == .inside ? inside : reader.lookUp(topic, from: place)
+            let answer = place == .inside ? inside : reader.lookUp(topic, from: place, likely: inside)
             let wrong =
                 drains(answer.route, server.drainMarks)
                 ?? exclusion(answer.route, of: topic, excluded, node, server)
@@ -45,7 +45,7 @@ final class RoutingRules: Invariant {
 
     /// A drained broker takes sends only if it is the only one that does, and never after `--force`.
     private func drains(_ route: TopicRouteData, _ marks: [String: DrainMark]) -> String? {
-        let writable = route.writableGroups
+        let writable = marks.isEmpty ? [] : route.writableGroups
         return writable.first { marks[$0].map { $0.isForced || writable.count > 1 } == true }
             .map { "\($0) is drained, and producers send to \(writable)" }
     }
@@ -57,6 +57,7 @@ final class RoutingRules: Invariant {
         _ route: TopicRouteData, of topic: String, _ excluded: [String: Set<String>], _ node: SimulatedNode,
         _ server: NameServerNode
     ) -> String? {
+        if excluded.isEmpty { return nil }
         var route = route
         let takers = route.writableGroups
         route.brokerDatas.removeAll {
@@ -67,7 +68,7 @@ final class RoutingRules: Invariant {
                 excluded[group.brokerName]?.contains(Gateway.inner($0.value) ?? $0.value) == true
             }.map(\.key)
         }
-        guard !excluded.isEmpty, route.brokerDatas.contains(where: { excludedIDs($0).count < $0.brokerAddrs.count }),
+        guard route.brokerDatas.contains(where: { excludedIDs($0).count < $0.brokerAddrs.count }),
             let restored = route.brokerDatas.first(where: { !excludedIDs($0).isEmpty })
         else { return nil }
         let (writable, marks) = (route.writableGroups, server.drainMarks)
@@ -93,7 +94,7 @@ final class RoutingRules: Invariant {
 
     /// A node refuses a route that lacks an expected master and has no writable queue. A view can omit the other writable brokers.
     private func refusalMayDiffer(
-        _ answer: RemotingCommand, inside: RemotingCommand, inView groups: [BrokerData], _ node: SimulatedNode
+        _ answer: RouteAnswer, inside: RouteAnswer, inView groups: [BrokerData], _ node: SimulatedNode
     ) -> Bool {
         answer.code == ResponseCode.systemError && inside.code == ResponseCode.success
             && node.node?.inspectTables { $0.serving.missingGroups.isEmpty } == false
@@ -102,7 +103,7 @@ final class RoutingRules: Invariant {
 
     /// A view has the route of the main port with outer addresses. It omits brokers without one, and the slaves of such a master.
     private func view(
-        _ answer: RemotingCommand, inside: RemotingCommand, _ excluded: [String: Set<String>], _ node: SimulatedNode,
+        _ answer: RouteAnswer, inside: RouteAnswer, _ excluded: [String: Set<String>], _ node: SimulatedNode,
         _ cluster: Cluster
     ) -> String? {
         let (route, main) = (answer.route, inside.route)

@@ -10,7 +10,7 @@ struct PollingClient {
     private var addresses: [String: [Int64: String]] = [:]
 
     /// Takes the answer to a lookup of the topic.
-    mutating func take(_ answer: RemotingCommand, for topic: String) {
+    mutating func take(_ answer: RouteAnswer, for topic: String) {
         guard answer.code == ResponseCode.success, answer.body != routes[topic]?.body else { return }
         let route = answer.route
         routes[topic] = (answer.body, route)

@@ -81,8 +81,9 @@ final class RouteComparison {
 
     private func compare(_ topics: [String], from place: ClientPlace) -> [RouteDifference] {
         let drained = Set(apache.server.drainMarks.keys)
-        let answers = topics.map {
-            (topic: $0, own: own.lookUp($0, from: place), apache: apache.lookUp($0, from: place))
+        let answers = topics.map { topic in
+            let answer = own.lookUp(topic, from: place)
+            return (topic: topic, own: answer, apache: apache.lookUp(topic, from: place, likely: answer))
         }
         let before = clients[place] ?? (PollingClient(), PollingClient())
         var client = before

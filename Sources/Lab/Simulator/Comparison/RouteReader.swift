@@ -24,11 +24,21 @@ enum ClientPlace: Hashable, CustomStringConvertible {
     }
 }
 
+/// An answer to request 105.
+struct RouteAnswer {
+    var code: Int32
+    var body: [UInt8]
+    /// Empty if the node refused or knows none.
+    var route: TopicRouteData
+}
+
 /// Looks routes up at one life of a node or a shadow, through the same code as a client's request.
 final class RouteReader {
     let server: NameServerNode
     private let main: Questioner
     private let view: Questioner?
+    /// The last answers, because decoding takes longer than the lookup and most answers are as before.
+    private var last: [ClientPlace: [String: RouteAnswer]] = [:]
 
     /// Connects to the main port, and to the view if the cluster has one.
     ///
@@ -41,30 +51,31 @@ final class RouteReader {
             ? Questioner(of: server, on: host, number: 2 * number + 1, viewPort: Gateway.viewPort) : nil
     }
 
-    /// The answer to request 105.
-    func lookUp(_ topic: String, from place: ClientPlace) -> RemotingCommand {
+    /// Sends request 105.
+    ///
+    /// - Parameter likely: an answer that may be the same, and then saves decoding.
+    func lookUp(_ topic: String, from place: ClientPlace, likely: RouteAnswer? = nil) -> RouteAnswer {
         var request = RemotingCommand(request: RequestCode.getRouteInfoByTopic, fields: ["topic": topic])
         if case .zone(let name) = place { (request["__ZONE_MODE"], request["__ZONE_NAME"]) = ("true", name) }
         guard let answer = (place == .outside ? view : main)?.ask(request) else {
             preconditionFailure("a lookup of \(topic) \(place) is not answered at once")
         }
-        return answer
-    }
-}
-
-extension RemotingCommand {
-    /// The route in an answer to request 105; empty if the node refused or knows none.
-    var route: TopicRouteData {
-        (code == ResponseCode.success ? try? TopicRouteData.decode(body) : nil) ?? TopicRouteData()
+        func isSame(_ known: RouteAnswer) -> Bool { known.code == answer.code && known.body == answer.body }
+        if let known = last[place]?[topic], isSame(known) { return known }
+        if let likely, isSame(likely) { return likely }
+        let route = answer.code == ResponseCode.success ? try? TopicRouteData.decode(answer.body) : nil
+        let new = RouteAnswer(code: answer.code, body: answer.body, route: route ?? TopicRouteData())
+        last[place, default: [:]][topic] = new
+        return new
     }
 }
 
 extension TopicRouteData {
     /// The groups that a producer sends to: those with a master, the write bit and a write queue.
     var writableGroups: [String] {
-        let masters = Set(brokerDatas.filter { $0.brokerAddrs[0] != nil }.map(\.brokerName))
-        return queueDatas.filter {
-            $0.perm & PermissionBits.write != 0 && $0.writeQueueNums > 0 && masters.contains($0.brokerName)
+        queueDatas.filter { queues in
+            queues.perm & PermissionBits.write != 0 && queues.writeQueueNums > 0
+                && brokerDatas.contains { $0.brokerName == queues.brokerName && $0.brokerAddrs[0] != nil }
         }.map(\.brokerName)
     }
 }
@@ -90,7 +101,7 @@ extension SimulatedNode {
 
     /// Whether a replica of the group is not excluded.
     func servesAny(of name: String) -> Bool {
-        node?.inspectTables { $0.served.contains { $0.hasPrefix("\(name):") } } == true
+        node?.inspectTables { $0.inspectIsServed(group: name) } == true
     }
 
     /// Whether the group's master is excluded, and no slave could act for it.

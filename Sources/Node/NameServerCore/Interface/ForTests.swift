@@ -14,6 +14,9 @@ extension NameServer {
         registry.includedReplicas(of: replica.name).contains { $0.id == replica.id && $0.address == replica.address }
     }
 
+    /// Whether the group has a replica that is not excluded.
+    package func inspectIsServed(group name: String) -> Bool { !registry.includedReplicas(of: name).isEmpty }
+
     /// Whether a first-hand entry has the place in its group that it registered for.
     package func inspectHoldsID(_ replica: ReplicaToken) -> Bool { registry.tables.isInPlace(replica) }
 

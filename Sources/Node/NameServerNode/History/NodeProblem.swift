@@ -18,65 +18,75 @@ enum NodeProblem {
     /// Clients choose the names of missing topics, so only so many are recorded at a time.
     private static let missingTopicLimit = 100
 
-    /// The event for the beginning of a problem. `broker`, `id` and `subject` distinguish it from others of its kind.
-    static func entry(_ statement: Statement, broker: String = "", id: Int64? = nil, subject: String = "")
-        -> HistoryEntry
-    {
-        let topic = HistoryEntry.Topic(cause: statement.problem.kind.rawValue, broker: broker, id: id, subject: subject)
-        return HistoryEntry(kind: began, topic: topic, text: statement.sentence, parameters: statement.parameters)
+    /// A current problem. It is found at every check but recorded once, so it is worded only then.
+    struct Found {
+        let topic: HistoryEntry.Topic
+        private let statement: () -> Statement
+
+        /// `broker`, `id` and `subject` distinguish it from others of its kind.
+        init(
+            _ problem: Problem, _ name: @escaping @autoclosure () -> String?,
+            _ values: @escaping @autoclosure () -> [Statement.Parameter: String?] = [:], broker: String = "",
+            id: Int64? = nil, subject: String = ""
+        ) {
+            topic = HistoryEntry.Topic(cause: problem.kind.rawValue, broker: broker, id: id, subject: subject)
+            statement = { Statement(problem, name(), values()) }
+        }
+
+        /// The event for its beginning.
+        var entry: HistoryEntry {
+            let statement = statement()
+            return HistoryEntry(kind: began, topic: topic, text: statement.sentence, parameters: statement.parameters)
+        }
     }
 
     /// The event for the beginning of a pause of the node's process.
-    static func pause(of node: NameServerNode) -> HistoryEntry { entry(Statement(.nodeHung, node.name)) }
+    static func pause(of node: NameServerNode) -> HistoryEntry { Found(.nodeHung, node.name).entry }
 
     /// The current problems of the node itself.
-    static func ofNode(_ node: NameServerNode) -> [HistoryEntry] {
-        ReadinessReport(node).problems.compactMap(\.statement).filter { $0.problem.kind != .notReady }.map { entry($0) }
+    static func ofNode(_ node: NameServerNode) -> [Found] {
+        ReadinessReport(node).problems.compactMap(\.statement).filter { $0.problem.kind != .notReady }.map {
+            Found($0.problem, $0.values[.subject], $0.values)
+        }
     }
 
     /// The peers that a node has never exchanged with, for no known reason. `peerDown` covers only those that were connected.
-    static func ofPeers(_ peers: [GossipFigures.Peer], of node: String) -> [HistoryEntry] {
+    static func ofPeers(_ peers: [GossipFigures.Peer], of node: String) -> [Found] {
         peers.filter { !$0.isConnected && $0.exchanges == 0 && $0.divergences.isEmpty }.map {
-            entry(Statement(.noLink, node, [.nodes: $0.name]), subject: $0.name)
+            Found(.noLink, node, [.nodes: $0.name], subject: $0.name)
         }
     }
 
     /// The current problems of brokers, and the missing topics.
-    static func ofBrokers(_ tables: borrowing NameServer, now: Instant, wallTime: WallTime) -> [HistoryEntry] {
+    static func ofBrokers(_ tables: borrowing NameServer, now: Instant, wallTime: WallTime) -> [Found] {
         var found = tables.masterlessGroups.filter { $0.why != .readOnly }.map {
-            entry(Statement($0.why == .lost ? .masterless : .actingMaster, $0.name), broker: $0.name)
+            Found($0.why == .lost ? .masterless : .actingMaster, $0.name, broker: $0.name)
         }
         found += tables.silentBrokers(now: now).map {
-            entry(Statement(.silentAtNode, $0.label, [.seconds: $1.inSeconds]), broker: $0.name, id: $0.id)
+            Found(.silentAtNode, $0.label, [.seconds: $1.inSeconds], broker: $0.name, id: $0.id)
         }
-        found += tables.silentPorts(now: now).map {
-            entry(Statement(.silentPort, $0.label), broker: $0.name, id: $0.id)
-        }
+        found += tables.silentPorts(now: now).map { Found(.silentPort, $0.label, broker: $0.name, id: $0.id) }
         // One firewall usually hides all brokers, so they are one problem.
         let unprobed = tables.unprobedBrokers(now: now)
         if let first = unprobed.first {
-            found.append(
-                entry(Statement(.unprobedBroker, first.label, [.count: unprobed.count > 1 ? "\(unprobed.count)" : nil]))
-            )
+            found.append(Found(.unprobedBroker, first.label, [.count: unprobed.count > 1 ? "\(unprobed.count)" : nil]))
         }
-        found += tables.lostBrokers(at: wallTime).map {
-            entry(Statement(.lostBroker, $0.label), broker: $0.name, id: $0.id)
-        }
+        found += tables.lostBrokers(at: wallTime).map { Found(.lostBroker, $0.label, broker: $0.name, id: $0.id) }
         for name in tables.drainedBrokers {
-            found.append(
-                entry(Statement(.drained, name, [.unforced: tables.isDrainForced(name) ? nil : "true"]), broker: name))
+            let isForced = tables.isDrainForced(name)
+            found.append(Found(.drained, name, [.unforced: isForced ? nil : "true"], broker: name))
         }
         found += tables.missingTopicNames(now: now).prefix(missingTopicLimit).map {
-            entry(Statement(.missingTopic, $0), subject: $0)
+            Found(.missingTopic, $0, subject: $0)
         }
         return found
     }
 
     /// The current problems of routes. They are expensive to find, and change only with the tables or the views.
-    static func ofRoutes(_ tables: borrowing NameServer) -> [HistoryEntry] {
-        var found = tables.wipedBrokers.map { entry(Statement(.wiped, $0), broker: $0) }
+    static func ofRoutes(_ tables: borrowing NameServer) -> [Found] {
+        var found = tables.wipedBrokers.map { Found(.wiped, $0, broker: $0) }
         func add(_ problem: Problem, _ subject: String, _ name: Statement.Parameter, _ value: String) {
-            if !value.isEmpty { found.append(entry(Statement(problem, subject, [name: value]), subject: subject)) }
+            if !value.isEmpty { found.append(Found(problem, subject, [name: value], subject: subject)) }
         }
         for (view, unmapped, clashes) in tables.viewFaults {
             add(.unmappedBroker, view.name, .brokers, unmapped.listed)

@@ -25,13 +25,15 @@ struct ProblemWatch {
     private var inherited: Set<HistoryEntry.Topic> = []
     /// The text of the last `configured` event, by setting.
     private var settings: [String: String] = [:]
-    /// The views that `settings` describes. Describing one sorts all its addresses.
-    private var lastViews: [AddressView] = []
+    /// The nodes and views that `settings` describes; nil before the first check. Describing a view sorts all its addresses.
+    private var described: (nodes: [Address], views: [AddressView])?
+    /// The problems of the last check, in the order in which they were found.
+    private var lastFound: [HistoryEntry.Topic] = []
     /// When each problem was first found that has not lasted long enough to be recorded.
     private var young: [HistoryEntry.Topic: Instant] = [:]
     /// The groups whose master was removed or excluded since the last check.
     private var leftByMaster: Set<String> = []
-    private var routes: (entries: [HistoryEntry], event: UInt64, views: [AddressView], at: Instant)?
+    private var routes: (entries: [NodeProblem.Found], event: UInt64, views: [AddressView], at: Instant)?
 
     /// Continues with the problems that were open when the log ended.
     init(continuing log: HistoryLog, at now: Instant) {
@@ -61,7 +63,11 @@ struct ProblemWatch {
         let peers = node.inspectGossip { $0.figures(now: now).peers } ?? []
         let current = NodeProblem.ofPeers(peers, of: node.name) + problems(at: node)
         var changes = settingChanges(at: node)
-        let found = Set(current.map(\.topic))
+        defer { leftByMaster = [] }
+        // Nearly every check finds what the last one has found.
+        if young.isEmpty, inherited.isEmpty, current.elementsEqual(lastFound, by: { $0.topic == $1 }) { return changes }
+        lastFound = current.map(\.topic)
+        let found = Set(lastFound)
         inherited.subtract(found)
         for topic in Set(open.keys).subtracting(found).sorted() {
             // The tables are empty after a restart, which does not mean that the problems of brokers have ended.
@@ -75,16 +81,16 @@ struct ProblemWatch {
             changes.append(end)
         }
         young = young.filter { found.contains($0.key) }
-        for entry in current where open[entry.topic] == nil {
-            let since = young.removeValue(forKey: entry.topic) ?? now
-            if now - since < delay(of: entry.topic) {
-                young[entry.topic] = since
+        for problem in current where open[problem.topic] == nil {
+            let since = young.removeValue(forKey: problem.topic) ?? now
+            if now - since < delay(of: problem.topic) {
+                young[problem.topic] = since
             } else {
+                let entry = problem.entry
                 open[entry.topic] = entry.parameters
                 changes.append(entry)
             }
         }
-        leftByMaster = []
         return changes
     }
 
@@ -98,7 +104,7 @@ struct ProblemWatch {
         }
     }
 
-    private mutating func problems(at node: NameServerNode) -> [HistoryEntry] {
+    private mutating func problems(at node: NameServerNode) -> [NodeProblem.Found] {
         let (now, wallTime) = (node.platform.now, node.platform.wallTime)
         let (figures, views) = node.inspectTables { ($0.figures(now: now), $0.views) }
         let event = figures.lastEvent
@@ -111,25 +117,26 @@ struct ProblemWatch {
 
     /// A node cannot know that its list of nodes or its views differ from those of its peers, so it records when they change.
     private mutating func settingChanges(at node: NameServerNode) -> [HistoryEntry] {
+        let (nodes, views) = (node.gossip?.options.nodes.map(\.address) ?? [], node.inspectTables { $0.views })
+        if described?.nodes == nodes, described?.views == views { return [] }
+        defer { described = (nodes, views) }
         var current: [String: String] = [:]
         var facts: [String: EventFacts] = [:]
-        if let nodes = node.gossip?.options.nodes, !nodes.isEmpty {
-            let addresses = nodes.map(\.address.description).sorted().joined(separator: ", ")
+        if !nodes.isEmpty {
+            let addresses = nodes.map(\.description).sorted().joined(separator: ", ")
             (current["nodes"], facts["nodes"]) = ("the list of nodes is \(addresses)", .nodeList(addresses: addresses))
         }
         for name in settings.keys where name.hasPrefix("view ") {
             current[name] = "\(name) was removed"
             facts[name] = .viewRemoved(view: String(name.dropFirst("view ".count)))
         }
-        let views = node.inspectTables { $0.views }
         for view in views {
             let key = "view \(view.name)"
             current[key] = settings[key]
-            if lastViews.contains(view) { continue }
+            if described?.views.contains(view) == true { continue }
             let rules = String(view.rules.prefix(1_000))
             (current[key], facts[key]) = ("\(key) has the rules \(rules)", .viewRules(view: view.name, rules: rules))
         }
-        lastViews = views
         let changed = current.filter { settings[$0.key] != $0.value }.sorted { $0.key < $1.key }
         settings = current
         return changed.map {
