@@ -49,7 +49,7 @@ import Testing
         waitCutOff(bench, .seconds(7.9))
         #expect(!bench.effects.contains(.drain(Bench.id, isOver: false)))
         waitCutOff(bench, .seconds(2.1))
-        #expect(bench.detector.isDrained(Bench.id))
+        #expect(bench.detector.isDrained(Bench.id) == true)
     }
 
     /// A firewall rejects both the registration connection and the probes.
@@ -60,7 +60,7 @@ import Testing
         bench.end(.refused)
         bench.send(.peer(.sign(bench.now, portAnswer: bench.now)))
         waitCutOff(bench, .seconds(10))
-        #expect(bench.detector.isDrained(Bench.id))
+        #expect(bench.detector.isDrained(Bench.id) == true)
         bench.wait(.seconds(2)) { bench.answer() }
         #expect(bench.detector.drainedCount == 0)
     }
@@ -76,20 +76,20 @@ import Testing
     @Test func anAddedBrokerIsDrainedUntilItAnswers() {
         let bench = bench()
         learn(bench, isAdded: true)
-        #expect(bench.detector.isDrained(Self.learned))
+        #expect(bench.detector.isDrained(Self.learned) == true)
         bench.answer()
-        #expect(!bench.detector.isDrained(Self.learned))
+        #expect(bench.detector.isDrained(Self.learned) == false)
     }
 
     @Test func aSilentWitnessedPortDrainsAndThenExcludes() {
         let bench = bench()
         learn(bench)
         bench.wait(.seconds(9.9))
-        #expect(!bench.detector.isDrained(Self.learned))
+        #expect(bench.detector.isDrained(Self.learned) == false)
         bench.wait(.seconds(24))
         #expect(bench.detector.isDrained(Self.learned) && !bench.detector.isExcluded(Self.learned))
         bench.wait(.seconds(0.1))
-        #expect(bench.detector.isExcluded(Self.learned))
+        #expect(bench.detector.isExcluded(Self.learned) == true)
     }
 
     @Test func itsSilenceMeansNothingIfAPeerHasOnlyHeartbeats() {
