@@ -47,6 +47,11 @@ extension NameServerModel {
             if groups.isUnknown { isNew = [false, true] }
             for var group in groups.all.flatMap({ $0.states(before: registration, at: now) }) {
                 let (smallest, wasLive) = (group.smallestID, group.live[registration.place] != nil)
+                if group.mayIgnore(registration), said == nil || said == RegistrationAnswer() {
+                    next.append(group)
+                    isNew.insert(false)
+                    owed.insert(nil)
+                }
                 let answer = group.register(registration, at: now, settings)
                 if settings.notifyMinBrokerIdChanged {
                     owed.insert(groups.isUnknown ? nil : group.notice(of: registration, smallestBefore: smallest))

@@ -327,7 +327,9 @@ public struct NameServerModel {
     /// The node reports that it has learned a broker. That replaces the first-hand entries with its id or its address.
     ///
     /// - Throws: if such an entry is not late, has a higher `stateVersion`, or is not older than the learned registration.
-    package mutating func learned(_ broker: ReplicaIdentity, stateVersion: Int64, at now: Instant) throws(Complaint) {
+    package mutating func learned(
+        _ broker: ReplicaIdentity, stateVersion: Int64, counter: Int64? = nil, at now: Instant
+    ) throws(Complaint) {
         self.now = now
         let (pauses, hearsay) = (pauses, rules?.hearsay)
         let place = BrokerPlace(cluster: broker.cluster, address: broker.address)
@@ -342,6 +344,8 @@ public struct NameServerModel {
             guard groups.learn({ rivals(in: $0).values.allSatisfy(yields) }) else { return false }
             groups.branch { group in
                 var group = group
+                let connection = group.live[place]?.connection ?? group.replaced[place]?.connection ?? 0
+                group.replaced[place] = connection == 0 ? nil : .init(connection: connection, counter: counter)
                 for other in rivals(in: group).keys.sorted() { group.remove(other) }
                 let same = group.expired[place].flatMap { $0.id == broker.id ? $0 : nil }
                 group.forgetExpired(at: broker.address, orAs: broker.id)

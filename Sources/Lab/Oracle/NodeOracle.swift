@@ -91,9 +91,9 @@ public final class NodeOracle {
     }
 
     /// See `NameServerModel.learned`.
-    package func learned(_ broker: ReplicaIdentity, stateVersion: Int64, at now: Instant) {
+    package func learned(_ broker: ReplicaIdentity, stateVersion: Int64, counter: Int64?, at now: Instant) {
         do throws(Complaint) {
-            try model.learned(broker, stateVersion: stateVersion, at: now)
+            try model.learned(broker, stateVersion: stateVersion, counter: counter, at: now)
         } catch {
             complain(error)
         }

@@ -40,6 +40,7 @@ extension BrokerGroup {
         isFirst = isFirst || holder == nil || new.mayBeOvertaken && countsAsNew
         data = group
         forgetExpired(at: new.place.address, orAs: new.id)
+        replaced[new.place] = nil
         if contributesTopics(new) { takeTopics(of: new, isFirst: isFirst, settings) }  // 9, 10
         var displaced = live[new.place]?.displaced
         if holder != new.place.address {
@@ -85,6 +86,12 @@ extension BrokerGroup {
         guard new.mayBeOvertaken, let known = live[new.place], new.connection < known.connection else { return false }
         return new.table.version == known.version
             ? new.id != known.id : new.table.version.counter ?? .max < known.version.counter ?? .min
+    }
+
+    /// 2.24: a master's older registration is ignored while the learned entry that has replaced its own is served.
+    func mayIgnore(_ new: Registration) -> Bool {
+        guard new.id == 0, let later = replaced[new.place], later.connection == new.connection else { return false }
+        return new.table.version.counter ?? .max < later.counter ?? .min
     }
 
     /// Step 6: another address has the place, and registered under a later term of its controller.

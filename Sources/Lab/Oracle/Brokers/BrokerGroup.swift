@@ -98,6 +98,14 @@ struct BrokerGroup: Hashable {
     /// The brokers that a light heartbeat registers again. No answer shows them.
     var expired: [BrokerPlace: ExpiredBroker] = [:]
 
+    /// The masters whose entries a learned registration has replaced: their connection, and that registration's counter.
+    var replaced: [BrokerPlace: Replacement] = [:]
+
+    struct Replacement: Hashable {
+        var connection: UInt64
+        var counter: Int64?
+    }
+
     /// The id that an address holds; nil if another address has taken it.
     func id(at place: BrokerPlace) -> Int64? { data?.brokerAddrs.first { $0.value == place.address }?.key }
 
@@ -151,6 +159,7 @@ struct BrokerGroup: Hashable {
 
     /// protocol.md 4.6: a connection has ended. With a grace, its brokers may stay so long, but not beyond their timeouts.
     mutating func closed(_ connection: UInt64, at now: Instant, grace: Duration?) {
+        if !replaced.isEmpty { replaced = replaced.filter { $0.value.connection != connection } }
         for (place, entry) in live.sorted(by: { $0.key < $1.key }) {
             live[place]?.formerConnections.removeAll { $0 == connection }
             guard entry.connection == connection else { continue }

@@ -146,8 +146,9 @@ final class AnswerChecks: Invariant {
         guard !named.isEmpty else { return }
         noteDeaths(at: node)
         for broker in isComplete ? named : server.inspectTables({ $0.learned.map(\.summary.identity) }) {
-            let stateVersion = server.inspectTables { $0.learned(broker)?.summary.version.stateVersion }
-            prepare(node.index).learned(broker, stateVersion: stateVersion ?? .max, at: node.host.now)
+            let version = server.inspectTables { $0.learned(broker)?.summary.version }
+            prepare(node.index).learned(
+                broker, stateVersion: version?.stateVersion ?? .max, counter: version?.counter, at: node.host.now)
         }
     }
 
