@@ -33,6 +33,7 @@ final class GapsAreBridged: Invariant {
                 }
                 let isDropped = changes.contains { $0.node == node.index && $0.broker == broker.index }
                 guard isDropped || settings.mode == .replicate || 2 * witnesses >= cluster.nodes.count else { continue }
+                if isDroppedUnasked(broker, at: node) { continue }
                 // The goodbye of its former life may come late, and is obeyed.
                 if watch.goodbyes[node.index][broker.index].map({ watch.time - $0 <= Self.twoHeartbeats }) == true {
                     continue
@@ -46,6 +47,15 @@ final class GapsAreBridged: Invariant {
 
     /// Of the slowest brokers.
     private static let twoHeartbeats: Int64 = 120_000_000_000
+
+    /// After a close, a broker that cannot be probed is asked through the peers, but an earlier release passes on no doubt. The node
+    /// then removes it, as Apache's rule does, until the peers receive its next heartbeat.
+    private func isDroppedUnasked(_ broker: SimulatedBroker, at node: SimulatedNode) -> Bool {
+        let view = watch.cluster.truth.views[node.index][broker.index]
+        return watch.cluster.options.olderNode != nil
+            && (!broker.listens || node.startedWith?.probes.isEnabled == false)
+            && !view.isServedByShadow && watch.time - (view.lastServedByShadow ?? 0) <= Self.twoHeartbeats
+    }
 
     private func hearsWell(_ node: SimulatedNode, _ broker: SimulatedBroker) -> Bool {
         guard watch.calm.duration > 0, broker.isUp, broker.host.pause == nil,

@@ -2,6 +2,7 @@ import Basics
 import GossipCore
 import NameServerCore
 import NameServerNode
+import Remoting
 
 /// 6: gossip never refreshes a first-hand entry.
 final class FirstHandUntouched: Invariant {
@@ -65,8 +66,8 @@ final class LateEntriesAreReplaced: Invariant {
     private var outdated = Lasting()
     /// The pairs of node and broker that had no entry at the last look.
     private var absent: Set<Int> = []
-    /// For such a pair: true time when at least half of the nodes last had the broker first-hand.
-    private var widespreadAt: [Int: Int64] = [:]
+    /// For each pair of node and broker: true time when the entry was last first-hand.
+    private var firstHandAt: [Int: Int64] = [:]
 
     private static let limit: Int64 = 10_000_000_000
     /// A request for an image that was lost before the calm is repeated after 20 s.
@@ -86,20 +87,29 @@ final class LateEntriesAreReplaced: Invariant {
                     return
                         "\(node.host.name) keeps a registration of \(broker.replica.label) that is older than its peers'"
                 }
+                if view.token != nil { firstHandAt[key] = watch.time }
                 guard view.token == nil, node.startedWith?.gossip?.settings.mode == .protect else { continue }
-                let holders = cluster.truth.views.count { $0[broker.index].token != nil }
-                // With discovery a node counts the peers that it has met.
-                if 2 * holders > watch.peers[node.index].count { widespreadAt[key] = watch.time }
                 if node.node?.inspectTables({ $0.learned(broker.replica) }) == nil {
                     absent.insert(key)
                 } else if wasAbsent.contains(key), isPastWarmUp(node), !cluster.hasJustResumed(node.host),
-                    widespreadAt[key].map({ watch.time - $0 > Self.retry }) ?? true
+                    !isAtHalfOfNodes(broker, for: node)
                 {
                     return "\(node.host.name) adds \(broker.replica.label), which less than half of the nodes have"
                 }
             }
         }
         return nil
+    }
+
+    /// A node needs some seconds to notice that a peer is gone. With discovery it counts only the peers that it has met.
+    private func isAtHalfOfNodes(_ broker: SimulatedBroker, for node: SimulatedNode) -> Bool {
+        let cluster = watch.cluster
+        let holders = cluster.nodes.count { peer in
+            let last = firstHandAt[peer.index * cluster.brokers.count + broker.index] ?? .min
+            return peer !== node
+                && (cluster.truth.views[peer.index][broker.index].token != nil || last >= watch.time - Self.retry)
+        }
+        return 2 * holders > watch.peers[node.index].count
     }
 
     private func isPastWarmUp(_ node: SimulatedNode) -> Bool {
@@ -155,6 +165,15 @@ final class WritesUntouched: Invariant {
                 let rest = own[name]?.filter { stock[name]?[$0.key] != nil || copied[$0.key] != $0.value }
                 own[name] = rest?.isEmpty == true ? nil : rest
             }
+            // If a connection ends before the answer, one of the two may have applied a write that the other has not read yet.
+            for deed in cluster.administrator.deeds where deed.node == node.index && !deed.isAnswered {
+                guard let name = deed.command.request["namespace"], let key = deed.command.request["key"] else {
+                    continue
+                }
+                own[name]?[key] = nil
+                stock[name]?[key] = nil
+            }
+            (own, stock) = (own.filter { !$0.value.isEmpty }, stock.filter { !$0.value.isEmpty })
             if own != stock { return "\(node.host.name)'s key-values are not those that were written" }
         }
         return nil

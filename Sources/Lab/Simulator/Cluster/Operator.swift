@@ -72,6 +72,8 @@ public final class Operator {
         var command: OperatorCommand
         /// True time.
         var time: Int64
+        var node: Int
+        var isAnswered = false
         var isAcknowledged = false
     }
 
@@ -125,10 +127,12 @@ public final class Operator {
     public func send(_ command: OperatorCommand, to node: Int) {
         if case .registerTopic(let topic, _, _) = command { registeredTopics.insert(topic) }
         let number = deeds.count
-        deeds.append(Deed(command: command, time: host.world.time))
+        deeds.append(Deed(command: command, time: host.world.time, node: node))
         onDeed?(command)
         send(command.request, to: node) { [weak self] in
-            self?.deeds[number].isAcknowledged = (try? $0.get())?.code == ResponseCode.success
+            let answer = try? $0.get()
+            self?.deeds[number].isAnswered = answer != nil
+            self?.deeds[number].isAcknowledged = answer?.code == ResponseCode.success
         }
     }
 }

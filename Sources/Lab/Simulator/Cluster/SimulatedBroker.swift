@@ -31,6 +31,8 @@ public final class SimulatedBroker: SimulatedMachine {
     let listens: Bool
     /// Whether it sends request 904 between its registrations.
     var sendsLightHeartbeats: Bool { timings.heartbeatPeriod != nil }
+    /// The time between two of its full registrations.
+    var registrationPeriod: Duration { timings.period }
     /// `replica`, and in a group with elections also the same under its other id.
     let roles: [ReplicaIdentity]
     /// The id that it registers now.

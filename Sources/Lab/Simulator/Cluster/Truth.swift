@@ -1,4 +1,5 @@
 import Basics
+import GossipCore
 import NameServerCore
 import NameServerNode
 import Remoting
@@ -68,6 +69,10 @@ public final class Truth {
     private var pauses: [[Range<Int64>]]
     /// True time when a host last began to stand still, by host.
     private(set) var pausedAt: [Int64]
+
+    /// True time when any node last processed an operator's request, by its code and its broker or topic. After a pause or a cut
+    /// that is long after it was sent.
+    private var commandArrivals: [String: Int64] = [:]
 
     /// By the numbers of a node and a broker: how many faults cut the node's clients from the broker.
     var siteCuts: [[Int]: Int] = [:]
@@ -206,9 +211,11 @@ public final class Truth {
 
     private func mayHavePassedOlderNode(_ broker: SimulatedBroker, to node: SimulatedNode) -> Bool {
         guard let older = cluster.options.olderNode?.index else { return false }
+        // A misconfigured node uses the name of another one.
+        let names = [SimulatedNode.name(older), cluster.nodes[older].startedWith?.gossip?.settings.node]
         let entries = node.node?.inspectTables { tables in broker.roles.compactMap { tables.learned($0) } } ?? []
         return older == node.index
-            || entries.contains { $0.originSource != nil || $0.origin == SimulatedNode.name(older) }
+            || entries.contains { $0.originSource != nil || names.contains($0.origin) }
     }
 
     private func noteHeartbeats(in tables: borrowing NameServer, of node: SimulatedNode) {
@@ -239,18 +246,23 @@ public final class Truth {
         lastHeard[broker] = max(lastHeard[broker] ?? sent, sent)
     }
 
-    /// Finds the requests 322 and 904 for learned brokers, and 104 at a young node, among those that a node has just processed.
+    /// Finds the operator's requests, 322 and 904 for learned brokers, and 104 at a young node, among those that a node has just processed.
     private func noteRequests(in bytes: UnsafeRawBufferPointer, on stream: SimulatedStream) {
         guard stream.platform.owner >= 0, !stream.platform.isShadow else { return }
         let node = cluster.nodes[stream.platform.owner]
+        let isOperator = stream.remoteAddress.host == cluster.administrator.host.ip
         guard stream.listener?.address.port == node.address.port, let server = node.node,
-            server.inspectTables({ $0.learnedCount > 0 })
+            isOperator || server.inspectTables({ $0.learnedCount > 0 })
                 || node.host.now - node.startedByItsClock < cluster.options.warmUp
         else { return }
         var rest = bytes
         while case .frame(let frame)? = try? Frame.first(in: rest) {
             rest = UnsafeRawBufferPointer(rebasing: rest[frame.length...])
             guard (try? header.decode(frame)) != nil else { continue }
+            if isOperator {
+                commandArrivals["\(header.code) \(header.string("topic") ?? header.string("brokerName") ?? "")"] =
+                    world.time
+            }
             if header.code == RequestCode.unregisterBroker, header.integer("brokerId") == 0,
                 let name = header.string("brokerName")
             {
@@ -266,6 +278,12 @@ public final class Truth {
                 if let entry = server.inspectTables({ $0.learned(replica) }) { extend(entry.summary, at: node) }
             }
         }
+    }
+
+    /// True time when a node last processed the command, or one like it; nil if none has.
+    func arrival(of command: OperatorCommand) -> Int64? {
+        let request = command.request
+        return commandArrivals["\(request.code) \(request["topic"] ?? request["brokerName"] ?? "")"]
     }
 
     private func extend(_ learned: RegistrationSummary, at node: SimulatedNode) {

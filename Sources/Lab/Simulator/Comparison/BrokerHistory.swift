@@ -45,6 +45,12 @@ final class BrokerHistory {
     /// Whether the broker's group has the topic.
     func has(_ topic: String, _ broker: SimulatedBroker) -> Bool { groups[broker.replica.name]?.topics[topic] != nil }
 
+    /// Whether the simulated broker shows what a real one would do with the topic. A real slave copies a new topic from its master
+    /// and registers it. A simulated one does not, so its group loses the topic with a learned master.
+    func models(_ topic: String, at broker: SimulatedBroker) -> Bool {
+        master(of: broker) === broker || !has(topic, broker) || broker.topics[topic] != nil
+    }
+
     /// True time when the group's master or its queues of the topic last changed.
     func changedAt(_ topic: String, at broker: SimulatedBroker) -> Int64 {
         groups[broker.replica.name]?.changedAt[topic] ?? 0

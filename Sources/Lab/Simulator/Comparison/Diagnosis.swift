@@ -25,6 +25,9 @@ struct Diagnosis {
     let server: NameServerNode
     let broker: SimulatedBroker
 
+    /// Apache's NameServer closes a connection that is idle for so long.
+    private static let idleLimit = Duration.seconds(120)
+
     private var now: Int64 { cluster.world.time }
     private var view: Truth.View { cluster.truth.views[node.index][broker.index] }
     private var detectorID: BrokerID? {
@@ -106,9 +109,14 @@ struct Diagnosis {
 
     /// Why the node serves a broker that does not answer clients.
     func causeOfServingFailed() -> Cause {
-        if broker.platform == nil, !view.isServedByShadow, let killed = broker.endedAt, let reaches = reachesSince {
+        let heard = max(cluster.truth.lastHeard[broker.index] ?? 0, view.lastHeartbeat)
+        // No node can tell a heartbeat that was under way at the kill from one of a living broker.
+        if broker.platform == nil, !view.isServedByShadow, let killed = broker.endedAt, heard <= killed,
+            let reaches = reachesSince
+        {
             let dropped = view.lastServedByShadow ?? 0
-            if dropped >= killed, dropped > node.startedAt {
+            let isByClose = dropped - view.lastHeartbeat < min(broker.timeout, Self.idleLimit).wholeNanoseconds
+            if dropped >= killed, dropped > node.startedAt, isByClose {
                 return Cause(row: .closeGrace, since: max(dropped, reaches))
             }
             // Apache's rule had dropped the living broker, or lost it in a restart. Only a probe can notice the kill.
@@ -121,7 +129,6 @@ struct Diagnosis {
         if cluster.hasJustResumed(node.host) || cluster.isProvisional(broker, at: node) {
             return Cause(row: .keptBrokerFails, since: now)
         }
-        let heard = max(cluster.truth.lastHeard[broker.index] ?? 0, view.lastHeartbeat)
         return Cause(row: .keptBrokerFails, since: withPauses(heard))
     }
 
@@ -142,14 +149,15 @@ struct Diagnosis {
         if mayBeOrdered || difference.writable.allSatisfy({ node.isDrained($0) || node.excludesMaster(of: $0) }) {
             return lasting
         }
-        // A light heartbeat makes the node, but not Apache's rule, count a broker as registered again.
-        if broker.sendsLightHeartbeats, now - withPauses(view.lastHeartbeat) <= broker.timeout.wholeNanoseconds {
-            return Cause(row: .keptBrokerFails, since: withPauses(view.lastHeartbeat))
-        }
         let cut = cluster.truth.siteCutAt[[node.index, broker.index]] ?? 0
-        let resumed = cluster.truth.resumedAt[node.host.index]
-        return Cause(
-            row: .cutOffProducers, since: max(cut, resumed, view.firstServedAt ?? 0, view.lastServedByShadow ?? 0))
+        var since = max(cut, cluster.truth.resumedAt[node.host.index], view.firstServedAt ?? 0)
+        // A learned entry may have the connection of the first-hand one that it has replaced.
+        let isClosed =
+            view.token.flatMap { token in server.inspectTables { $0.hearing(of: token) } }?.isConnected == false
+        if view.heardAt != nil, !isClosed {
+            since = max(since, withPauses(view.lastHeartbeat) + broker.timeout.wholeNanoseconds)
+        }
+        return Cause(row: .cutOffProducers, since: since)
     }
 
     // MARK: The node lacks a broker that works
@@ -168,9 +176,12 @@ struct Diagnosis {
 
     /// Why the broker does not count as registered at the node, although it does under Apache's rule.
     private func causeOfLostRegistration() -> Cause {
-        if let displaced = view.displacedAt { return Cause(row: .missedChange, since: withPauses(displaced)) }
-        guard view.heardAt != nil else { return Cause() }
         let heard = view.lastHeartbeat
+        // From its timeout on, Apache's rule lists a displaced broker only until the next scan.
+        if let displaced = view.displacedAt, now - heard < broker.timeout.wholeNanoseconds {
+            return Cause(row: .missedChange, since: withPauses(displaced))
+        }
+        guard view.heardAt != nil else { return Cause() }
         if heard < broker.startedAt || hasAppliedUnregistration {
             return Cause(row: .restartedBroker, since: max(reachesSince ?? now, broker.startedAt))
         }
@@ -209,7 +220,11 @@ struct Diagnosis {
     private func causeOfOtherQueues(_ difference: RouteDifference) -> Cause {
         if !history.has(difference.topic, broker) { return Cause(row: .droppedTopic, since: now) }
         let change = history.changedAt(difference.topic, at: broker)
-        let missed = max(withPauses(change), registrationDue ?? 0)
+        var missed = max(withPauses(change), registrationDue ?? 0)
+        // A slave's queues enter the tables with its first registration after the master's entry has left.
+        if difference.broker !== broker, view.token == nil, !view.isServed {
+            missed += difference.broker.registrationPeriod.wholeNanoseconds
+        }
         if let command = lastCommand(behind: difference) {
             // It lasts until the broker changes the topic, which the node may miss like any other change.
             return Cause(row: .operatorCommand, since: command >= change ? now : missed)
@@ -248,6 +263,6 @@ struct Diagnosis {
             case .registerTopic(topic, name, let queues): difference.own == queues
             default: false
             }
-        }?.time
+        }.map { max($0.time, cluster.truth.arrival(of: $0.command) ?? 0) }
     }
 }
