@@ -14,6 +14,8 @@ struct Broker {
     private(set) var isCutOff = false
     var excludedAt: Instant?
     var isDrained = false
+    /// Whether its latest drain began before its port had been tried here.
+    var isDrainedAsNew = false
     var port: ListenPort
 
     /// The last heartbeat at this node.
@@ -364,6 +366,9 @@ struct Broker {
         let unlistedAt = isConnected ? (heartbeat + timeout).advanced(byNanoseconds: 1) : .never
         return max(unlistedAt, answer + timeouts.suspect)
     }
+
+    /// Whether it was added from a peer, and its port has yet to answer here.
+    var isNew: Bool { assumedPortAnswer == .never && port.workedAt == .never }
 
     private var overdueAt: Instant { lastSign.advanced(byNanoseconds: overdueAfter) }
 

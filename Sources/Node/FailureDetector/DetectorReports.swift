@@ -47,6 +47,8 @@ public struct BrokerReport: Hashable, Sendable {
     package var isSuspect: Bool
     /// Whether its drain is due only because this node cannot reach it, and Apache's rule would not list it.
     package var isCutOff: Bool
+    /// Whether its latest drain began when it was added from a peer. That is no sign of a fault.
+    package var isDrainedAsNew: Bool
 
     /// Whether the node wants to probe it, and its port has never answered.
     package var isUnprobed: Bool {
@@ -97,7 +99,8 @@ extension FailureDetector {
             excludedAt: broker.excludedAt, keptUntil: broker.peerHeartbeat > broker.heartbeat ? broker.expiry : nil,
             leasedSince: broker.leasedSince, expiry: broker.expiry,
             target: broker.port.answeredAt != .never || broker.isPortWitnessed ? broker.port.target : nil,
-            portLostAt: broker.portLostAt(timeouts), isSuspect: broker.isSilent, isCutOff: broker.isCutOff)
+            portLostAt: broker.portLostAt(timeouts), isSuspect: broker.isSilent, isCutOff: broker.isCutOff,
+            isDrainedAsNew: broker.isDrainedAsNew)
     }
 
     /// For how long the port of a broker that is in the routes has not answered; nil until it is `DetectorTimeouts.suspect`.

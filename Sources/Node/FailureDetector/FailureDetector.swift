@@ -125,6 +125,7 @@ public struct FailureDetector: ~Copyable {
         let isWanted = brokers[id].isDrainDue && !hosts.isOutage
         guard isWanted != brokers[id].isDrained else { return }
         brokers[id].isDrained = isWanted
+        if isWanted { brokers[id].isDrainedAsNew = brokers[id].isNew }
         drainedCount += isWanted ? 1 : -1
         step.effects.append(.drain(id, isOver: !isWanted))
     }

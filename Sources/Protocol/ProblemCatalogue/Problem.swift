@@ -53,8 +53,9 @@ package enum Problem: String, CaseIterable, Sendable {
             Entry(
                 kind: .masterless, alert: "HearsayGroupWithoutMaster",
                 sentence: Text(
-                    "broker group {subject} has no master: {subject}:0 answers no node, and is excluded from routes",
-                    "Broker 组 {subject} 没有 Master：{subject}:0 对所有节点均无响应，已从路由中摘除"))
+                    "broker group {subject} has no master: {subject}:0 answers no node, and is excluded wherever a topic has "
+                        + "another writable broker",
+                    "Broker 组 {subject} 没有 Master：{subject}:0 对所有节点均无响应；只要 Topic 还有其他可写的 Broker，就不再向它发送消息"))
         case .contested:
             Entry(
                 kind: .duplicateID, alert: "HearsayBrokersContested", metricLabel: "contested",

@@ -79,6 +79,10 @@ import Testing
         #expect(bench.detector.isDrained(Self.learned) == true)
         bench.answer()
         #expect(bench.detector.isDrained(Self.learned) == false)
+        // Only a later drain is a sign of a fault, and is logged.
+        #expect(bench.detector.report(Self.learned)?.isDrainedAsNew == true)
+        bench.wait(.seconds(10.1))
+        #expect(bench.detector.isDrained(Self.learned) && bench.detector.report(Self.learned)?.isDrainedAsNew == false)
     }
 
     @Test func aSilentWitnessedPortDrainsAndThenExcludes() {

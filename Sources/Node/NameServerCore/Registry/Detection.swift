@@ -160,6 +160,7 @@ extension BrokerRegistry {
         // Nobody sends to a slave.
         guard identity(of: id).id == 0 else { return }
         routingChanged(id)
+        if detector.report(id)?.isDrainedAsNew == true { return }
         if isOver {
             let cause = detector.isOutage ? "too many hosts are silent" : "it answers again"
             log(
