@@ -6,11 +6,11 @@ import Testing
 /// Only broker-b has `payments`, and both groups have `orders`. The producer looks a topic up at its first send to it, so the tests
 /// need not wait for its poll.
 @Suite(.ownThread, .cppClient) struct ProducerRouteTests {
-    private func cluster(_ modes: [String], hasSlave: Bool = true) throws -> GossipCluster {
+    private func cluster(_ modes: [String], hasSlave: Bool = true, expiry: Int = 120_000) throws -> GossipCluster {
         try GossipCluster.started(
             GossipCluster.Plan(
                 modes: modes, groupsWithSlave: hasSlave ? ["broker-b"] : [], ownTopics: ["broker-b": "payments"],
-                rhythm: Rhythm(heartbeat: 300, scan: 200, expiry: 120_000, routePoll: 300),
+                rhythm: Rhythm(heartbeat: 300, scan: 200, expiry: expiry, routePoll: 300),
                 gossip: ["unreachableAfter: 5s"]))
     }
 
@@ -51,7 +51,7 @@ import Testing
     }
 
     @Test func aBrokerThatRestartsDuringACutGetsItsSends() throws {
-        let cluster = try cluster(["protect", "protect", "protect"], hasSlave: false)
+        let cluster = try cluster(["protect", "protect", "protect"], hasSlave: false, expiry: 3_000)
         let (node, broker) = (cluster.nodes[0], cluster.broker("broker-b:0"))
         cluster.link(broker.name, node.name).cut()
         try broker.kill()

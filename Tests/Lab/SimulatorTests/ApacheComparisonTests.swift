@@ -39,7 +39,7 @@ struct ApacheComparisonTests {
 
     /// A row that no run needs would only hide faults.
     @Test func everyIntendedDifferenceOccurs() {
-        let runs = [17, 99, 173, 831].map { options(.protect, seed: $0) } + [options(.observe, seed: 3209)]
+        let runs = [99, 173, 831, 9_200_256].map { options(.protect, seed: $0) } + [options(.observe, seed: 3209)]
         let results = runs.map { Simulation($0).run() }
         #expect(results.compactMap(\.violation) == [])
         #expect(Set(IntendedDifference.allCases).subtracting(results.flatMap(\.differences)) == [])

@@ -68,7 +68,7 @@ struct LearnedModel {
         let contributes =
             identity.id == 0
             || registration.actingMaster != nil && model.groups[identity.name]?.smallest == identity.id
-        if isComplete || !contributes { givingWay[identity] = nil }
+        if isComplete || !contributes || model.deletesUnnamedTopics { givingWay[identity] = nil }
     }
 
     /// A replica that is gone has nothing to come.

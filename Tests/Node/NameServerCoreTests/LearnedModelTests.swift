@@ -166,6 +166,9 @@ private struct LearnedRun {
         told.topics = names.map { name in
             Hearsay.topic(name, Int32(3 + any(2)), 4, perm: [6, 4, 7][any(3)], flag: Int32(any(4)))
         }
+        // That would remove a first-hand entry, which the shadow keeps. `DisplacementTests` has the case.
+        let key = ReferenceModel.LiveKey(cluster: told.cluster, name: told.name, address: told.address)
+        if model.live[key]?.isDisplaced == true { return "nothing" }
         let (outcome, expected) = (node.learn(told), hearsay.learn(told, now: node.now, beside: model))
         counts.outcomes.insert(outcome)
         if outcome == .learned { counts.learned += 1 }

@@ -23,6 +23,12 @@ struct ReferenceModel {
         /// What it put into the tables under this version; nil: its last registration put nothing there.
         var named: Set<String>?
         var request: Registration
+        /// Whether another broker has taken its id since it registered.
+        var isDisplaced = false
+        /// Whether its next registration counts as a new version.
+        var isVersionVoid = false
+        /// The master whose id it took, and when.
+        var took: (master: LiveKey, at: Instant)?
 
         mutating func bind(to new: UInt64) {
             guard connection != new else { return }
@@ -84,6 +90,7 @@ struct ReferenceModel {
         // 7, first here: a refused registration changes nothing (2.24).
         let remaining = (groups[name]?.slots ?? [:]).filter { $0.value.address != address || $0.key == id }
         if remaining[id] == nil, request.topics.count == 1, !isLapsed { return Answer(code: 1) }
+        let returning = id == 0 ? nil : masterToRestore(by: request, now: now)
         // 1 to 3
         clusters[cluster, default: []].insert(name)
         var group = groups[name] ?? Group(cluster: cluster)
@@ -101,6 +108,20 @@ struct ReferenceModel {
             removeReplica(key)
             return Answer()
         }
+        if let returning {
+            groups[name]!.slots[0] = Slot(address: returning.address, cluster: returning.cluster)
+            clusters[returning.cluster, default: []].insert(name)
+            live[returning]!.isDisplaced = false
+            lapsed = lapsed.filter { $0.name != name || $0.address != returning.address && $1.entry.request.id != "0" }
+        }
+        let changesHands = remaining[id] != Slot(address: address, cluster: cluster)
+        var took = changesHands ? nil : live[key]?.took
+        if changesHands, let former = remaining[id] {
+            let loser = LiveKey(cluster: former.cluster, name: name, address: former.address)
+            live[loser]?.isDisplaced = true
+            live[loser]?.isVersionVoid = true
+            if id == 0, live[loser] != nil { took = (loser, now) }
+        }
         // 8 to 10
         let isFirst = holder == nil
         lapsed = lapsed.filter { $0.name != name || $0.address != address && $1.entry.request.id != request.id }
@@ -109,14 +130,14 @@ struct ReferenceModel {
         let old = live[key]
         var named: Set<String>?
         if id == 0 || isPrimeSlave {
-            let isNew = isFirst || old?.version != request.version
+            let isNew = isFirst || changesHands || old?.isVersionVoid == true || old?.version != request.version
             registerTopics(request, name, isPrimeSlave, isNew, old?.named)
             named = Set(request.topics.map(\.topicName)).union(isNew ? [] : old?.named ?? [])
         }
         // 11
         var entry = Live(
             lastHeard: now, timeout: .milliseconds(request.timeoutMillis ?? 120_000), version: request.version,
-            haAddress: request.haAddress, named: named, request: request)
+            haAddress: request.haAddress, named: named, request: request, took: took)
         if let old {
             (entry.connection, entry.others) = (old.connection, old.others)
         }
@@ -128,6 +149,20 @@ struct ReferenceModel {
             let entry = live[LiveKey(cluster: cluster, name: name, address: master.address)]
         else { return Answer() }
         return Answer(masterAddress: master.address, haServerAddress: entry.haAddress)
+    }
+
+    /// failure-detection.md, "Displaced brokers": the master that gets its id back, now that the taker registers as a slave.
+    private func masterToRestore(by request: Registration, now: Instant) -> LiveKey? {
+        let key = request.key
+        guard let (master, since) = live[key]?.took, now - since <= .seconds(30), let slots = groups[key.name]?.slots,
+            slots[0] == Slot(address: key.address, cluster: key.cluster), let entry = live[master], entry.isDisplaced,
+            entry.request.id == "0", !aside.contains(master)
+        else { return nil }
+        let members = slots.values.compactMap {
+            live[LiveKey(cluster: $0.cluster, name: key.name, address: $0.address)]
+        }
+        let latest = (members.map(\.version) + [request.version]).map(\.stateVersion).max()!
+        return latest <= entry.version.stateVersion ? master : nil
     }
 
     /// 10b, but a version's word counts once for each topic, not for all of them: a table may come in pieces, and a change may
@@ -307,9 +342,14 @@ struct ReferenceModel {
         let restored = writable.allSatisfy { shown($0)?.slots[0] == nil } ? Set(writable) : []
         var route = TopicRouteData()
         for name in queues.keys.sorted() {
-            guard let group = isLastRoute || restored.contains(name) ? groups[name] : shown(name),
+            // An excluded master stays, read-only, unless a slave can take its place.
+            let staysListed =
+                groups[name]?.slots[0] != nil && shown(name) != nil && shown(name)?.slots[0] == nil
+                && !(supportsActingMaster && groups[name]!.actsAsMaster)
+            guard let group = isLastRoute || restored.contains(name) || staysListed ? groups[name] : shown(name),
                 var queue = queues[name]
             else { continue }
+            if staysListed, !restored.contains(name) { queue.perm &= ~2 }
             // As when the master has left.
             if group.actsAsMaster, group.slots[0] == nil, groups[name]!.slots[0] != nil { queue.perm &= ~2 }
             var data = brokerData(name, group)

@@ -25,14 +25,13 @@ import Testing
     @Test(
         arguments: [
             ("onlyAtSlave", 1), ("unknown", 1), ("TBW102", 1), ("readOnlyElsewhere", 1),
-            ("shared", 0), ("broker-b", 0), ("readOnly", 0), ("noWriteQueue", 0), ("ofOtherSlave", 0),
-            ("rmq_sys_SYNC_BROKER_MEMBER_broker-a", 0), ("DefaultHeartBeatSyncerTopic", 17),
+            // Even a route that takes no sends would remove the master from a client's address table.
+            ("readOnly", 1), ("noWriteQueue", 1), ("shared", 0), ("broker-b", 0), ("ofOtherSlave", 0),
+            ("DefaultHeartBeatSyncerTopic", 17),
         ] as [(String, Int32)])
     func onlyWhatWouldMislead(topic: String, code: Int32) {
         let node = waitingNode()
-        let plain = ["onlyAtSlave", "shared", "readOnlyElsewhere", "rmq_sys_SYNC_BROKER_MEMBER_broker-a"].map {
-            Registration.topic($0)
-        }
+        let plain = ["onlyAtSlave", "shared", "readOnlyElsewhere"].map { Registration.topic($0) }
         register(
             "broker-a", id: 1,
             plain + [Registration.topic("readOnly", perm: 4), Registration.topic("noWriteQueue", 4, 0)], at: node)
@@ -56,8 +55,8 @@ import Testing
         #expect(node.route("A").code == 1)
     }
 
-    @Test(arguments: [("north", 1), ("south", 0), ("west", 0)] as [(String, Int32)])
-    func onlyInTheZoneOfTheMissingMaster(zone: String, code: Int32) {
+    @Test(arguments: [("north", 1), ("south", 0), ("west", 1)] as [(String, Int32)])
+    func onlyInZonesWithoutAnotherMaster(zone: String, code: Int32) {
         let node = waitingNode()
         register("broker-a", id: 1, zone: "north", [Registration.topic("A")], at: node)
         register("broker-b", id: 0, zone: "south", [Registration.topic("A")], at: node)

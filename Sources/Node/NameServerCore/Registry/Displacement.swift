@@ -62,11 +62,8 @@ extension BrokerRegistry {
         let members = tables.groups[group.index].slots.compactMap {
             tables.live(cluster: $0.cluster, address: $0.address, group: group)
         }
-        let learned = shownGroup(group).learned.map { learnedTable.groups[$0.index].slots } ?? []
-        let versions =
-            members.map { tables.live[$0.index].dataVersion.stateVersion }
-            + learned.map { learnedTable[$0.replica].replica.summary.version.stateVersion }
-        return (versions + [stateVersion]).allSatisfy { $0 <= entry.dataVersion.stateVersion }
+        let versions = members.map { tables.live[$0.index].dataVersion.stateVersion } + [stateVersion]
+        return versions.allSatisfy { $0 <= entry.dataVersion.stateVersion }
     }
 
     private mutating func setDisplaced(_ isDisplaced: Bool, _ id: LiveID, _ directives: inout [Directive]) {
