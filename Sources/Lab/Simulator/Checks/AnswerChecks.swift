@@ -21,6 +21,8 @@ final class AnswerChecks: Invariant {
     let sharedKeyValues = SharedKeyValues()
     /// By node: its present life.
     private var lives: [Life?]
+    /// By node: the start whose copy of the peers' key-values the model has. The process may have ended before any request.
+    private var knownCopies: [Int: Int] = [:]
     /// Until then nothing has happened that could make the end of a connection say anything but that its broker is gone.
     private let calmUntil: Int64
     private var questions: SeededGenerator
@@ -42,8 +44,6 @@ final class AnswerChecks: Invariant {
         var learnedAt = Int64.min / 2
         /// True time of the end of the last pause that the model knows.
         var resumedAt: Int64 = 0
-        /// Whether the model has the key-values that the node copied at its start.
-        var knowsCopy = false
 
         init(number: Int, oracle: NodeOracle, questioner: Questioner) {
             (self.number, self.oracle, self.questioner) = (number, oracle, questioner)
@@ -202,8 +202,8 @@ final class AnswerChecks: Invariant {
         guard let life = lives[node] else { preconditionFailure("node \(node) has not begun") }
         hearsay.time = Instant(nanoseconds: cluster.world.time)
         notePause(of: cluster.nodes[node], life)
-        if !life.knowsCopy, cluster.nodes[node].copiedIn == life.number {
-            life.knowsCopy = true
+        if knownCopies[node, default: 0] != cluster.nodes[node].copiedIn {
+            knownCopies[node] = cluster.nodes[node].copiedIn
             life.oracle.model.keyValues.copied(cluster.nodes[node].copiedKeyValues)
         }
         life.oracle.model.awaitsBrokers = awaitsBrokers(cluster.nodes[node])

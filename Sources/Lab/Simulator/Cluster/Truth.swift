@@ -82,7 +82,7 @@ public final class Truth {
     /// By node: the groups whose master has unregistered during its last start.
     private(set) var unregisteredMasters: [Int: Set<String>] = [:]
 
-    /// By node: the groups without a master in which a slave registered within a scan of `timeouts`.
+    /// By node: the groups without a master in which a slave registered while `isAheadOfApache`.
     private(set) var slavesAfterTimeout: [Int: Set<String>] = [:]
     /// By node and group: true time when the node last removed a broker at its timeout, while the shadow still had it.
     private var timeouts: [Int: [String: Int64]] = [:]
@@ -227,16 +227,26 @@ public final class Truth {
             views[index][broker].lastHeard = heard
             views[index][broker].heardAt = time
             let name = cluster.allBrokers[broker].replica.name
-            if let timeout = timeouts[index]?[name] {
-                if tables.hasMaster(name) {
-                    slavesAfterTimeout[index]?.remove(name)
-                } else if time - timeout <= cluster.options.scan.wholeNanoseconds
-                    + pausedTime(of: node.host, since: timeout)
-                {
-                    slavesAfterTimeout[index, default: []].insert(name)
-                }
+            if tables.hasMaster(name) {
+                slavesAfterTimeout[index]?.remove(name)
+            } else if isAheadOfApache(in: name, at: node) {
+                slavesAfterTimeout[index, default: []].insert(name)
             }
             noteHeartbeat(of: broker, at: node)
+        }
+    }
+
+    /// Whether the node has removed a broker of the group that Apache's rule has yet to remove: at its timeout, or because it is dead.
+    private func isAheadOfApache(in group: String, at node: SimulatedNode) -> Bool {
+        if let timeout = timeouts[node.index]?[group],
+            world.time - timeout <= cluster.options.scan.wholeNanoseconds + pausedTime(of: node.host, since: timeout)
+        {
+            return true
+        }
+        return cluster.allBrokers.contains {
+            let view = views[node.index][$0.index]
+            return $0.endedAt != nil && view.isServedByShadow && view.token == nil && !view.isServed
+                && $0.replica.name == group
         }
     }
 
