@@ -3,7 +3,7 @@ title: A master loses power
 question: >
   The master of broker-a loses power for five minutes, so no connection is closed. How long does it stay in the
   routes, and how many sends fail?
-answer: [deadServed, deadListed, sendsFailed]
+answer: [deadServed, sendsFailed]
 duration: 8m
 
 brokers:
