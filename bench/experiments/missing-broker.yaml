@@ -24,11 +24,11 @@ faults:
     cut: broker-b -> ns-2
 
 checks:
-  # Mode protect only keeps existing entries, and ns-2 has none.
   - brokerMissing: at least 200s
-    in: [stock, off, observe, protect]
+    in: [stock, off, observe]
+  # Two of the three nodes have the broker, so mode protect adds it too.
   - brokerMissing: 15s
-    in: [replicate]
+    in: [protect, replicate]
   - timeToNotice: 45s
   - zombies: 0
   - timeToConverge: 60s
