@@ -23,7 +23,7 @@ public struct Hearing: Hashable, Sendable {
     public var heldUntil: Instant?
     /// Where this node probes it; nil if it has no address that it may dial.
     package var probeTarget: ProbeEndpoint?
-    /// Whether it is suspect or unreachable: no node has had a heartbeat or an answer for some probe intervals.
+    /// Whether it may be dead: no node has had a heartbeat or an answer for some probe intervals, or it is in doubt after a close.
     package var isSuspect = false
     /// Whether another broker has taken its id in the group, so that no route names it.
     package var isDisplaced = false

@@ -46,6 +46,15 @@ import Testing
         #expect(node.group() == [1: "10.0.0.2:10911"])
     }
 
+    /// Gossip copies no suspect broker. A peer that learned this one would serve it for another `closeGrace`.
+    @Test func aBrokerThatIsInDoubtCountsAsSuspectForGossip() throws {
+        let node = node()
+        let token = try #require(node.token())
+        #expect(node.core.hearing(of: token)?.isSuspect == false)
+        node.close(1)
+        #expect(node.core.hearing(of: token)?.isSuspect == true)
+    }
+
     @Test("A light heartbeat binds a broker whose connection closed to the new one") func lightHeartbeat() {
         let node = node()
         node.close(1)

@@ -127,7 +127,7 @@ extension BrokerRegistry {
 extension Hearing {
     fileprivate mutating func add(_ report: BrokerReport) {
         (lastSign, portAnswer, isUnreachable) = (report.ownSign, report.portAnswer, report.state == .unreachable)
-        isSuspect = report.isSuspect
+        isSuspect = report.isSuspect || report.state == .inDoubt
         probeTarget = report.target.map { ProbeEndpoint($0.address, isSecure: $0.isSecure) }
     }
 }
