@@ -1,8 +1,8 @@
 name: broker-power-loss
 title: A master loses power
 question: >
-  The master of broker-a loses power for five minutes, so no connection is closed. How long does it stay in the
-  routes, and how many sends fail?
+  The master of broker-a loses power for five minutes, so no connection is closed. How long do producers get
+  it, and how many sends fail?
 answer: [deadServed, sendsFailed]
 duration: 8m
 
