@@ -25,9 +25,12 @@ public final class Truth {
         var revivedAt: Int64?
         /// True time when this life of the node first served it.
         var firstServedAt: Int64?
-        /// True time when a learned replica took its id after an election; nil once it is served again.
+        /// The id under which it was last served.
+        var id: Int64?
+        /// True time when another replica took its id after an election, one of the two being learned; nil once it is served again.
         var displacedAt: Int64?
-        /// Whether its last entry was learned, and may have passed a node of an earlier release, which drops the probe target.
+        /// Whether its last entry was learned, and may have passed a node of an earlier release, which drops the probe target;
+        /// or was first-hand, and its port had never answered by its last heartbeat.
         var mayLackProbeTarget = false
 
         /// True time of the last heartbeat that this node processed, for a first-hand or a learned entry; 0 for none.
@@ -186,13 +189,20 @@ public final class Truth {
         {
             timeouts[node.index, default: [:]][broker.replica.name] = time
         }
+        let wasLearned = view.isServed && view.token == nil
         view.token = token
         if isServed {
             view.firstServedAt = view.firstServedAt ?? time
-            view.mayLackProbeTarget = token == nil && mayHavePassedOlderNode(broker, to: node)
+            if token == nil { view.mayLackProbeTarget = mayHavePassedOlderNode(broker, to: node) }
         }
         if isServed != view.isServed {
-            view.displacedAt = !isServed && hasLearnedRival(broker, at: server) ? time : nil
+            let isDisplaced =
+                !isServed
+                && (hasLearnedRival(broker, at: server) || wasLearned && isTaken(view.id, from: broker, at: server))
+            view.displacedAt = isDisplaced ? time : nil
+        }
+        if isServed, broker.roles.count > 1 {
+            view.id = server.inspectTables { tables in broker.roles.first { tables.serves($0) }?.id }
         }
         if isServed != view.isServed { note(node.index, broker.index, isServed) }
         view.isServed = isServed
@@ -209,6 +219,12 @@ public final class Truth {
             }
     }
 
+    /// A registration from before an election can arrive late, and take the id of a learned broker.
+    private func isTaken(_ id: Int64?, from broker: SimulatedBroker, at server: NameServerNode) -> Bool {
+        let claims = cluster.allBrokers.flatMap(\.roles).filter { $0.name == broker.replica.name && $0.id == id }
+        return server.inspectTables { tables in claims.contains { tables.serves($0) } }
+    }
+
     private func mayHavePassedOlderNode(_ broker: SimulatedBroker, to node: SimulatedNode) -> Bool {
         guard let older = cluster.options.olderNode?.index else { return false }
         // A misconfigured node uses the name of another one.
@@ -221,10 +237,11 @@ public final class Truth {
     private func noteHeartbeats(in tables: borrowing NameServer, of node: SimulatedNode) {
         let (index, time) = (node.index, world.time)
         for broker in views[index].indices {
-            guard let token = views[index][broker].token, let heard = tables.hearing(of: token)?.lastHeard,
-                heard != views[index][broker].lastHeard
+            guard let token = views[index][broker].token, let hearing = tables.hearing(of: token),
+                hearing.lastHeard != views[index][broker].lastHeard
             else { continue }
-            views[index][broker].lastHeard = heard
+            views[index][broker].lastHeard = hearing.lastHeard
+            views[index][broker].mayLackProbeTarget = hearing.probeTarget == nil
             views[index][broker].heardAt = time
             let name = cluster.allBrokers[broker].replica.name
             if tables.hasMaster(name) {

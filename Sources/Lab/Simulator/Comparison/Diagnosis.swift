@@ -34,6 +34,11 @@ struct Diagnosis {
         server.inspectTables { tables in broker.roles.compactMap { tables.brokerID(of: $0) }.first }
     }
 
+    /// Whether the broker is first-hand, and its registration connection has closed.
+    private var isClosed: Bool {
+        view.token.flatMap { token in server.inspectTables { $0.hearing(of: token) } }?.isConnected == false
+    }
+
     /// The cause of a difference that harms a client.
     func cause(of difference: RouteDifference) -> Cause {
         if difference.isOverwritten { return causeOfOverwriting() }
@@ -152,8 +157,6 @@ struct Diagnosis {
         let cut = cluster.truth.siteCutAt[[node.index, broker.index]] ?? 0
         var since = max(cut, cluster.truth.resumedAt[node.host.index], view.firstServedAt ?? 0)
         // A learned entry may have the connection of the first-hand one that it has replaced.
-        let isClosed =
-            view.token.flatMap { token in server.inspectTables { $0.hearing(of: token) } }?.isConnected == false
         if view.heardAt != nil, !isClosed {
             since = max(since, withPauses(view.lastHeartbeat) + broker.timeout.wholeNanoseconds)
         }
@@ -209,7 +212,12 @@ struct Diagnosis {
         guard difference.isWritable, let id = detectorID,
             let report = server.inspectTables({ $0.detector.isDrained(id) ? $0.detector.report(id) : nil })
         else { return nil }
-        if report.isCutOff { return causeOfLostRegistration() }
+        if report.isCutOff {
+            // A broker that is learned under another id starts without this node's heartbeats.
+            let change = history.changedAt(difference.topic, at: broker)
+            let missedElection = view.token == nil && broker.roles.count > 1 && change > view.lastHeartbeat
+            return missedElection ? Cause(row: .missedChange, since: withPauses(change)) : causeOfLostRegistration()
+        }
         guard let drainAfter = cluster.options.drainAfter,
             report.lastSign == .never || node.host.now - (report.portLostAt ?? report.lastSign) >= drainAfter
         else { return nil }
@@ -221,6 +229,8 @@ struct Diagnosis {
         if !history.has(difference.topic, broker) { return Cause(row: .droppedTopic, since: now) }
         let change = history.changedAt(difference.topic, at: broker)
         var missed = max(withPauses(change), registrationDue ?? 0)
+        // A registration from before the change can arrive after it, on a connection that the broker has given up.
+        if isClosed { missed = max(missed, withPauses(view.lastHeartbeat)) }
         // A slave's queues enter the tables with its first registration after the master's entry has left.
         if difference.broker !== broker, view.token == nil, !view.isServed {
             missed += difference.broker.registrationPeriod.wholeNanoseconds

@@ -107,7 +107,7 @@ final class RouteComparison {
             // The shadow starts at once and Apache's NameServer does not, so its clients keep what they have during such a wait.
             if answer.code == ResponseCode.systemError {
                 let awaited = own.server.inspectTables { $0.serving.missingGroups }
-                running = differences(route, before.own.route(of: topic)).filter {
+                running = compare(route, before.own.route(of: topic), topic, place, code: answer.code).filter {
                     $0.own < $0.apache && awaited.contains($0.broker.replica.name)
                 }
             }
