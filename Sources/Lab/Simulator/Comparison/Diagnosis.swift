@@ -265,7 +265,7 @@ struct Diagnosis {
     /// True time of the last command, at any node, that can have given the group these queues.
     private func lastCommand(behind difference: RouteDifference) -> Int64? {
         let (name, topic) = (broker.replica.name, difference.topic)
-        return cluster.administrator.deeds.last {
+        return cluster.administrator.deeds.filter {
             switch $0.command {
             case .wipeWritePermission(name): difference.use == .send && difference.own == 0
             case .addWritePermission(name): difference.use == .send && difference.own > 0
@@ -273,6 +273,6 @@ struct Diagnosis {
             case .registerTopic(topic, name, let queues): difference.own == queues
             default: false
             }
-        }.map { max($0.time, cluster.truth.arrival(of: $0.command) ?? 0) }
+        }.map { max($0.time, cluster.truth.arrival(of: $0.command) ?? 0) }.max()
     }
 }
