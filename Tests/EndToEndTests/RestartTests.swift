@@ -62,6 +62,18 @@ import Testing
         #expect(try readiness().status == 200)
     }
 
+    @Test func onlyANewGroupWithTopicsEndsTheWait() throws {
+        try configure()
+        try liveOnce()
+        try node.start()
+        let brokers = try node.connect()
+        try brokers.register(Registration { ($0.broker, $0.address, $0.topics) = ("east", "10.0.0.3:10911", []) })
+            .expectOK()
+        #expect(try codes("orders") == [1])
+        try brokers.register(Registration { ($0.broker, $0.address) = ("west", "10.0.0.4:10911") }).expectOK()
+        #expect(try codes("orders") == [17])
+    }
+
     @Test func aBrokerThatIsOverdueIsNotAwaitedAgain() throws {
         try configure()
         try liveOnce()

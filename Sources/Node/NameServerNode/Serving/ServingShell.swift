@@ -52,7 +52,9 @@ final class ServingShell {
         guard isArrival || event.kind == .reregistered && node.hot.pointee.core.serving.isStarting,
             let broker = event.broker, broker.id == 0
         else { return }
-        handle(.master(broker.name, isFirstHand: event.kind != .learned))
+        // The stored list has only groups with topics, so one without any does not show that the list is outdated.
+        let hasTopics = node.hot.pointee.core.hasTopics(ofBroker: broker.name)
+        handle(.master(broker.name, isFirstHand: event.kind != .learned && hasTopics))
     }
 
     func handle(_ event: ServingEvent) {
