@@ -244,7 +244,8 @@ public final class Truth {
             views[index][broker].mayLackProbeTarget = hearing.probeTarget == nil
             views[index][broker].heardAt = time
             let name = cluster.allBrokers[broker].replica.name
-            if tables.hasMaster(name) {
+            // A learned master supplies the topics only for as long as it stays.
+            if tables.isRegistered(name, id: 0) {
                 slavesAfterTimeout[index]?.remove(name)
             } else if isAheadOfApache(in: name, at: node) {
                 slavesAfterTimeout[index, default: []].insert(name)

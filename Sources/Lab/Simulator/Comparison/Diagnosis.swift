@@ -41,7 +41,7 @@ struct Diagnosis {
 
     /// The cause of a difference that harms a client.
     func cause(of difference: RouteDifference) -> Cause {
-        if difference.isOverwritten { return causeOfOverwriting() }
+        if difference.isOverwritten { return causeOfOverwriting(difference) }
         if difference.isRefused, let cause = causeOfRefusal(difference.topic) { return cause }
         if !history.answersClients(broker) { return causeOfServingFailed() }
         if difference.own == 0, difference.isWritable, isAwaited {
@@ -59,13 +59,14 @@ struct Diagnosis {
 
     /// Whether the node waits for the master of the broker's group.
     private var isAwaited: Bool {
-        let name = broker.replica.name
-        return server.inspectTables { $0.serving.missingGroups.contains(name) && !$0.hasMaster(name) }
+        !hasMaster && server.inspectTables { $0.serving.missingGroups.contains(broker.replica.name) }
     }
+
+    private var hasMaster: Bool { server.inspectTables { $0.hasMaster(broker.replica.name) } }
 
     /// Whether a slave registered between the timeout of a broker of its group and Apache's scan, and no master has since.
     private var isSlaveAfterTimeout: Bool {
-        cluster.truth.slavesAfterTimeout[node.index]?.contains(broker.replica.name) == true
+        !hasMaster && cluster.truth.slavesAfterTimeout[node.index]?.contains(broker.replica.name) == true
     }
 
     /// Since when the node has run and has been able to reach the broker's host; nil while it cannot.
@@ -79,12 +80,16 @@ struct Diagnosis {
     /// A true time, later by the node's pauses since then.
     private func withPauses(_ time: Int64) -> Int64 { time + cluster.truth.pausedTime(of: node.host, since: time) }
 
-    /// Only the routes of a group whose slave acts for an excluded master may differ in their addresses.
-    private func causeOfOverwriting() -> Cause {
+    /// Only the routes of a group whose slave acts as master may differ in their addresses: the last-broker guard keeps an excluded
+    /// master, and no slave acts in a topic that an operator has made writable.
+    private func causeOfOverwriting(_ difference: RouteDifference) -> Cause {
         let master = history.master(of: broker)
-        guard master.identity.enableActingMaster == true, server.inspectTables({ $0.properties.supportActingMaster }),
-            node.excludedAddresses[master.replica.name]?.contains(master.replica.address) == true
+        guard master.identity.enableActingMaster == true, server.inspectTables({ $0.properties.supportActingMaster })
         else { return Cause() }
+        guard node.excludedAddresses[master.replica.name]?.contains(master.replica.address) == true else {
+            let isByCommand = !hasMaster && lastCommand(behind: difference) != nil
+            return isByCommand ? Cause(row: .operatorCommand, since: now) : Cause()
+        }
         return Cause(row: .unreachable, since: max(diagnosis(of: master).reachesSince ?? now, master.startedAt))
     }
 
@@ -128,7 +133,7 @@ struct Diagnosis {
             if broker.listens, node.startedWith?.probes.isEnabled == true, !view.mayLackProbeTarget {
                 let probed =
                     max(reaches, view.firstServedAt ?? node.startedAt) + IntendedDifference.recovery.wholeNanoseconds
-                return Cause(row: .closeGrace, since: max(killed, probed))
+                return Cause(row: .closeGrace, since: max(killed, probed, dropped))
             }
         }
         if cluster.hasJustResumed(node.host) || cluster.isProvisional(broker, at: node) {
@@ -185,7 +190,7 @@ struct Diagnosis {
             return Cause(row: .missedChange, since: withPauses(displaced))
         }
         guard view.heardAt != nil else { return Cause() }
-        if heard < broker.startedAt || hasAppliedUnregistration {
+        if heard < broker.startedAt || hasAppliedUnregistration || wasUnregisteredLate {
             return Cause(row: .restartedBroker, since: max(reachesSince ?? now, broker.startedAt))
         }
         let timeout = broker.timeout.wholeNanoseconds
@@ -200,6 +205,12 @@ struct Diagnosis {
         server.inspectGossip {
             $0.settings.appliesUnregister && $0.inspectTombstone(of: SimulatedNode.hash.replica(broker.replica)) != nil
         } == true
+    }
+
+    /// Whether the former process's unregistration has arrived after the new one's registration.
+    private var wasUnregisteredLate: Bool {
+        let last = server.inspectTables { $0.events(since: 0) }.last { $0.broker == broker.replica }
+        return broker.endedAt != nil && last?.kind == .unregistered
     }
 
     // MARK: The node serves the broker with other queues
@@ -230,25 +241,31 @@ struct Diagnosis {
         let change = history.changedAt(difference.topic, at: broker)
         var missed = max(withPauses(change), registrationDue ?? 0)
         // A registration from before the change can arrive after it, on a connection that the broker has given up.
-        if isClosed { missed = max(missed, withPauses(view.lastHeartbeat)) }
+        for member in [self, diagnosis(of: difference.broker)] where member.isClosed {
+            missed = max(missed, withPauses(member.view.lastHeartbeat))
+        }
         // A slave's queues enter the tables with its first registration after the master's entry has left.
         if difference.broker !== broker, view.token == nil, !view.isServed {
             missed += difference.broker.registrationPeriod.wholeNanoseconds
         }
         if let command = lastCommand(behind: difference) {
             // It lasts until the broker changes the topic, which the node may miss like any other change.
-            return Cause(row: .operatorCommand, since: command >= change ? now : missed)
+            // Gossip compares contents, so it does not show a change that the broker has taken back.
+            let isTakenBack =
+                view.token != nil && view.lastHeartbeat < change && hasPresentQueues(difference, firstHand: true)
+            return Cause(row: .operatorCommand, since: command >= change || isTakenBack ? now : missed)
         }
-        return hasPresentQueues(difference) ? Cause() : Cause(row: .missedChange, since: missed)
+        return hasPresentQueues(difference, firstHand: !view.isServed)
+            ? Cause() : Cause(row: .missedChange, since: missed)
     }
 
-    /// Whether the node has missed no change of a learned or excluded master: its entry has the topic as the master has it now.
-    private func hasPresentQueues(_ difference: RouteDifference) -> Bool {
+    /// Whether the master's entry has the topic as the master has it now. A first-hand entry counts only with `firstHand`.
+    private func hasPresentQueues(_ difference: RouteDifference, firstHand: Bool) -> Bool {
         guard difference.broker === broker, let master = broker.roles.first(where: { $0.id == 0 }),
             let present = broker.topics[difference.topic]
         else { return false }
         let learned = node.learnedRegistrations(of: master.name).first { $0.replica == master }?.content
-        let entry = learned ?? (view.isServed ? nil : node.heardRegistration(of: master))
+        let entry = learned ?? (firstHand ? node.heardRegistration(of: master) : nil)
         return entry?.topics[difference.topic]
             == ImageTopic(
                 readQueues: present.readQueueNums, writeQueues: present.writeQueueNums, permission: present.perm,
