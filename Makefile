@@ -6,6 +6,7 @@
 # make bench        measure how many brokers a node carries, then run the other benchmarks (ARGS="--help")
 # make compare      measure Hearsay beside Apache's NameServer; needs ROCKETMQ_HOME=DIRECTORY (ARGS="--help")
 # make experiments  run every shipped experiment in virtual time, and one on real processes; reports go to experiment-results/
+# make sweep        run simulator seeds from a random start for SECONDS=60, and print the command for each failure
 # make package      build a tarball, an .rpm and a Debian package into .build/package
 # make rehearse     as root: install the packages in chroots, and run the image and the pods of the manifest
 # make clean        remove all build output
@@ -27,7 +28,7 @@ RELEASE := env HEARSAY_COMMIT=$(COMMIT) swift build --build-system native -c rel
     -Xswiftc -gline-tables-only
 TEST = scripts/test $(if $(ONLY),--filter "$$ONLY") $(if $(LIMIT),--limit $(LIMIT))
 
-.PHONY: run build programs test check api bench compare experiments package rehearse clean sanitize fuzz format lint install install-package
+.PHONY: run build programs test check api bench compare experiments sweep package rehearse clean sanitize fuzz format lint install install-package
 
 run: install
 	@test -x .build/release/hearsay || echo "The first build takes about 5 minutes on two cores. Later ones compile only what changed."
@@ -68,6 +69,9 @@ experiments: programs
 	@.build/release/hearsay experiment run $(notdir $(basename $(wildcard bench/experiments/*.yaml))) --driver simulated \
 	    --quiet --output experiment-results/simulated
 	@$(if $(LIVE),.build/release/hearsay experiment run $(LIVE) --arms off$(comma)protect --output experiment-results/live)
+
+sweep: programs
+	@scripts/sweep --seconds $(SECONDS)
 
 package: install-package build
 	@deploy/package/build
