@@ -2,6 +2,7 @@ import Basics
 import GossipCore
 import NameServerCore
 import NameServerNode
+import Serving
 
 /// 8, 9, 10 and 23 (tombstones): who said goodbye, or was evicted, comes back on later signs of life only.
 final class DepartureChecks: Invariant {
@@ -61,7 +62,8 @@ final class DepartureChecks: Invariant {
                 return fail(8, "unregistration lasts", "unregistered \(seconds(age)) ago and is served again")
             }
         }
-        guard age > 100_000_000, age < timeout * 2 - timeout / 50,
+        // A node that is stopping still answers brokers, but no longer gossips.
+        guard age > 100_000_000, age < timeout * 2 - timeout / 50, node.phase != .stopping,
             watch.cluster.truth.resumedAt[node.host.index] < goodbye
         else { return nil }
         let isKnown = node.node?.inspectGossip { $0.inspectTombstone(of: watch.hashes[broker]) != nil } ?? true

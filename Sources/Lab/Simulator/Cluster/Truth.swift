@@ -85,7 +85,7 @@ public final class Truth {
     /// By node: the groups whose master has unregistered during its last start.
     private(set) var unregisteredMasters: [Int: Set<String>] = [:]
 
-    /// By node: the groups without a master in which a slave registered while `isAheadOfApache`.
+    /// By node: the groups without a master in which a slave registered or was learned while `isAheadOfApache`.
     private(set) var slavesAfterTimeout: [Int: Set<String>] = [:]
     /// By node and group: true time when the node last removed a broker at its timeout, while the shadow still had it.
     private var timeouts: [Int: [String: Int64]] = [:]
@@ -203,6 +203,11 @@ public final class Truth {
         }
         if isServed, broker.roles.count > 1 {
             view.id = server.inspectTables { tables in broker.roles.first { tables.serves($0) }?.id }
+        }
+        if isServed, !view.isServed, token == nil, broker.brokerID != 0,
+            isAheadOfApache(in: broker.replica.name, at: node)
+        {
+            slavesAfterTimeout[node.index, default: []].insert(broker.replica.name)
         }
         if isServed != view.isServed { note(node.index, broker.index, isServed) }
         view.isServed = isServed
