@@ -50,20 +50,24 @@ package struct TopicReport: Codable, Hashable, Sendable {
     package var groups: [Group]?
 
     /// FNV-1a of a topic's name.
-    package static func key(_ name: some Sequence<UInt8>) -> UInt32 {
+    @inlinable package static func key(_ name: some Sequence<UInt8>) -> UInt32 {
         name.reduce(2_166_136_261) { ($0 ^ UInt32($1)) &* 16_777_619 }
     }
 }
 
 /// The topics that RocketMQ creates for itself (protocol.md 6.8), apart from those that are named after a cluster or a broker.
 package enum SystemTopicNames {
-    private static let names = [
+    private static let names: [StaticString] = [
         "SELF_TEST_TOPIC", "TBW102", "BenchmarkTest", "OFFSET_MOVED_EVENT", "SCHEDULE_TOPIC_XXXX",
         "TRANS_CHECK_MAX_TIME_TOPIC",
     ]
-    private static let prefixes = ["rmq_sys_", "RMQ_SYS_", "%RETRY%", "%DLQ%"]
+    private static let prefixes: [StaticString] = ["rmq_sys_", "RMQ_SYS_", "%RETRY%", "%DLQ%"]
 
-    package static func contains(_ topic: some Collection<UInt8>) -> Bool {
-        names.contains { topic.elementsEqual($0.utf8) } || prefixes.contains { topic.starts(with: $0.utf8) }
+    package static func contains(_ topic: UnsafeRawBufferPointer) -> Bool {
+        func starts(with text: StaticString) -> Bool {
+            topic.starts(with: UnsafeRawBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount))
+        }
+        return names.contains { $0.utf8CodeUnitCount == topic.count && starts(with: $0) }
+            || prefixes.contains(where: starts)
     }
 }

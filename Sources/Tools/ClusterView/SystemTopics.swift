@@ -14,6 +14,6 @@ public struct SystemTopics: Sendable {
 
     /// Whether nobody but RocketMQ itself uses it.
     public func contains(_ topic: String) -> Bool {
-        SystemTopicNames.contains(topic.utf8) || own.contains(topic)
+        Array(topic.utf8).withUnsafeBytes(SystemTopicNames.contains) || own.contains(topic)
     }
 }

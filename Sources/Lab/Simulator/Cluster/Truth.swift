@@ -113,7 +113,7 @@ public final class Truth {
         resumedAt = Array(repeating: 0, count: cluster.hosts.count)
         pauses = frozen
         pausedAt = resumedAt
-        world.onRequests = { [weak self] in self?.noteRequests(in: $0, on: $1) }
+        world.onRequests = { [unowned self] in noteRequests(in: $0, on: $1) }
     }
 
     /// Notes what the last event changed. After every event.

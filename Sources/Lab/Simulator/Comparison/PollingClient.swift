@@ -11,7 +11,7 @@ struct PollingClient {
 
     /// Takes the answer to a lookup of the topic.
     mutating func take(_ answer: RouteAnswer, for topic: String) {
-        guard answer.code == ResponseCode.success, answer.body != routes[topic]?.body else { return }
+        guard answer.code == ResponseCode.success, routes[topic]?.body.isSame(as: answer.body) != true else { return }
         let route = answer.route
         routes[topic] = (answer.body, route)
         for group in route.brokerDatas { addresses[group.brokerName] = group.brokerAddrs }

@@ -96,7 +96,7 @@ final class RouteComparison {
             func differences(_ route: TopicRouteData, _ expected: TopicRouteData) -> [RouteDifference] {
                 compare(route, undrained(expected, topic, drained), topic, place, code: answer.code)
             }
-            let isSame = answer.body == reference.body && drained.isEmpty
+            let isSame = answer.body.isSame(as: reference.body) && drained.isEmpty
             let starting = isSame ? [] : differences(answer.route, reference.route)
             let overwritten = client.own.overwrittenGroups(of: topic)
             if overwritten.isEmpty || answer.code == ResponseCode.topicNotExist { return starting }

@@ -1,5 +1,6 @@
 import Basics
 import FailureDetector
+import Glibc
 import NameServerCore
 import NameServerNode
 import Remoting
@@ -60,7 +61,7 @@ final class RouteReader {
         guard let answer = (place == .outside ? view : main)?.ask(request) else {
             preconditionFailure("a lookup of \(topic) \(place) is not answered at once")
         }
-        func isSame(_ known: RouteAnswer) -> Bool { known.code == answer.code && known.body == answer.body }
+        func isSame(_ known: RouteAnswer) -> Bool { known.code == answer.code && known.body.isSame(as: answer.body) }
         if let known = last[place]?[topic], isSame(known) { return known }
         if let likely, isSame(likely) { return likely }
         let route = answer.code == ResponseCode.success ? try? TopicRouteData.decode(answer.body) : nil
@@ -68,6 +69,11 @@ final class RouteReader {
         last[place, default: [:]][topic] = new
         return new
     }
+}
+
+extension [UInt8] {
+    /// Like `==`, which compares one byte at a time.
+    func isSame(as other: [UInt8]) -> Bool { count == other.count && memcmp(self, other, count) == 0 }
 }
 
 extension TopicRouteData {

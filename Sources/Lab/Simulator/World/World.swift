@@ -216,7 +216,7 @@ public final class World {
 
     /// Ends all processes and forgets all events, so that nothing keeps anything else alive.
     public func tearDown() {
-        (afterEvent, onGossipFrame, onMirrorDifference) = (nil, nil, nil)
+        (afterEvent, onGossipFrame, onMirrorDifference, onRequests) = (nil, nil, nil, nil)
         for host in hosts { host.powerOff() }
         queue.removeAll()
     }

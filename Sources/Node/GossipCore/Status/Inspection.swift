@@ -159,9 +159,13 @@ extension Gossip {
 
     /// What is learned, by replica hash.
     public var inspectedLearned: [InspectedLearned] {
-        learned.all.sorted { $0.key < $1.key }.map(\.value).map {
-            InspectedLearned(identity: $0.identity, isProvisional: $0.isProvisional, usableUntil: $0.usableUntil)
-        }
+        learned.all.map { replica, entry in
+            (
+                replica,
+                InspectedLearned(
+                    identity: entry.identity, isProvisional: entry.isProvisional, usableUntil: entry.usableUntil)
+            )
+        }.sorted { $0.0 < $1.0 }.map(\.1)
     }
 
     /// The goodbye that is remembered of a replica, and until when.

@@ -118,14 +118,11 @@ extension NameServer {
         registry.silentBrokers(now: now)
     }
 
-    /// The brokers that register although their ports have stopped answering this node.
-    package func silentPorts(now: Instant) -> [ReplicaIdentity] {
-        detector.portProblems(now: now).silent.map { registry.identity(of: $0) }
-    }
-
-    /// The brokers that have never answered this node's regular probes.
-    package func unprobedBrokers(now: Instant) -> [ReplicaIdentity] {
-        detector.portProblems(now: now).unprobed.map { registry.identity(of: $0) }
+    /// The brokers that register although their ports have stopped answering this node, and those that have never answered its
+    /// regular probes.
+    package func portProblems(now: Instant) -> (silent: [ReplicaIdentity], unprobed: [ReplicaIdentity]) {
+        let (silent, unprobed) = detector.portProblems(now: now)
+        return (silent.map { registry.identity(of: $0) }, unprobed.map { registry.identity(of: $0) })
     }
 
     /// The brokers that are excluded from routes.

@@ -61,11 +61,7 @@ extension NameServer {
     }
 
     /// The topics with more write queues than read queues.
-    package var unreadQueues: [Statement] {
-        topicScan.unread.sorted { $0.key < $1.key }.map {
-            Statement(.unreadQueues, $0.key, [.brokers: $0.value.listed])
-        }
-    }
+    package var unreadQueues: [Statement] { topicScan.unreadQueues }
 
     /// Adds the member `topics` (`TopicReport`), with the queues of the named groups.
     mutating func encodeTopicReport(groups names: [String], _ arrival: Arrival, to json: inout JSONWriter) {

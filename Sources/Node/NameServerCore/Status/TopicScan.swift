@@ -29,13 +29,15 @@ struct TopicScan {
     private static let unreadLimit = 100
 
     private(set) var outages: [String: Outage] = [:]
-    /// For topics with more write queues than read queues: the groups that have them.
-    private(set) var unread: [String: [String]] = [:]
+    /// The topics with more write queues than read queues, sorted.
+    private(set) var unreadQueues: [Statement] = []
     /// Of the served groups, sorted by name.
     private(set) var digests: [(broker: String, digest: Int64, since: Instant)] = []
 
     private var pass: Pass?
     private var scannedRevision: UInt64?
+    /// For the topics of `unreadQueues`: the groups that have such queues.
+    private var unread: [String: [String]] = [:]
     /// By `ShownTopic.index`: the topic's key, and a group that took its sends. Once that group has left, or a slave acts for its
     /// master, only this tells the topic from one that is meant to be read-only.
     private var writers: [(key: UInt32, broker: String)?] = []
@@ -147,6 +149,11 @@ struct TopicScan {
             earlier = earlier.drop { $0.broker.precedes(name) }
             let kept = earlier.first.flatMap { $0.broker == name && $0.digest == digest ? $0.since : nil }
             next.append((name, digest, kept ?? now))
+        }
+        if pass.unread != unread {
+            unreadQueues = pass.unread.sorted { $0.key < $1.key }.map {
+                Statement(.unreadQueues, $0.key, [.brokers: $0.value.listed])
+            }
         }
         (outages, unread, digests, scannedRevision) = (pass.outages, pass.unread, next, pass.revision)
     }

@@ -188,7 +188,7 @@ extension HTTPShell {
             (.masterless, masterless.map { ($0, 0) }),
             (.lostBroker, named(node.inspectTables { $0.lostBrokers(at: wallTime) })),
             (.excludedBroker, named(node.inspectTables { $0.excludedBrokers })),
-            (.silentPort, named(node.inspectTables { $0.silentPorts(now: node.platform.now) })),
+            (.silentPort, named(node.inspectTables { $0.portProblems(now: node.platform.now).silent })),
             (.contested, node.inspectTables { $0.contestedBrokers }),
             (.noHeartbeats, named(node.inspectGossip { $0.cutOffBrokers } ?? [])),
         ]

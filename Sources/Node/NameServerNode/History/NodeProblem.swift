@@ -74,9 +74,9 @@ enum NodeProblem {
         found += tables.silentBrokers(now: now).map {
             Found(.silentAtNode, $0.label, [.seconds: $1.inSeconds], broker: $0.name, id: $0.id)
         }
-        found += tables.silentPorts(now: now).map { Found(.silentPort, $0.label, broker: $0.name, id: $0.id) }
+        let (silent, unprobed) = tables.portProblems(now: now)
+        found += silent.map { Found(.silentPort, $0.label, broker: $0.name, id: $0.id) }
         // One firewall usually hides all brokers, so they are one problem.
-        let unprobed = tables.unprobedBrokers(now: now)
         if let first = unprobed.first {
             found.append(Found(.unprobedBroker, first.label, [.count: unprobed.count > 1 ? "\(unprobed.count)" : nil]))
         }

@@ -7,7 +7,8 @@ import SecureTransport
 /// It decides for each connection, because a reload can change the TLS mode and the certificate.
 final class NodeDialler: ForwardingPlatform {
     let base: any Platform
-    private weak var node: NameServerNode?
+    /// A weak reference would make every retain and release of the node slower.
+    private unowned let node: NameServerNode
 
     init(of node: NameServerNode) { (base, self.node) = (node.platform, node) }
 
@@ -15,7 +16,7 @@ final class NodeDialler: ForwardingPlatform {
         -> any ByteStream
     {
         var platform = base
-        if let tls = node?.tls, tls.options.mode == .enforcing, let context = tls.contextForProbe() {
+        if let tls = node.tls, tls.options.mode == .enforcing, let context = tls.contextForProbe() {
             platform = SecuredPlatform(base, client: context)
         }
         return platform.connect(to: address, timeout: timeout, options: options, handler: handler)
