@@ -50,9 +50,11 @@ package struct TopicReport: Codable, Hashable, Sendable {
     package var groups: [Group]?
 
     /// FNV-1a of a topic's name.
-    @inlinable package static func key(_ name: some Sequence<UInt8>) -> UInt32 {
+    package static func key(_ name: UnsafeRawBufferPointer) -> UInt32 {
         name.reduce(2_166_136_261) { ($0 ^ UInt32($1)) &* 16_777_619 }
     }
+
+    package static func key(_ name: String.UTF8View) -> UInt32 { Array(name).withUnsafeBytes(key) }
 }
 
 /// The topics that RocketMQ creates for itself (protocol.md 6.8), apart from those that are named after a cluster or a broker.

@@ -60,7 +60,8 @@ struct ProblemWatch {
         var changes = settingChanges(at: node)
         defer { leftByMaster = [] }
         // Nearly every check finds what the last one has found.
-        if young.isEmpty, inherited.isEmpty, current.elementsEqual(lastFound, by: { $0.topic == $1 }) { return changes }
+        let isAsBefore = inherited.isEmpty && current.elementsEqual(lastFound) { $0.topic == $1 }
+        if isAsBefore, young.allSatisfy({ now - $0.value < delay(of: $0.key) }) { return changes }
         lastFound = current.map(\.topic)
         let found = Set(lastFound)
         inherited.subtract(found)
