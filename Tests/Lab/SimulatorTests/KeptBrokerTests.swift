@@ -64,6 +64,19 @@ import Testing
         #expect(permission(at: 0, in: run) == 6)
     }
 
+    /// The new ids need both peers as witnesses, and one of them is down.
+    @Test func aCutOffNodeKeepsAnElectedGroupWhileAWitnessRestarts() {
+        let run = cluster(.replicate, traits: [.roleSwitches, .twoWitnesses])
+        for broker in 3...4 { run.at(100, .partition(.broker(broker), .node(0), for: 900 * Self.second)) }
+        run.at(300, .powerLoss(.node(2), restartAfter: 20 * Self.second))
+        run.at(305, .election)
+        run.run(until: 400)
+        for broker in 3...4 {
+            #expect(run.changes(node: 0, broker: broker, after: 100).allSatisfy { $0.time > 320 })
+        }
+        #expect(route(at: 0, in: run) == route(at: 1, in: run))
+    }
+
     /// The first restart comes before or after the broker is suspect.
     @Test(arguments: [1.0, 15]) func aRollingRestartKeepsNoDeadBroker(delay: Double) {
         let run = cluster(.replicate)

@@ -89,7 +89,8 @@ final class Witnesses: GossipPart {
                 peer.isUrgent = true
                 return
             }
-            if mayHaveSuccessor, now - since < settings.successorWait { return }
+            // A successor that needs several witnesses may have to wait for one that restarts.
+            if mayHaveSuccessor, now - since < settings.successorWait || settings.witnesses > 1 { return }
         }
         evidence.remove(replica, from: peer.number)
         learned.discardHandedOn(of: replica)
