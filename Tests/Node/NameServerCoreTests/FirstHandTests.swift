@@ -250,6 +250,17 @@ import Testing
         #expect(node.core.summary(of: Self.token)?.topicCount == (nanoseconds == 0 ? 4 : 2))
     }
 
+    @Test("An increment after a silence keeps the other topics for 32.5 s") func keepsTopicsAfterIncrement() {
+        let node = node()
+        node.pass(.seconds(90))
+        node.register(Registration().with { ($0.topics, $0.version.counter) = ([.init(topicName: "C")], 2) })
+        for (time, count) in [(Duration.milliseconds(32_500), 3), (.nanoseconds(1), 1)] {
+            node.pass(time)
+            node.scan()
+            #expect(node.core.summary(of: Self.token)?.topicCount == count)
+        }
+    }
+
     @Test("Residue that others changed is told with the next registration") func tellsResidue() {
         let node = node()
         node.putTopic("N", on: "broker-a")

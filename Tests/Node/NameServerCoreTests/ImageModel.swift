@@ -53,7 +53,12 @@ struct ImageModel {
             timeoutMillis: request.timeoutMillis ?? 120_000)
         var image =
             images[key] ?? Image(identity: request.identity, fields: fields, version: request.version)
-        if image.version != request.version { image.last = [] }
+        if image.version != request.version {
+            for name in image.last where request.topics.count == 1 {
+                image.confirmedAt[name] = max(image.confirmedAt[name] ?? .never, now + (.zero - window / 2))
+            }
+            image.last = []
+        }
         if image.identity != request.identity { (image.topics, image.confirmedAt, image.last) = ([:], [:], []) }
         image.identity = request.identity
         image.fields = fields

@@ -122,7 +122,9 @@ struct FirstHandTracking: ~Copyable {
         let isAnother = step.mark?.brokerID != registration.request.brokerID
         if isAnother || !standing.mayContribute { images[live.index].removeAll(&tables.topicNames) }
         guard standing.mayContribute else { return unconfirmed.remove(live) }
-        let previous = isSameVersion ? nil : step.mark?.registeredAt ?? registration.arrival.now
+        // An increment after a long silence must leave the broker time to name its other topics again.
+        let earliest = body.topicCount == 1 ? registration.arrival.now.advanced(byNanoseconds: -window / 2) : .never
+        let previous = isSameVersion ? nil : max(earliest, step.mark?.registeredAt ?? registration.arrival.now)
         if let change = step.change {
             guard let version else { preconditionFailure("topics were kept that the image does not have") }
             images[live.index].keepTopics(of: version, but: change.gone, previous: previous)
