@@ -88,6 +88,22 @@ import Testing
         #expect(node.core.lostBrokers(at: node.wallTime) == (unregisters ? [] : [Hearsay().identity]))
     }
 
+    /// A peer of an earlier release reports no probe target.
+    @Test func aRefusalCountsAtATargetFromTheSecondSource() throws {
+        let address = Address(host: "10.0.0.1", port: 10_911)
+        node.learn()
+        var second = Hearsay().registration(at: node.now)
+        second.replica.probeTarget = ProbeEndpoint(address, isSecure: false)
+        #expect(node.learn(second) == .learned)
+        let id = node.core.brokerID(of: Hearsay().identity)
+        for event in [BrokerEvent.target(ProbeTarget(address)), .probeEnded(serial: 1, .refused)] {
+            node.detect(.broker(try #require(id), event))
+        }
+        node.pass(.seconds(1))
+        node.scan()
+        #expect(node.routeData("A") == nil)
+    }
+
     @Test func aLearnedGroupWithoutAMasterIsAProblem() {
         node.learn(Hearsay(id: 1, actingMaster: false))
         #expect(node.core.troubles(at: node.wallTime).masterless == 1)

@@ -47,8 +47,11 @@ extension BrokerRegistry {
         if let hash = imageHash { learnedTable.restore(permissions, on: id, hash: hash) }
         // An entry that is refreshed gets its number back, so the detector keeps its evidence and its probe connection.
         if let known { keep(known.edits, on: id) } else { watch(.learned(id), as: identity, arrival, &directives) }
-        if known == nil, target != nil {
+        // The first source may have known no target, as an earlier release does.
+        if target != nil, known == nil || former?.target == nil {
             detect(.broker(.learned(id), .portWitnessed), arrival, &directives)
+        }
+        if known == nil, target != nil {
             // Outside a handover a broker is learned because its registrations do not arrive, so its port is in question too.
             let since = replica.isHandedOver ? arrival.now : former?.portAnswer ?? .never
             detect(.broker(.learned(id), .portSilent(since: since)), arrival, &directives)
