@@ -80,6 +80,16 @@ import Testing
         #expect((node.routeData("Dropped") == nil) == deletes)
     }
 
+    @Test(arguments: [false, true]) func anIncrementAfterTheTimeoutRemovesNoTopic(deletes: Bool) {
+        let node = CoreNode()
+        _ = node.call(RequestCode.updateNameServerConfig, body: "deleteTopicWithBrokerRegistration=\(deletes)")
+        node.register()
+        node.pass(.seconds(121))
+        let increment = Registration().with { ($0.topics, $0.version.counter) = ([Registration.topic("New")], 2) }
+        #expect(node.register(increment).code == (deletes ? 1 : 0))
+        #expect(node.routeData("A") != nil)
+    }
+
     @Test(arguments: [false, true], [false, true])
     func anIncrementAfterACloseRemovesNoTopic(deletes: Bool, hasLightHeartbeat: Bool) {
         let node = CoreNode()

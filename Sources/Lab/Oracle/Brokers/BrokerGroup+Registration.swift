@@ -30,10 +30,10 @@ extension BrokerGroup {
             live[new.place] = nil
             return RegistrationAnswer()
         }
-        // differences.md: with this setting, a broker that was kept after its connection closed counts as removed here.
+        // differences.md: with this setting, a broker that was kept after a close or its timeout counts as removed here.
         let isKept =
-            settings.deleteTopicWithBrokerRegistration && live[new.place]?.isVersionVoid == true
-            && group.brokerAddrs[new.id] == new.place.address
+            settings.deleteTopicWithBrokerRegistration && group.brokerAddrs[new.id] == new.place.address
+            && live[new.place].map { $0.isVersionVoid || now > $0.heardAt + $0.timeout } == true
         if group.brokerAddrs[new.id] == nil || isKept, new.table.topics.count == 1, !isRevival {  // 7
             self = before
             return RegistrationAnswer(code: ResponseCode.systemError, remark: "register broker failed")

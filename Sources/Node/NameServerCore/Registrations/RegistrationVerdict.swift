@@ -60,13 +60,18 @@ struct IncomingRegistration {
         }
         // A registration of one topic is an increment and must not create a replica (step 7). Apache's NameServer leaves a group
         // without addresses behind; here nothing has changed yet.
-        // It also refuses the increment of a broker whose connection has closed, where accepting would remove all other topics.
-        let isKept =
-            standing.holder == names.address && standing.live.map { tables.live[$0.index].isVersionVoid } == true
-        if standing.isFirst || removesUnnamed && isKept, body.topics.count == 1 {
+        // It also refuses the increment of a broker that only this node has kept, where accepting would remove all other topics.
+        if body.topics.count == 1, standing.isFirst || removesUnnamed && isKept(standing, tables) {
             return .refused(NameServer.incrementRefusal)
         }
         return .accepted
+    }
+
+    /// Whether the broker has stayed after a closed connection or beyond its timeout, so that Apache's rule would lack it.
+    private func isKept(_ standing: RegistrationStanding, _ tables: borrowing RouteTables) -> Bool {
+        guard standing.holder == names.address, let index = standing.live?.index else { return false }
+        return tables.live[index].isVersionVoid
+            || arrival.now > tables.live[index].lastHeard.advanced(byNanoseconds: tables.live[index].timeout)
     }
 
     func exceededLimit(
