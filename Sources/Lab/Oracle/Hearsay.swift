@@ -43,7 +43,10 @@ public final class Hearsay {
 
     func note(_ registration: Registration) {
         let (name, place) = (registration.name, registration.place)
-        claims[name, default: []].removeAll { $0.address == place.address && $0.id == registration.id }
+        // A node that has missed this registration still goes by an earlier, longer timeout.
+        claims[name] = claims[name]?.filter {
+            $0.address != place.address || $0.id != registration.id || $0.timeout > registration.timeout && isAlive($0)
+        }
         claims[name, default: []].append(
             Claim(
                 id: registration.id, address: place.address, cluster: place.cluster, timeout: registration.timeout,

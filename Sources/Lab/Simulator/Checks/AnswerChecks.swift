@@ -239,6 +239,9 @@ final class AnswerChecks: Invariant {
         else { return false }
         // A node that stops cancels its timers, and one that was paused reads its sockets first.
         if node.isStopping || cluster.hasJustResumed(node.host) { return true }
+        // After a pause during its start, a node may still have to ask the listed nodes.
+        let awake = cluster.world.time - cluster.truth.resumedAt[node.host.index]
+        if node.phase == .asking, awake <= Duration.milliseconds(2_010).wholeNanoseconds { return true }
         if node.phase == .empty { return isEmpty || node.node?.inspectTables { $0.hasStepsLeft } == true }
         return (node.phase == .asking || node.phase == .awaiting)
             && node.host.now - node.startedByItsClock <= cluster.options.timeout * 13 / 24

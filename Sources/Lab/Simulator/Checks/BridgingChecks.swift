@@ -47,6 +47,8 @@ final class GapsAreBridged: Invariant {
 
     /// Of the slowest brokers.
     private static let twoHeartbeats: Int64 = 120_000_000_000
+    /// From a heartbeat at the peers until the node has learned the broker (gossip.md 2.8).
+    private static let learning: Int64 = 10_000_000_000
 
     /// An earlier release reports less. Without its answers to probes, the node excludes a broker whose heartbeats are more than 34 s
     /// apart, which invariant 29 judges. Without its doubts, it removes a broker that cannot be probed after a close, as Apache's rule
@@ -60,9 +62,13 @@ final class GapsAreBridged: Invariant {
         }
         // A close at one node raises a doubt at all of them.
         let views = watch.cluster.truth.views.map { $0[broker.index] }
-        return (!broker.listens || node.startedWith?.probes.isEnabled == false) && !views[node.index].isServedByShadow
+        let isUnheard = older.version < 3 && !watch.cluster.world.isSound(node.host, broker.host)
+        return (!broker.listens || node.startedWith?.probes.isEnabled == false || isUnheard)
+            && !views[node.index].isServedByShadow
             && views.contains {
-                !$0.isServedByShadow && watch.time - ($0.lastServedByShadow ?? 0) <= Self.twoHeartbeats
+                $0.isServedByShadow
+                    ? watch.time - $0.addedByShadowAt <= Self.learning
+                    : watch.time - ($0.lastServedByShadow ?? 0) <= Self.twoHeartbeats
             }
     }
 
@@ -95,6 +101,13 @@ final class LearnedAsRegistered: Invariant {
         else { return nil }
         nextLook = watch.time + Self.patience
         let heard = cluster.nodes.map(\.heardRegistrations)
+        // A late entry may be older than the learned one, whose source has restarted since.
+        let punctual = zip(cluster.nodes, heard).map { node, heard in
+            heard.keys.filter { replica in
+                node.node?.inspectTables { tables in tables.token(of: replica).flatMap { tables.hearing(of: $0) } }?
+                    .isLate(at: node.host.now) == false
+            }
+        }
         /// Operators put topics on learned brokers, too.
         func brokersOwn(_ content: Registered) -> Registered {
             var content = content
@@ -108,10 +121,11 @@ final class LearnedAsRegistered: Invariant {
         for node in cluster.nodes where (node.host.now - node.startedByItsClock).wholeNanoseconds > filling {
             for (replica, content) in node.learnedRegistrations() {
                 let told = heard.compactMap { $0[replica].map(brokersOwn) }
+                let witnesses = punctual.count { $0.contains(replica) }
                 let isProven = node.node?.inspectTables { $0.learned(replica)?.isProvisional } == false
                 let served = brokersOwn(content)
                 // Light heartbeats keep an entry, but only enough witnesses can replace it.
-                guard isProven, told.count >= node.startedWith?.gossip?.settings.witnesses ?? 1,
+                guard isProven, witnesses >= node.startedWith?.gossip?.settings.witnesses ?? 1,
                     !told.contains(where: { edited($0, of: replica, towards: served, cluster) == served })
                 else { continue }
                 let different = told.map { $0.differences(from: served).joined(separator: ", ") }
@@ -138,8 +152,8 @@ final class LearnedAsRegistered: Invariant {
             case .wipeWritePermission(broker), .addWritePermission(broker):
                 let grants = deed.command == .addWritePermission(broker: broker)
                 for (name, topic) in told.topics {
-                    // A wipe may follow a grant.
-                    let possible: [Int32] = grants ? [6] : [topic.permission & ~2, 4]
+                    // A wipe may follow a grant, and so may the registration of a slave that acts as master.
+                    let possible: [Int32] = grants ? (replica.id == 0 ? [6] : [6, 4]) : [topic.permission & ~2, 4]
                     guard let permission = served.topics[name]?.permission, possible.contains(permission) else {
                         continue
                     }

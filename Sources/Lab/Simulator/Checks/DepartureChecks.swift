@@ -68,6 +68,11 @@ final class DepartureChecks: Invariant {
         else { return nil }
         let isKnown = node.node?.inspectGossip { $0.inspectTombstone(of: watch.hashes[broker]) != nil } ?? true
         if isKnown { return nil }
+        // A node that did not have the broker does not know its timeout.
+        let wasServed = cluster.truth.changes.contains {
+            $0.time == goodbye && ($0.node, $0.broker) == (node.index, broker)
+        }
+        if !wasServed, age >= (cluster.options.timeout * 99 / 50).wholeNanoseconds { return nil }
         return fail(8, "unregistration lasts", "unregistered \(seconds(age)) ago, which is forgotten")
     }
 

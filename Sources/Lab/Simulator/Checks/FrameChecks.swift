@@ -242,7 +242,7 @@ final class OneNodeAName: Invariant {
     let number = 12
     let name = "one incarnation"
     private let watch: GossipWatch
-    /// Seconds, by node and name, that it was believed.
+    /// Seconds that it was believed, by node, name, and the lives of the node and the bearers.
     private var believed: [String: Int] = [:]
     /// Until it is noticed: the first frames of the one after the other has taken its place.
     private static let grace = 10
@@ -254,16 +254,20 @@ final class OneNodeAName: Invariant {
         for node in cluster.nodes where node.host.pause == nil {
             for peer in watch.peers[node.index] where peer.isWitness {
                 let bearers = cluster.nodes.filter { $0.node?.inspectGossip { $0.settings.node } == peer.name }
-                guard bearers.count(where: { $0.runs && cluster.world.isSound($0.host, node.host) }) > 1 else {
-                    continue
-                }
-                let key = "\(node.index) \(peer.name)"
+                guard bearers.count(where: { $0.runs && isConnected($0, node) }) > 1 else { continue }
+                let key = "\(node.index) \(peer.name) \(([node] + bearers).map(\.starts))"
                 believed[key, default: 0] += 1
                 if believed[key, default: 0] <= Self.grace { continue }
                 return "\(node.host.name) believes two nodes that both call themselves \(peer.name)"
             }
         }
         return nil
+    }
+
+    /// After a fault of their link, two nodes have 21 s to connect (invariant 36). The grace is a part of that.
+    private func isConnected(_ first: SimulatedNode, _ second: SimulatedNode) -> Bool {
+        guard let since = watch.cluster.world.soundSince(first.host, second.host) else { return false }
+        return watch.time - since >= Duration.seconds(21 - Self.grace).wholeNanoseconds
     }
 }
 

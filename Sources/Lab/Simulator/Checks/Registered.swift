@@ -28,7 +28,9 @@ struct Registered: Equatable {
     func differences(from other: Registered) -> [String] {
         let names = Set(topics.keys).union(other.topics.keys).sorted()
         return (fields == other.fields ? [] : ["its fields"])
-            + names.filter { topics[$0] != other.topics[$0] || mappings[$0] != other.mappings[$0] }.prefix(3)
+            + names.filter { topics[$0] != other.topics[$0] || mappings[$0] != other.mappings[$0] }.prefix(3).map {
+                "\($0) (permission \(topics[$0]?.permission ?? 0) and \(other.topics[$0]?.permission ?? 0))"
+            }
     }
 }
 

@@ -122,6 +122,13 @@ final class WritesArrive: Invariant {
         case .putKeyValue(let key, let value): return isCopied(key) && node.value(of: key) != value
         case .deleteKeyValue(let key): return isCopied(key) && node.value(of: key) != nil
         case .wipeWritePermission(let broker), .addWritePermission(let broker):
+            // A registration after a closed connection brings its own permissions.
+            let views = watch.cluster.truth.views[node.index]
+            if watch.cluster.allBrokers.contains(where: {
+                $0.replica.name == broker && views[$0.index].addedByShadowAt > deed.time
+            }) {
+                return false
+            }
             // It belongs to one registration, and travels between nodes that have heard the same.
             guard settings.replicatesPermissions, watch.calm.duration > watch.time - deed.time,
                 then.setChanges == watch.setChanges, then.bases[0] != nil,

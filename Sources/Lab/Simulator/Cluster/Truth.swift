@@ -14,6 +14,8 @@ public final class Truth {
         public var isServedByShadow = false
         /// True time when `isServedByShadow` was last true.
         public var lastServedByShadow: Int64?
+        /// True time when `isServedByShadow` last became true.
+        var addedByShadowAt: Int64 = 0
         /// True time of the last heartbeat that this node processed; nil = none in this life.
         public var heardAt: Int64?
         fileprivate var lastHeard: Instant?
@@ -21,7 +23,8 @@ public final class Truth {
         var token: ReplicaToken?
         /// True time of the last light heartbeat that this node processed while the broker was learned.
         var extendedAt: Int64?
-        /// True time when light heartbeats last began to keep it without a registration: after an expiry, or as a learned broker.
+        /// True time when light heartbeats last began to keep it without a registration: after an expiry or a close, or as a
+        /// learned broker.
         var revivedAt: Int64?
         /// True time when this life of the node first served it.
         var firstServedAt: Int64?
@@ -32,6 +35,8 @@ public final class Truth {
         /// Whether its last entry was learned, and may have passed a node of an earlier release, which drops the probe target;
         /// or was first-hand, and its port had never answered by its last heartbeat.
         var mayLackProbeTarget = false
+        /// True time since which its learned entry has had a probe target; nil if it has none.
+        var targetLearnedAt: Int64?
 
         /// True time of the last heartbeat that this node processed, for a first-hand or a learned entry; 0 for none.
         var lastHeartbeat: Int64 { max(heardAt ?? 0, extendedAt ?? 0) }
@@ -191,6 +196,10 @@ public final class Truth {
             view.firstServedAt = view.firstServedAt ?? time
             if token == nil { view.mayLackProbeTarget = mayHavePassedOlderNode(broker, to: node) }
         }
+        let hasTarget =
+            token == nil
+            && server.inspectTables { tables in broker.roles.contains { tables.learned($0)?.probeTarget != nil } }
+        view.targetLearnedAt = hasTarget ? view.targetLearnedAt ?? time : nil
         if isServed != view.isServed || hasLostEntry {
             let isDisplaced =
                 !isServed
@@ -204,6 +213,7 @@ public final class Truth {
         view.isServed = isServed
         let isShadowed = node.shadow?.inspectTables { $0.serves(broker) } ?? false
         if view.isServedByShadow || isShadowed { view.lastServedByShadow = time }
+        if isShadowed, !view.isServedByShadow { view.addedByShadowAt = time }
         view.isServedByShadow = isShadowed
         views[node.index][broker.index] = view
     }
@@ -236,9 +246,11 @@ public final class Truth {
             guard let token = views[index][broker].token, let hearing = tables.hearing(of: token),
                 hearing.lastHeard != views[index][broker].lastHeard
             else { continue }
-            // A light heartbeat after the timeout has found the entry on a lease.
-            if let last = views[index][broker].lastHeard, hearing.lastHeard - last > hearing.timeout,
-                hearing.registeredAt < hearing.lastHeard
+            // A light heartbeat has found the entry on a lease, or is the first one since Apache's rule has dropped it.
+            let view = views[index][broker]
+            if let last = view.lastHeard, hearing.registeredAt < hearing.lastHeard,
+                hearing.lastHeard - last > hearing.timeout
+                    || !view.isServedByShadow && view.heardAt ?? 0 <= view.lastServedByShadow ?? 0
             {
                 views[index][broker].revivedAt = time
             }

@@ -53,7 +53,9 @@ struct Diagnosis {
         if absence == nil, difference.use == .send, difference.own == 0, let cause = causeOfDrain(difference) {
             return cause
         }
-        if absence == nil, difference.use == .read, difference.own < difference.apache, isSlaveAfterTimeout {
+        if absence == nil, difference.use == .read, difference.own < difference.apache,
+            isSlaveAfterTimeout(difference.topic)
+        {
             return Cause(row: .slaveAfterTimeout, since: now)
         }
         if let absence { return absence }
@@ -74,8 +76,12 @@ struct Diagnosis {
     private var hasMaster: Bool { server.inspectTables { $0.hasMaster(broker.replica.name) } }
 
     /// Whether the group has lost its master's queues here, while Apache's rule has kept them for a slave.
-    private var isSlaveAfterTimeout: Bool {
-        !hasMaster && cluster.truth.groupsWithoutQueues[node.index]?.contains(broker.replica.name) == true
+    private func isSlaveAfterTimeout(_ topic: String) -> Bool {
+        if hasMaster { return false }
+        // With this setting, the slave's registration removes the topics that it does not name.
+        return cluster.truth.groupsWithoutQueues[node.index]?.contains(broker.replica.name) == true
+            || broker.topics[topic] == nil && view.token != nil
+                && server.inspectTables { $0.properties.deleteTopicWithBrokerRegistration }
     }
 
     /// Since when the node has run and has been able to reach the broker's host; nil while it cannot.
@@ -188,6 +194,8 @@ struct Diagnosis {
         }
         let cut = cluster.truth.siteCutAt[[node.index, broker.index]] ?? 0
         var since = max(cut, cluster.truth.resumedAt[node.host.index], view.firstServedAt ?? 0)
+        // A peer may hand a broker over before it can name a probe target.
+        if view.heardAt == nil { since = max(since, view.targetLearnedAt ?? 0) }
         // A learned entry may have the connection of the first-hand one that it has replaced.
         if view.heardAt != nil, !isClosed {
             since = max(since, withPauses(view.lastHeartbeat) + broker.timeout.wholeNanoseconds)
@@ -219,6 +227,15 @@ struct Diagnosis {
         guard view.heardAt != nil else { return Cause() }
         if heard < broker.startedAt || hasAppliedUnregistration || wasUnregisteredLate {
             return Cause(row: .restartedBroker, since: max(reachesSince ?? now, broker.startedAt))
+        }
+        // A light heartbeat brings a broker back only under the id that it had. Apache's rule compares only the address.
+        if broker.sendsLightHeartbeats, let id = view.id, id != broker.brokerID,
+            view.lastHeartbeat < broker.topicsChangedAt
+        {
+            let due =
+                max(withPauses(broker.topicsChangedAt), reachesSince ?? now)
+                + broker.registrationPeriod.wholeNanoseconds
+            return Cause(row: .missedChange, since: due)
         }
         let timeout = broker.timeout.wholeNanoseconds
         // A heartbeat that was read after a pause is as old as the pause.
@@ -321,7 +338,9 @@ struct Diagnosis {
             case .wipeWritePermission(name): difference.use == .send && difference.own == 0
             case .addWritePermission(name): difference.use == .send && difference.own > 0
             case .deleteTopic(topic), .deleteTopicOfCluster(topic, _): difference.own == 0
-            case .registerTopic(topic, name, let queues): difference.own == queues
+            // It also grants the write permission, which can outlast its queues.
+            case .registerTopic(topic, name, let queues):
+                difference.own == queues || difference.use == .send && difference.own > 0
             default: false
             }
         }.map { max($0.time, cluster.truth.arrival(of: $0.command) ?? 0) }.max()

@@ -61,9 +61,24 @@ final class NoWorseThanApache: Invariant {
             let cause =
                 difference.harms(working: elsewhere)
                 ? diagnosis.cause(of: difference) : diagnosis.causeAtCutSite(difference)
-            if let text = judge(cause, broker, difference.text(at: node, working: working)) { return text }
+            if let text = judge(cause, broker, difference.text(at: node, working: working)) {
+                traceRoutes(of: difference)
+                return text
+            }
         }
         return nil
+    }
+
+    /// Adds to the trace what each node and each shadow answers for the topic of a violation.
+    private func traceRoutes(of difference: RouteDifference) {
+        let world = cluster.world
+        for node in cluster.nodes
+        where world.trace.wantsLines && comparisons[node.index]?.life == node.starts && node.runs {
+            for (suffix, answer) in zip(["", "'"], comparisons[node.index]?.routes.answers(for: difference) ?? []) {
+                let body = String(decoding: answer.body, as: UTF8.self)
+                world.trace.add("\(world.timeText) \(node.host.name)\(suffix) ROUTE \(answer.code) \(body)")
+            }
+        }
     }
 
     /// Whether such clients are to use the broker. They get other groups only while those have no master.

@@ -79,6 +79,11 @@ final class RouteComparison {
         return found
     }
 
+    /// What the node and the shadow answer now to the lookup that has shown a difference.
+    func answers(for difference: RouteDifference) -> [RouteAnswer] {
+        [own, apache].map { $0.lookUp(difference.topic, from: difference.place) }
+    }
+
     private func compare(_ topics: [String], from place: ClientPlace) -> [RouteDifference] {
         let drained = Set(apache.server.drainMarks.keys)
         let answers = topics.map { topic in

@@ -57,6 +57,7 @@ public final class FaultInjector {
     public func apply(_ fault: Fault) {
         switch fault {
         case .kill(let who, let after):
+            if host(who).pause == .process { cluster.truth.didResume(host(who)) }
             cluster[who].kill()
             last(after) { [unowned self] in cluster[who].start() }
         case .powerLoss(let who, let after):
