@@ -226,7 +226,8 @@ struct Diagnosis {
         }
         guard view.heardAt != nil else { return Cause() }
         if heard < broker.startedAt || hasAppliedUnregistration || wasUnregisteredLate {
-            return Cause(row: .restartedBroker, since: max(reachesSince ?? now, broker.startedAt))
+            // A late unregistration follows the last heartbeat that counted.
+            return Cause(row: .restartedBroker, since: max(reachesSince ?? now, broker.startedAt, heard))
         }
         // A light heartbeat brings a broker back only under the id that it had. Apache's rule compares only the address.
         if broker.sendsLightHeartbeats, let id = view.id, id != broker.brokerID,
