@@ -78,10 +78,14 @@ struct Diagnosis {
     /// Whether the group has lost its master's queues here, while Apache's rule has kept them for a slave.
     private func isSlaveAfterTimeout(_ topic: String) -> Bool {
         if hasMaster { return false }
-        // With this setting, the slave's registration removes the topics that it does not name.
-        return cluster.truth.groupsWithoutQueues[node.index]?.contains(broker.replica.name) == true
-            || broker.topics[topic] == nil && view.token != nil
-                && server.inspectTables { $0.properties.deleteTopicWithBrokerRegistration }
+        if cluster.truth.groupsWithoutQueues[node.index]?.contains(broker.replica.name) == true { return true }
+        // With this setting, the slave's registration removes the topics that it does not name, unless a master is listed.
+        guard view.token != nil, server.inspectTables({ $0.properties.deleteTopicWithBrokerRegistration }) else {
+            return false
+        }
+        let master = cluster.truth.views[node.index][history.master(of: broker).index]
+        return broker.topics[topic] == nil || master.isServedByShadow
+            || master.lastServedByShadow ?? 0 >= broker.topicsChangedAt
     }
 
     /// Since when the node has run and has been able to reach the broker's host; nil while it cannot.
