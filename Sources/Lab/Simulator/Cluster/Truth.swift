@@ -32,8 +32,8 @@ public final class Truth {
         var id: Int64?
         /// True time when another replica took its id after an election, one of the two being learned; nil once it is served again.
         var displacedAt: Int64?
-        /// Whether its last entry was learned, and may have passed a node of an earlier release, which drops the probe target;
-        /// or was first-hand, and its port had never answered by its last heartbeat.
+        /// Whether its last entry was learned, and may have passed a node of an earlier release, which drops the probe target, or
+        /// one that had none; or was first-hand, and its port had never answered by its last heartbeat.
         var mayLackProbeTarget = false
         /// True time since which its learned entry has had a probe target; nil if it has none.
         var targetLearnedAt: Int64?
@@ -192,13 +192,17 @@ public final class Truth {
         let wasLearned = view.isServed && view.token == nil
         let hasLostEntry = view.token != nil && token == nil
         view.token = token
-        if isServed {
-            view.firstServedAt = view.firstServedAt ?? time
-            if token == nil { view.mayLackProbeTarget = mayHavePassedOlderNode(broker, to: node) }
-        }
         let hasTarget =
             token == nil
             && server.inspectTables { tables in broker.roles.contains { tables.learned($0)?.probeTarget != nil } }
+        if isServed {
+            view.firstServedAt = view.firstServedAt ?? time
+            if token == nil {
+                // A peer names no target for a port that has not answered it.
+                let isUntold = !hasTarget && views.contains { $0[broker.index].mayLackProbeTarget }
+                view.mayLackProbeTarget = isUntold || mayHavePassedOlderNode(broker, to: node)
+            }
+        }
         view.targetLearnedAt = hasTarget ? view.targetLearnedAt ?? time : nil
         if isServed != view.isServed || hasLostEntry {
             let isDisplaced =
