@@ -2,37 +2,53 @@ import Basics
 
 /// The brokers by their ids. Entries of both kinds are numbered densely, so each kind has an array.
 struct BrokerTable {
+    /// A free slot keeps some broker, because unwrapping an optional one would copy it at each access.
+    private struct Slot {
+        var broker: Broker
+        var isUsed = false
+    }
+
     /// The first-hand brokers and the learned ones, each by the number of their entry.
-    private var brokers: InlineArray<2, ContiguousArray<Broker?>> = [[], []]
+    private var slots: InlineArray<2, ContiguousArray<Slot>> = [[], []]
 
     /// All ids: the first-hand ones in order, then the learned ones.
-    var ids: [BrokerID] { brokers[0].compactMap { $0?.id } + brokers[1].compactMap { $0?.id } }
-
-    func contains(_ id: BrokerID) -> Bool {
-        let index = Int(id.entry.number)
-        return index < brokers[id.kind].count && brokers[id.kind][index] != nil
+    var ids: [BrokerID] {
+        var ids: [BrokerID] = []
+        ids.reserveCapacity(slots[0].count + slots[1].count)
+        for kind in slots.indices {
+            for index in slots[kind].indices where slots[kind][index].isUsed {
+                ids.append(slots[kind][index].broker.id)
+            }
+        }
+        return ids
     }
+
+    func contains(_ id: BrokerID) -> Bool { id.slot < slots[id.kind].count && slots[id.kind][id.slot].isUsed }
 
     /// A broker that the table contains, in place. Unless they are inlined, the accessors allocate a frame for each call, and they
     /// are inlined only with a single `yield`.
     subscript(id: BrokerID) -> Broker {
-        @inline(__always) _read { yield brokers[id.kind][Int(id.entry.number)]! }
-        @inline(__always) _modify { yield &brokers[id.kind][Int(id.entry.number)]! }
+        @inline(__always) _read {
+            precondition(slots[id.kind][id.slot].isUsed)
+            yield slots[id.kind][id.slot].broker
+        }
+        @inline(__always) _modify {
+            precondition(slots[id.kind][id.slot].isUsed)
+            yield &slots[id.kind][id.slot].broker
+        }
     }
 
     mutating func insert(_ broker: Broker) {
-        precondition(!contains(broker.id), "broker \(broker.id.number) was added twice")
-        set(broker.id, to: broker)
+        let id = broker.id
+        precondition(!contains(id), "broker \(id.number) was added twice")
+        while slots[id.kind].count <= id.slot { slots[id.kind].append(Slot(broker: broker)) }
+        slots[id.kind][id.slot] = Slot(broker: broker, isUsed: true)
     }
 
-    mutating func remove(_ id: BrokerID) { set(id, to: nil) }
-
-    private mutating func set(_ id: BrokerID, to broker: Broker?) {
-        while brokers[id.kind].count <= id.entry.number { brokers[id.kind].append(nil) }
-        brokers[id.kind][Int(id.entry.number)] = broker
-    }
+    mutating func remove(_ id: BrokerID) { slots[id.kind][id.slot].isUsed = false }
 }
 
 extension BrokerID {
     fileprivate var kind: Int { isLearned ? 1 : 0 }
+    fileprivate var slot: Int { Int(entry.number) }
 }
