@@ -36,12 +36,20 @@ final class Questioner: ByteStream {
         var request = request
         opaque += 1
         request.opaque = opaque
+        return Self.decode(exchange(request.encoded()))
+    }
+
+    /// Sends an encoded request, and returns the bytes that the node sends at once.
+    func exchange(_ request: [UInt8]) -> [UInt8] {
         answer = []
         var output = ByteWriter()
-        let bytes = request.encoded()
-        _ = bytes.withUnsafeBytes { handler?.stream(self, received: $0, output: &output) }
-        answer = output.array() + answer
-        return answer.withUnsafeBytes { bytes in
+        _ = request.withUnsafeBytes { handler?.stream(self, received: $0, output: &output) }
+        return answer.isEmpty ? output.array() : output.array() + answer
+    }
+
+    /// The first command in these bytes; nil if there is none.
+    static func decode(_ bytes: [UInt8]) -> RemotingCommand? {
+        bytes.withUnsafeBytes { bytes in
             guard case .frame(let frame)? = try? Frame.first(in: bytes) else { return nil }
             return try? RemotingCommand(decoding: frame)
         }

@@ -90,6 +90,8 @@ public struct ClusterOptions: Sendable {
         applyTraits(to: &options)
         // A shadow dials nobody, so the node would know more than it.
         if hasShadows, hasExactShadows { options.otherNodes = [] }
+        // Apache's NameServer keeps no history, and no check reads that of a shadow with its rule.
+        if setup.removesAsStock { options.history = nil }
         adjustNode?(&options, isShadow)
         return options
     }

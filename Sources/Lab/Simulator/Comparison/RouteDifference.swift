@@ -120,8 +120,7 @@ final class RouteComparison {
             running.removeAll { difference in
                 !overwritten.contains(difference.broker.replica.name)
                     || !difference.isRefused
-                        && queues(in: answer.route, place)[difference.use]?[difference.broker.index] ?? 0
-                            == difference.own
+                        && queues(in: answer.route, place, difference.use)[difference.broker.index] == difference.own
             }
             for index in running.indices { running[index].isOverwritten = true }
             return starting + running
@@ -131,16 +130,12 @@ final class RouteComparison {
     private func compare(
         _ route: TopicRouteData, _ reference: TopicRouteData, _ topic: String, _ place: ClientPlace, code: Int32
     ) -> [RouteDifference] {
-        let (offered, expected, writable) = (
-            queues(in: route, place), queues(in: reference, place), route.writableGroups
-        )
-        return QueueUse.allCases.flatMap { use in
-            cluster.allBrokers.compactMap { broker in
-                let counts = [offered, expected].map { $0[use]?[broker.index] ?? 0 }
-                guard counts[0] != counts[1] else { return nil }
-                return RouteDifference(
-                    topic: topic, place: place, broker: broker, use: use, own: counts[0], apache: counts[1],
-                    isRefused: code == ResponseCode.systemError, writable: writable)
+        QueueUse.allCases.flatMap { use in
+            let (offered, expected) = (queues(in: route, place, use), queues(in: reference, place, use))
+            return offered.indices.filter { offered[$0] != expected[$0] }.map {
+                RouteDifference(
+                    topic: topic, place: place, broker: cluster.allBrokers[$0], use: use, own: offered[$0],
+                    apache: expected[$0], isRefused: code == ResponseCode.systemError, writable: route.writableGroups)
             }
         }
     }
@@ -156,19 +151,15 @@ final class RouteComparison {
     }
 
     /// How many queues a route offers, by the broker's number. Producers use the address with id 0, and consumers any.
-    private func queues(in route: TopicRouteData, _ place: ClientPlace) -> [QueueUse: [Int: Int32]] {
-        let addresses = Dictionary(route.brokerDatas.map { ($0.brokerName, $0.brokerAddrs) }) { $1 }
-        var counts: [QueueUse: [Int: Int32]] = [:]
-        for queues in route.queueDatas {
-            for (id, address) in addresses[queues.brokerName] ?? [:] {
+    private func queues(in route: TopicRouteData, _ place: ClientPlace, _ use: QueueUse) -> [Int32] {
+        var counts = [Int32](repeating: 0, count: cluster.allBrokers.count)
+        let permission = use == .send ? PermissionBits.write : PermissionBits.read
+        for queues in route.queueDatas where queues.perm & permission != 0 {
+            let group = route.brokerDatas.last { $0.brokerName == queues.brokerName }
+            for (id, address) in group?.brokerAddrs ?? [:] where id == 0 || use == .read {
                 guard let broker = (place == .outside ? Gateway.inner(address) : address).flatMap({ brokers[$0] })
                 else { continue }
-                if queues.perm & PermissionBits.read != 0 {
-                    counts[.read, default: [:]][broker.index] = queues.readQueueNums
-                }
-                if id == 0, queues.perm & PermissionBits.write != 0 {
-                    counts[.send, default: [:]][broker.index] = queues.writeQueueNums
-                }
+                counts[broker.index] = use == .send ? queues.writeQueueNums : queues.readQueueNums
             }
         }
         return counts

@@ -26,11 +26,20 @@ enum ClientPlace: Hashable, CustomStringConvertible {
 }
 
 /// An answer to request 105.
-struct RouteAnswer {
-    var code: Int32
-    var body: [UInt8]
+final class RouteAnswer {
+    /// As the node has sent it.
+    let frame: [UInt8]
+    let code: Int32
+    let body: [UInt8]
     /// Empty if the node refused or knows none.
-    var route: TopicRouteData
+    let route: TopicRouteData
+
+    /// Nil if the bytes are no command.
+    init?(frame: [UInt8]) {
+        guard let answer = Questioner.decode(frame) else { return nil }
+        (self.frame, code, body) = (frame, answer.code, answer.body)
+        route = (code == ResponseCode.success ? try? TopicRouteData.decode(body) : nil) ?? TopicRouteData()
+    }
 }
 
 /// Looks routes up at one life of a node or a shadow, through the same code as a client's request.
@@ -38,8 +47,8 @@ final class RouteReader {
     let server: NameServerNode
     private let main: Questioner
     private let view: Questioner?
-    /// The last answers, because decoding takes longer than the lookup and most answers are as before.
-    private var last: [ClientPlace: [String: RouteAnswer]] = [:]
+    /// The last lookups, because encoding and decoding take longer than the lookup, and most answers are as before.
+    private var last: [ClientPlace: [String: (request: [UInt8], answer: RouteAnswer)]] = [:]
 
     /// Connects to the main port, and to the view if the cluster has one.
     ///
@@ -56,18 +65,21 @@ final class RouteReader {
     ///
     /// - Parameter likely: an answer that may be the same, and then saves decoding.
     func lookUp(_ topic: String, from place: ClientPlace, likely: RouteAnswer? = nil) -> RouteAnswer {
-        var request = RemotingCommand(request: RequestCode.getRouteInfoByTopic, fields: ["topic": topic])
-        if case .zone(let name) = place { (request["__ZONE_MODE"], request["__ZONE_NAME"]) = ("true", name) }
-        guard let answer = (place == .outside ? view : main)?.ask(request) else {
+        let known = last[place]?[topic]
+        let request = known?.request ?? Self.request(for: topic, from: place)
+        let frame = (place == .outside ? view : main)?.exchange(request) ?? []
+        if let known, known.answer.frame.isSame(as: frame) { return known.answer }
+        guard let answer = likely?.frame.isSame(as: frame) == true ? likely : RouteAnswer(frame: frame) else {
             preconditionFailure("a lookup of \(topic) \(place) is not answered at once")
         }
-        func isSame(_ known: RouteAnswer) -> Bool { known.code == answer.code && known.body.isSame(as: answer.body) }
-        if let known = last[place]?[topic], isSame(known) { return known }
-        if let likely, isSame(likely) { return likely }
-        let route = answer.code == ResponseCode.success ? try? TopicRouteData.decode(answer.body) : nil
-        let new = RouteAnswer(code: answer.code, body: answer.body, route: route ?? TopicRouteData())
-        last[place, default: [:]][topic] = new
-        return new
+        last[place, default: [:]][topic] = (request, answer)
+        return answer
+    }
+
+    private static func request(for topic: String, from place: ClientPlace) -> [UInt8] {
+        var request = RemotingCommand(request: RequestCode.getRouteInfoByTopic, fields: ["topic": topic])
+        if case .zone(let name) = place { (request["__ZONE_MODE"], request["__ZONE_NAME"]) = ("true", name) }
+        return request.encoded()
     }
 }
 

@@ -30,7 +30,9 @@ final class SimulatedFiles: FileStore {
 
     func append(_ path: String, _ content: [UInt8], completion: @escaping (PlatformError?) -> Void) {
         platform.later(after: duration(of: path)) { [self] in
-            completion(put((platform.host.files[key(path)] ?? []) + content, path))
+            if let error = writeError(path) { return completion(error) }
+            platform.host.files[key(path), default: []] += content
+            completion(nil)
         }
     }
 
@@ -71,10 +73,13 @@ final class SimulatedFiles: FileStore {
         }
     }
 
+    private func writeError(_ path: String) -> PlatformError? {
+        guard platform.failsFileWrites else { return nil }
+        return PlatformError(operation: "write \(path)", name: "ENOSPC", message: "no space left on device")
+    }
+
     private func put(_ content: [UInt8], _ path: String, backup: Bool = false) -> PlatformError? {
-        if platform.failsFileWrites {
-            return PlatformError(operation: "write \(path)", name: "ENOSPC", message: "no space left on device")
-        }
+        if let error = writeError(path) { return error }
         if backup, let old = platform.host.files[key(path)] {
             platform.host.files[key(path + ".bak")] = old
         }
