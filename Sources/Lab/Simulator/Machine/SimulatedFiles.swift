@@ -5,8 +5,6 @@ import Platform
 final class SimulatedFiles: FileStore {
     private unowned let platform: SimulatedPlatform
     private var replacements = FileReplacements()
-    /// One generator for each file. A node and its shadow write different histories, but their key-values must take equally long.
-    private var generators: [String: SeededGenerator] = [:]
     private let seed: UInt64
 
     init(_ platform: SimulatedPlatform) {
@@ -58,10 +56,11 @@ final class SimulatedFiles: FileStore {
 
     private func key(_ path: String) -> String { platform.filePrefix + path }
 
-    /// How long the next write of a file takes, in nanoseconds.
+    /// How long a write takes that starts now, in nanoseconds. It does not depend on earlier writes, because a node writes more than
+    /// its shadow, and a kill must find a client's write on the disks of both or of neither.
     private func duration(of path: String) -> Int64 {
-        var random = generators[path] ?? SeededGenerator(seed: path.utf8.reduce(seed) { $0 &* 31 &+ UInt64($1) })
-        defer { generators[path] = random }
+        let start = seed ^ UInt64(platform.host.world.time)
+        var random = SeededGenerator(seed: path.utf8.reduce(start) { $0 &* 31 &+ UInt64($1) })
         return Int64.random(in: platform.fileTime, using: &random)
     }
 
