@@ -14,6 +14,8 @@ public final class Truth {
         public var isServedByShadow = false
         /// True time when `isServedByShadow` was last true.
         public var lastServedByShadow: Int64?
+        /// Whether the shadow last dropped it because its connection closed or it unregistered.
+        var hasLeftShadow = false
         /// True time when `isServedByShadow` last became true.
         var addedByShadowAt: Int64 = 0
         /// True time of the last heartbeat that this node processed; nil = none in this life.
@@ -218,6 +220,12 @@ public final class Truth {
         let isShadowed = node.shadow?.inspectTables { $0.serves(broker) } ?? false
         if view.isServedByShadow || isShadowed { view.lastServedByShadow = time }
         if isShadowed, !view.isServedByShadow { view.addedByShadowAt = time }
+        if view.isServedByShadow, !isShadowed {
+            let last = node.shadow?.inspectTables { $0.events(since: 0) }.last {
+                $0.broker?.address == broker.replica.address
+            }
+            view.hasLeftShadow = last?.kind == .connectionClosed || last?.kind == .unregistered
+        }
         view.isServedByShadow = isShadowed
         views[node.index][broker.index] = view
     }

@@ -149,7 +149,9 @@ struct Diagnosis {
             let reaches = reachesSince
         {
             let dropped = view.lastServedByShadow ?? 0
-            let isByClose = dropped - view.lastHeartbeat < min(broker.timeout, Self.idleLimit).wholeNanoseconds
+            let isByClose =
+                view.hasLeftShadow
+                && dropped - view.lastHeartbeat < min(broker.timeout, Self.idleLimit).wholeNanoseconds
             if dropped >= killed, dropped > node.startedAt, isByClose {
                 return Cause(row: .closeGrace, since: max(dropped, reaches))
             }
