@@ -28,6 +28,8 @@ public final class Truth {
         /// True time when light heartbeats last began to keep it without a registration: after an expiry or a close, or as a
         /// learned broker.
         var revivedAt: Int64?
+        /// True time when the node last read a request from a connection that the broker had given up; 0 for never.
+        var lateRequestAt: Int64 = 0
         /// True time when this life of the node first served it.
         var firstServedAt: Int64?
         /// The id under which it was last served.
@@ -296,10 +298,16 @@ public final class Truth {
         lastHeard[broker] = max(lastHeard[broker] ?? sent, sent)
     }
 
-    /// Finds the operator's requests, 322 and 904 for learned brokers, and 104 at a young node, among those that a node has just processed.
+    /// Finds the requests that checks must know of among those that a node has just processed: late ones, the operator's, 322 and 904
+    /// for learned brokers, and 104 at a young node.
     private func noteRequests(in bytes: UnsafeRawBufferPointer, on stream: SimulatedStream) {
         guard stream.platform.owner >= 0, !stream.platform.isShadow else { return }
         let node = cluster.nodes[stream.platform.owner]
+        if stream.peer?.isSocketClosed != false, stream.listener?.address.port == node.address.port {
+            for broker in cluster.allBrokers where broker.host.ip == stream.remoteAddress.host {
+                views[node.index][broker.index].lateRequestAt = world.time
+            }
+        }
         let isOperator = stream.remoteAddress.host == cluster.administrator.host.ip
         guard stream.listener?.address.port == node.address.port, let server = node.node,
             isOperator || server.inspectTables({ $0.learnedCount > 0 })

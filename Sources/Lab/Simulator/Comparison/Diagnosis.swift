@@ -61,8 +61,10 @@ struct Diagnosis {
         if let absence { return absence }
         let master = history.master(of: broker)
         let atMaster = diagnosis(of: master)
-        // The entry of a failed master also offers its last topic at a slave that has not copied it.
-        let isLeftOver = difference.own > 0 && history.hasMissed(difference.topic, broker) && atMaster.view.isServed
+        // While the node keeps the entry of a failed master, that entry decides which queues the slaves have.
+        let isLeftOver =
+            !history.answersClients(master) && atMaster.detectorID != nil
+            && (!atMaster.view.isServedByShadow || history.hasMissed(difference.topic, broker))
         var cause = isLeftOver ? atMaster.causeOfServingFailed() : atMaster.causeOfOtherQueues(difference)
         cause.masterTimeout = master.timeout
         return cause
@@ -292,10 +294,8 @@ struct Diagnosis {
         let change = history.changedAt(difference.topic, at: broker)
         var missed = max(
             withPauses(history.offeredSince(difference.topic, at: difference.broker)), registrationDue ?? 0)
-        // A registration from before the change can arrive after it, on a connection that the broker has given up.
-        for member in [self, diagnosis(of: difference.broker)] where member.isClosed {
-            missed = max(missed, withPauses(member.view.lastHeartbeat))
-        }
+        // A registration from before the change can arrive after it. Apache's rule always applies it, and the node may ignore it.
+        missed = max(missed, withPauses(max(view.lateRequestAt, diagnosis(of: difference.broker).view.lateRequestAt)))
         // A slave's queues enter the tables with its first registration after the master's entry has left.
         if difference.broker !== broker, view.token == nil, !view.isServed {
             missed += difference.broker.registrationPeriod.wholeNanoseconds
