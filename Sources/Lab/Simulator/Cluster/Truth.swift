@@ -39,8 +39,8 @@ public final class Truth {
         /// Whether its last entry was learned, and may have passed a node of an earlier release, which drops the probe target, or
         /// one that had none; or was first-hand, and its port had never answered by its last heartbeat.
         var mayLackProbeTarget = false
-        /// True time since which its learned entry has had a probe target; nil if it has none.
-        var targetLearnedAt: Int64?
+        /// True time since which it has had a first-hand entry, or a learned one with a probe target; nil if it has neither.
+        var targetKnownAt: Int64?
 
         /// True time of the last heartbeat that this node processed, for a first-hand or a learned entry; 0 for none.
         var lastHeartbeat: Int64 { max(heardAt ?? 0, extendedAt ?? 0) }
@@ -207,7 +207,7 @@ public final class Truth {
                 view.mayLackProbeTarget = isUntold || mayHavePassedOlderNode(broker, to: node)
             }
         }
-        view.targetLearnedAt = hasTarget ? view.targetLearnedAt ?? time : nil
+        view.targetKnownAt = hasTarget || token != nil ? view.targetKnownAt ?? time : nil
         if isServed != view.isServed || hasLostEntry {
             let isDisplaced =
                 !isServed

@@ -201,9 +201,8 @@ struct Diagnosis {
             return lasting
         }
         let cut = cluster.truth.siteCutAt[[node.index, broker.index]] ?? 0
-        var since = max(cut, cluster.truth.resumedAt[node.host.index], view.firstServedAt ?? 0)
-        // A peer may hand a broker over before it can name a probe target.
-        if view.heardAt == nil { since = max(since, view.targetLearnedAt ?? 0) }
+        // The node may have learned the broker from a peer that could not name a probe target.
+        var since = max(cut, cluster.truth.resumedAt[node.host.index], view.targetKnownAt ?? view.firstServedAt ?? 0)
         // A learned entry may have the connection of the first-hand one that it has replaced.
         if view.heardAt != nil, !isClosed {
             since = max(since, withPauses(view.lastHeartbeat) + broker.timeout.wholeNanoseconds)
