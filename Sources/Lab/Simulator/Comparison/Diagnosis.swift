@@ -61,10 +61,8 @@ struct Diagnosis {
         if let absence { return absence }
         let master = history.master(of: broker)
         let atMaster = diagnosis(of: master)
-        // While the node keeps the entry of a failed master, that entry decides which queues the slaves have.
-        let isLeftOver =
-            !history.answersClients(master) && atMaster.detectorID != nil
-            && (!atMaster.view.isServedByShadow || history.hasMissed(difference.topic, broker))
+        // The entry of a failed master also offers its last topic at a slave that has not copied it.
+        let isLeftOver = difference.own > 0 && history.hasMissed(difference.topic, broker) && atMaster.view.isServed
         var cause = isLeftOver ? atMaster.causeOfServingFailed() : atMaster.causeOfOtherQueues(difference)
         cause.masterTimeout = master.timeout
         return cause
@@ -77,14 +75,14 @@ struct Diagnosis {
 
     private var hasMaster: Bool { server.inspectTables { $0.hasMaster(broker.replica.name) } }
 
+    private var removesUnnamedTopics: Bool { server.inspectTables { $0.properties.deleteTopicWithBrokerRegistration } }
+
     /// Whether the group has lost its master's queues here, while Apache's rule has kept them for a slave.
     private func isSlaveAfterTimeout(_ topic: String) -> Bool {
         if hasMaster { return false }
         if cluster.truth.groupsWithoutQueues[node.index]?.contains(broker.replica.name) == true { return true }
         // With this setting, the slave's registration removes the topics that it does not name, unless a master is listed.
-        guard view.token != nil, server.inspectTables({ $0.properties.deleteTopicWithBrokerRegistration }) else {
-            return false
-        }
+        guard view.token != nil, removesUnnamedTopics else { return false }
         let master = cluster.truth.views[node.index][history.master(of: broker).index]
         return broker.topics[topic] == nil || master.isServedByShadow
             || master.lastServedByShadow ?? 0 >= broker.topicsChangedAt
@@ -295,6 +293,10 @@ struct Diagnosis {
             withPauses(history.offeredSince(difference.topic, at: difference.broker)), registrationDue ?? 0)
         // A registration from before the change can arrive after it. Apache's rule always applies it, and the node may ignore it.
         missed = max(missed, withPauses(max(view.lateRequestAt, diagnosis(of: difference.broker).view.lateRequestAt)))
+        // With this setting, an increment that Apache's rule has accepted too removes all other topics from the kept entry.
+        if difference.own == 0, !view.isServedByShadow, let dropped = view.lastServedByShadow, removesUnnamedTopics {
+            missed = max(missed, withPauses(min(broker.topicsChangedAt, dropped)))
+        }
         // A slave's queues enter the tables with its first registration after the master's entry has left.
         if difference.broker !== broker, view.token == nil, !view.isServed {
             missed += difference.broker.registrationPeriod.wholeNanoseconds
