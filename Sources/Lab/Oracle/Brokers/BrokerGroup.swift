@@ -77,6 +77,8 @@ struct ExpiredBroker: Hashable {
     var topics: [String: QueueData]
     var mappings: [String: TopicQueueMappingInfo]
     var repeatedMappings: [String: Set<TopicQueueMappingInfo>]
+    /// `BrokerGroup.hasSetPermissions`, which returns with the broker.
+    var hasSetPermissions: Bool
 }
 
 /// All that one node holds of one broker name, in one of the ways that are possible.
@@ -120,7 +122,7 @@ struct BrokerGroup: Hashable {
             (entry.isVersionVoid, entry.displaced) = (false, nil)
             expired[place] = ExpiredBroker(
                 id: id, entry: entry, until: entry.heardAt + window, topics: topics, mappings: mappings,
-                repeatedMappings: repeatedMappings)
+                repeatedMappings: repeatedMappings, hasSetPermissions: hasSetPermissions)
         }
         remove(place)
     }
@@ -182,7 +184,10 @@ struct BrokerGroup: Hashable {
     mutating func setPermissions(isWipe: Bool) {
         touchTopics()
         topics.setPermissions(isWipe: isWipe)
-        for place in expired.keys { expired[place]?.topics.setPermissions(isWipe: isWipe) }
+        for place in expired.keys {
+            expired[place]?.topics.setPermissions(isWipe: isWipe)
+            expired[place]?.hasSetPermissions = true
+        }
         hasSetPermissions = data != nil
     }
 
