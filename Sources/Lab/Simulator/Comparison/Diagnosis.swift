@@ -102,9 +102,9 @@ struct Diagnosis {
     /// Only the routes of a group whose slave acts as master may differ in their addresses: the last-broker guard keeps an excluded
     /// master, and no slave acts in a topic that an operator has made writable.
     private func causeOfOverwriting(_ difference: RouteDifference) -> Cause {
-        guard history.master(of: broker).identity.enableActingMaster == true,
-            server.inspectTables({ $0.properties.supportActingMaster })
-        else { return Cause() }
+        guard history.master(of: broker).identity.enableActingMaster == true, mayHaveHadActingMasters else {
+            return Cause()
+        }
         // The node may have missed an election, so this is the master that it knows.
         let excluded = node.excludedAddresses[broker.replica.name] ?? []
         let masters = cluster.allBrokers.filter {
@@ -115,6 +115,14 @@ struct Diagnosis {
             return isByCommand ? Cause(row: .operatorCommand, since: now) : Cause()
         }
         return Cause(row: .unreachable, since: max(diagnosis(of: master).reachesSince ?? now, master.startedAt))
+    }
+
+    /// A running client keeps its addresses when the setting changes.
+    private var mayHaveHadActingMasters: Bool {
+        server.inspectTables { $0.properties.supportActingMaster }
+            || cluster.administrator.deeds.contains {
+                if case .set("supportActingMaster", _) = $0.command { $0.node == node.index } else { false }
+            }
     }
 
     private func diagnosis(of other: SimulatedBroker) -> Diagnosis {
