@@ -69,6 +69,16 @@ import Testing
         #expect(talk.after(code).noRoute(isRight: true))
     }
 
+    @Test("A wiped permission outlasts a revival, an increment and the table that follows it") func wipeAndRevival() {
+        var talk = expired()
+        talk.tell(205, ["brokerName": "a"])
+        talk = talk.after(904)
+        #expect(talk.register(topics: ["B": 4], version: 2) == nil)
+        #expect(talk.register(topics: ["A": 8, "B": 4], version: 2) == nil)
+        #expect(talk.route(.master, perm: 4, isRight: true) && talk.route(.master, isRight: false))
+        #expect(talk.register(version: 3) == nil && talk.route(.master, isRight: true))
+    }
+
     @Test("An expired broker stays away if it unregistered, lost its id or is too late") func noRevival() {
         var replaced = expired()
         #expect(replaced.register("n:1", timeout: 1) == nil)

@@ -81,8 +81,10 @@ extension BrokerGroup {
         guard let broker = expired[place] else { return nil }
         let (new, smallest) = (Registration(broker, named: name, at: place, on: connection), smallestID)
         _ = register(new, at: now, settings, isRevival: true)
-        if broker.hasSetPermissions { hasSetPermissions = true }
-        if contributesTopics(new) { repeatedMappings.merge(broker.repeatedMappings) { $1 } }
+        if contributesTopics(new) {
+            repeatedMappings.merge(broker.repeatedMappings) { $1 }
+            if broker.hasSetPermissions { hasSetPermissions = true }
+        }
         return notice(of: new, smallestBefore: smallest)
     }
 
