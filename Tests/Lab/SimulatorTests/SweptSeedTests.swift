@@ -29,6 +29,16 @@ struct SweptSeedTests {
         #expect(Simulation(options).run().violation == nil)
     }
 
+    /// A broker stops while a narrow link to a node has a backlog, which lasts 12 s longer than the fault.
+    @Test func aBacklogDelaysTheNewsOfAStop() {
+        var cluster = ClusterOptions(seed: 15_301_519)
+        (cluster.nodes, cluster.clients, cluster.mode) = (3, 2, .protect)
+        cluster.drawWorld()
+        var options = SimulationOptions(cluster: cluster)
+        options.stopAt = .seconds(840)
+        #expect(Simulation(options).run().violation == nil)
+    }
+
     /// A client in a zone asks for a drained group of another zone that has no master.
     @Test func aZoneIsAppliedBeforeADrain() {
         var cluster = ClusterOptions(seed: 2034)

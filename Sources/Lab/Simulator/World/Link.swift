@@ -31,7 +31,11 @@ final class Link {
     /// True time of its last change, or of the last loss of connections over it.
     var disturbedAt: Int64 = 0
     /// When the line is free for the next byte.
-    private(set) var busyUntil: Int64 = 0
+    private var busyUntil: Int64 = 0
+    /// When the last backlog of `congestion` or more has passed, which can be long after the link was narrow.
+    private(set) var congestedUntil: Int64 = 0
+    /// The backlog from which a link is not sound, in nanoseconds.
+    static let congestion: Int64 = 100_000_000
     /// Bytes that were sent over it, as `arrival` was given them.
     private(set) var sentBytes = 0
 
@@ -42,6 +46,7 @@ final class Link {
         sentBytes += bytes
         let start = max(now, busyUntil)
         busyUntil = start + Int64(bytes) * 1_000_000_000 / conditions.bandwidth
+        if busyUntil - now >= Self.congestion { congestedUntil = busyUntil }
         var arrival = busyUntil + conditions.latency
         if conditions.jitter > 0 { arrival += Int64(random.next() % UInt64(conditions.jitter + 1)) }
         if conditions.lossPerMille > 0 {

@@ -112,8 +112,7 @@ public final class World {
     func isSound(_ first: Host, _ second: Host, mayBeCut: Bool = false) -> Bool {
         func isSound(_ link: Link) -> Bool {
             (mayBeCut || link.cuts == 0) && link.stalledUntil < time && link.conditions == defaultConditions
-                // What was sent while it was narrow may still be on its way.
-                && link.busyUntil < time + 100_000_000
+                && link.congestedUntil < time + Link.congestion
         }
         return isSound(link(from: first, to: second)) && isSound(link(from: second, to: first))
     }
@@ -121,8 +120,8 @@ public final class World {
     /// Since when both directions have been sound, in true time; nil while one is not.
     func soundSince(_ first: Host, _ second: Host) -> Int64? {
         guard isSound(first, second) else { return nil }
-        let (there, back) = (link(from: first, to: second), link(from: second, to: first))
-        return max(there.disturbedAt, there.stalledUntil, back.disturbedAt, back.stalledUntil)
+        func since(_ link: Link) -> Int64 { max(link.disturbedAt, link.stalledUntil, link.congestedUntil) }
+        return max(since(link(from: first, to: second)), since(link(from: second, to: first)))
     }
 
     /// The conditions from one host to another; changes hold for what is sent from now on.
