@@ -126,6 +126,9 @@ struct SimulateCommand: ParsableCommand {
         if trace { options.onLine = { printLine($0) } }
         options.traceLines = 40
         let simulation = Simulation(options)
+        if let unknown = options.only?.subtracting(simulation.schedule.map(\.number)).min() {
+            throw failUsage("seed \(seed) has no fault \(unknown). Run it without --only to list its faults")
+        }
         if !json {
             printLine("seed \(seed), \(simulation.schedule.count) faults:")
             for fault in simulation.schedule { printLine("  \(fault)") }

@@ -54,6 +54,7 @@ import Testing
         ("help experiment run", 0, "USAGE: hearsay experiment run"), ("experiment", 0, "SUBCOMMANDS:"),
         ("--complete simulate --mode p", 0, "protect"), ("--experimental-dump-help", 0, "no-shrinking"),
         ("--help", 0, "Run a fault scenario"), ("--complete sim", 0, "simulate\tSimulate a cluster"),
+        ("simulate --seed 7 --only 3,999", 2, "seed 7 has no fault 999"),
     ])
     func bothProgramsAnswerAlike(line: String, status: Int32, text: String) throws {
         let outcome = try run(ProductsDirectory.executable("hearsay"), line)
