@@ -237,7 +237,7 @@ struct Diagnosis {
         if let displaced = view.displacedAt, now - heard < broker.timeout.wholeNanoseconds {
             return Cause(row: .missedChange, since: withPauses(displaced))
         }
-        guard view.heardAt != nil else { return Cause() }
+        guard let firstHand = view.heardAt else { return Cause() }
         if heard < broker.startedAt || hasAppliedUnregistration || wasUnregisteredLate {
             // A late unregistration follows the last heartbeat that counted.
             return Cause(row: .restartedBroker, since: max(reachesSince ?? now, broker.startedAt, heard))
@@ -253,8 +253,9 @@ struct Diagnosis {
         }
         let timeout = broker.timeout.wholeNanoseconds
         // A heartbeat that was read after a pause is as old as the pause.
-        let waited = cluster.truth.pausedTime(of: node.host, since: heard - timeout)
-        guard now - heard + waited >= timeout / 1_000 * 999 else { return Cause() }
+        let waited = cluster.truth.pausedTime(of: node.host, since: firstHand - timeout)
+        guard now - firstHand + waited >= timeout / 1_000 * 999 else { return Cause() }
+        // A light heartbeat before the next scan keeps the broker under Apache's rule, although the node has only a learned entry.
         return Cause(row: .exactTimeout, since: withPauses(heard) + timeout)
     }
 
