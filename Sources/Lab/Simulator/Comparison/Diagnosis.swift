@@ -298,10 +298,9 @@ struct Diagnosis {
     private func causeOfOtherQueues(_ difference: RouteDifference) -> Cause {
         if !history.has(difference.topic, broker) { return Cause(row: .droppedTopic, since: now) }
         let change = history.changedAt(difference.topic, at: broker)
-        var missed = max(
-            withPauses(history.offeredSince(difference.topic, at: difference.broker)), registrationDue ?? 0)
-        // A registration from before the change can arrive after it. Apache's rule always applies it, and the node may ignore it.
-        missed = max(missed, withPauses(max(view.lateRequestAt, diagnosis(of: difference.broker).view.lateRequestAt)))
+        // A learned entry has the queues of a peer's entry, which is outdated for as long as it may be at that peer.
+        let sources = view.token == nil && detectorID != nil ? cluster.nodes : [node]
+        var missed = sources.reduce(registrationDue ?? 0) { max($0, outdatedSince(difference, at: $1)) }
         // With this setting, an increment that Apache's rule has accepted too removes all other topics from the kept entry.
         if difference.own == 0, !view.isServedByShadow, let dropped = view.lastServedByShadow, removesUnnamedTopics {
             missed = max(missed, withPauses(min(broker.topicsChangedAt, dropped)))
@@ -323,6 +322,17 @@ struct Diagnosis {
         }
         return hasPresentQueues(difference, firstHand: !view.isServed)
             ? Cause() : Cause(row: .missedChange, since: missed)
+    }
+
+    /// True time since which a node can have had other queues than the broker, later by the node's pauses since then.
+    ///
+    /// A registration from before the change can arrive after it. Apache's rule always applies that, and the node may ignore it.
+    private func outdatedSince(_ difference: RouteDifference, at source: SimulatedNode) -> Int64 {
+        let views = cluster.truth.views[source.index]
+        let since = max(
+            history.offeredSince(difference.topic, at: difference.broker), views[broker.index].lateRequestAt,
+            views[difference.broker.index].lateRequestAt)
+        return since + cluster.truth.pausedTime(of: source.host, since: since)
     }
 
     /// Whether the master's entry has the topic as the master has it now. A first-hand entry counts only with `firstHand`.
