@@ -31,8 +31,8 @@ final class PeerLinks {
         /// Nil before the handshake.
         var peer: Peer?
         var lastReceived: Instant
-        /// When a link of a newer incarnation of the peer took its place.
-        var supersededAt: Instant?
+        /// When a link of another incarnation of the peer took its place, and its own incarnation.
+        var superseded: (at: Instant, incarnation: UInt64?)?
     }
 
     /// What a frame means to the rest of gossip.
@@ -206,7 +206,7 @@ final class PeerLinks {
         var overdue: [LinkID] = []
         for (id, link) in open {
             let isStuck = link.peer == nil && now - link.openedAt > Self.handshakeTimeout
-            if isStuck || link.supersededAt.map({ now - $0 > settings.supersededLinkLifetime }) == true {
+            if isStuck || link.superseded.map({ now - $0.at > settings.supersededLinkLifetime }) == true {
                 overdue.append(id)
             }
         }
@@ -318,9 +318,13 @@ final class PeerLinks {
         guard let link = open[id] else { return .nothing }
         if let peer = link.peer {
             if peer.link == id || planted(.oldLinkSpeaks) { return .message(from: peer) }
-            // A frame may still have been under way when the link was superseded. A later one proves a second node.
-            if let since = link.supersededAt, now - since > settings.period {
+            // A frame may still have been under way when the link was superseded.
+            guard let (since, incarnation) = link.superseded, now - since > settings.period else { return .nothing }
+            if peer.link != nil, peer.incarnation != incarnation {
                 foundDuplicate(of: peer, on: id, now: now)
+            } else {
+                // The other incarnation is gone. TCP can deliver the handshake of an ended process minutes later.
+                drop(id, "another link has replaced it", now: now)
             }
             return .nothing
         }
@@ -455,7 +459,7 @@ final class PeerLinks {
                 context.outbox.append(.close(old))
             } else {
                 // The link of an earlier incarnation stays open for a while. If frames keep arriving, two nodes use one name.
-                open[old]?.supersededAt = now
+                open[old]?.superseded = (now, peer.incarnation)
             }
         }
         peer.connect(link, hello, now: now)
