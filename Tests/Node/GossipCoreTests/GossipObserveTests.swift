@@ -63,6 +63,26 @@ struct GossipObserveTests {
         #expect(cluster["b"].events.count { $0.kind == .healed } == 1)
     }
 
+    @Test(
+        "a divergence is not reported as healed when its broker changes again", arguments: ["missingThere", "content"])
+    func divergentBrokerChanges(kind: String) {
+        let cluster = CoreCluster(["a", "b"])
+        cluster.run(.seconds(36))
+        // With two differences, the root alone does not show the new one.
+        for broker in 1...2 {
+            if kind == "content" { cluster.register(broker, at: cluster["b"]) }
+            cluster.register(broker, at: cluster["a"], content: 2, counter: 2)
+        }
+        cluster.run(.seconds(8))
+        cluster.register(1, at: cluster["a"], content: 3, counter: 3)
+        cluster.run(.seconds(8))
+        #expect(reported(cluster["a"]).sorted() == ["\(kind) b broker-1", "\(kind) b broker-2"])
+        for node in cluster.nodes {
+            #expect(node.events.count { $0.kind == .diverged } == 2)
+            #expect(node.events.count { $0.kind == .healed } == 0)
+        }
+    }
+
     /// In mode protect it is ready after a second, filled by a snapshot; its brokers come by themselves within a heartbeat.
     @Test("a node that has restarted is not reported for what its brokers have yet to tell it", arguments: [20, 60])
     func restarted(seconds: Int) {

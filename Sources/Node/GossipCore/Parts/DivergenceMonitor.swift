@@ -216,8 +216,8 @@ final class DivergenceMonitor: GossipPart {
     ) {
         // A node that is ready after a handover still waits for the brokers to register.
         let isJudged = mayJudge(peer) && now - max(context.startedAt, peer.startedAt) >= settings.brokersReturn
-        // On a new link, a divergence is neither confirmed nor resolved until the difference is known.
-        if isJudged, difference.compared == nil { return }
+        // On a new link, or after a change here, a divergence is neither confirmed nor resolved until the difference is known.
+        if isJudged, difference.compared?.own != own.sketch.root { return }
         let last = comparisons[peer]
         let inputs = LastComparison.Inputs(
             compared: difference.compared, own: own.sketch.root, named: difference.remote.count,
