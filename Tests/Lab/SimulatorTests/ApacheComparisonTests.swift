@@ -32,6 +32,8 @@ struct ApacheComparisonTests {
             (652, .off),
             // An old registration arrives after a later one.
             (3231, .observe),
+            // Lost frames delay the update of a learned broker, and then the node is cut off.
+            (18_601_324, .replicate),
         ] as [(UInt64, GossipMode)])
     func holds(seed: UInt64, mode: GossipMode) {
         #expect(Simulation(options(mode, seed: seed)).run().violation == nil)

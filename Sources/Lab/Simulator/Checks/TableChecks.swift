@@ -69,7 +69,7 @@ final class LateEntriesAreReplaced: Invariant {
     /// For each pair of node and broker: true time when the entry was last first-hand.
     private var firstHandAt: [Int: Int64] = [:]
 
-    private static let limit: Int64 = 10_000_000_000
+    static let limit: Int64 = 10_000_000_000
     /// A request for an image that was lost before the calm is repeated after 20 s.
     private static let retry: Int64 = 20_000_000_000
 

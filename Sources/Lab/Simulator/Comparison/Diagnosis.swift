@@ -286,7 +286,8 @@ struct Diagnosis {
             // A broker that is learned under another id starts without this node's heartbeats.
             let change = history.changedAt(difference.topic, at: broker)
             let missedElection = view.token == nil && broker.roles.count > 1 && change > view.lastHeartbeat
-            return missedElection ? Cause(row: .missedChange, since: withPauses(change)) : causeOfLostRegistration()
+            guard missedElection else { return causeOfLostRegistration() }
+            return Cause(row: .missedChange, since: withPauses(change) + replacementTime)
         }
         guard let drainAfter = cluster.options.drainAfter,
             report.lastSign == .never || node.host.now - (report.portLostAt ?? report.lastSign) >= drainAfter
@@ -298,21 +299,7 @@ struct Diagnosis {
     private func causeOfOtherQueues(_ difference: RouteDifference) -> Cause {
         if !history.has(difference.topic, broker) { return Cause(row: .droppedTopic, since: now) }
         let change = history.changedAt(difference.topic, at: broker)
-        // A learned entry has the queues of a peer's entry, which is outdated for as long as it may be at that peer.
-        let sources = view.token == nil && detectorID != nil ? cluster.nodes : [node]
-        var missed = sources.reduce(registrationDue ?? 0) { max($0, outdatedSince(difference, at: $1)) }
-        // With this setting, an increment that Apache's rule has accepted too removes all other topics from the kept entry.
-        if difference.own == 0, !view.isServedByShadow, let dropped = view.lastServedByShadow, removesUnnamedTopics {
-            missed = max(missed, withPauses(min(broker.topicsChangedAt, dropped)))
-        }
-        // A slave's queues enter the tables with its first registration after the master's entry has left.
-        if difference.broker !== broker, view.token == nil, !view.isServed {
-            missed += difference.broker.registrationPeriod.wholeNanoseconds
-        }
-        // With too few witnesses to replace it, an entry from the handover stays until it ends.
-        if cluster.isProvisional(broker, at: node), node.startedWith?.gossip?.settings.witnesses ?? 1 > 1 {
-            missed = now
-        }
+        let missed = beginningOfMiss(difference)
         if let command = lastCommand(behind: difference) {
             // It lasts until the broker changes the topic, which the node may miss like any other change.
             // Gossip compares contents, so it does not show a change that the broker has taken back.
@@ -322,6 +309,36 @@ struct Diagnosis {
         }
         return hasPresentQueues(difference, firstHand: !view.isServed)
             ? Cause() : Cause(row: .missedChange, since: missed)
+    }
+
+    /// True time at which the limit of `missedChange` begins. The cases are those of the manual's "Limits of missedChange".
+    private func beginningOfMiss(_ difference: RouteDifference) -> Int64 {
+        // With too few witnesses to replace it, an entry from the handover stays until it ends.
+        if cluster.isProvisional(broker, at: node), node.startedWith?.gossip?.settings.witnesses ?? 1 > 1 { return now }
+        var missed = max(registrationDue ?? 0, outdatedSince(difference, at: node))
+        // A learned entry has the queues of a peer's entry, which is outdated for as long as it may be at that peer.
+        if view.token == nil, detectorID != nil {
+            for peer in cluster.nodes where peer !== node {
+                missed = max(missed, withPauses(outdatedSince(difference, at: peer)))
+            }
+        }
+        // With this setting, an increment that Apache's rule has accepted too removes all other topics from the kept entry.
+        if difference.own == 0, !view.isServedByShadow, let dropped = view.lastServedByShadow, removesUnnamedTopics {
+            missed = max(missed, withPauses(min(broker.topicsChangedAt, dropped)))
+        }
+        // A slave's queues enter the tables with its first registration after the master's entry has left.
+        if difference.broker !== broker, view.token == nil, !view.isServed {
+            missed += difference.broker.registrationPeriod.wholeNanoseconds
+        }
+        return missed + replacementTime
+    }
+
+    /// For how long the peers' heartbeats can renew an outdated entry: until the broker is late, and while the node fetches their
+    /// registration. If gossip fails just then, the entry lasts for one more timeout.
+    private var replacementTime: Int64 {
+        guard cluster.options.mode >= .protect else { return 0 }
+        let (interval, timeout) = (broker.registrationPeriod.wholeNanoseconds, broker.timeout.wholeNanoseconds)
+        return min(Silence.unusual(interval: interval, timeout: timeout), timeout) + LateEntriesAreReplaced.limit
     }
 
     /// True time since which a node can have had other queues than the broker, later by the node's pauses since then.
