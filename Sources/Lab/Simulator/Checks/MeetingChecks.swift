@@ -88,14 +88,20 @@ final class StatesInTime: Invariant {
 
     private func canBeFilled(_ node: SimulatedNode) -> Bool {
         let (cluster, peers) = (watch.cluster, watch.peers[node.index].filter(\.isLinked))
-        // A pause of the node's clock is added to all ages, so the handover may bring nothing. Then it awaits the listed groups.
-        if node.phase == .awaiting, cluster.truth.frozenTime(of: node.host, since: node.startedAt) > 0 { return false }
+        if node.phase == .awaiting, wasHandedNothing(node) { return false }
         return cluster.options.mode >= .protect && watch.time - node.startedAt > 2_000_000_000
             && peers.contains(where: \.isWitness) && cluster.options.olderNode?.version != 1
             && peers.allSatisfy { peer in
                 guard let other = watch.index(of: peer.name), let last = peer.lastExchange else { return false }
                 return node.host.now - last < .seconds(3) && cluster.world.isSound(node.host, cluster.nodes[other].host)
             }
+    }
+
+    /// Peers hand over no broker that they cannot reach, and a pause of the node's clock can age all others beyond their timeout.
+    /// The node then awaits the groups that the listed nodes name (readiness.md).
+    private func wasHandedNothing(_ node: SimulatedNode) -> Bool {
+        node.node?.inspectGossip { $0.progress(now: node.host.now).handover } == .complete
+            && !watch.cluster.truth.views[node.index].contains(where: \.isServed)
     }
 
     private func hearsNobody(_ node: SimulatedNode) -> Bool {
