@@ -119,16 +119,28 @@ final class AnswerChecks: Invariant {
         life.oracle.model.reload(settings)
     }
 
-    /// A node may remove a broker that has ended although its registration connection is still open.
+    /// A node may remove a broker that has ended, or seems to have, although its registration connection is still open.
     private func noteDeaths(at node: SimulatedNode) {
         guard let life = lives[node.index], life.number == node.starts, cluster.options.mode >= .protect,
             let deaths = node.node?.inspectTables({ $0.counters.closedConnections }), deaths != life.deaths
         else { return }
         life.deaths = deaths
-        for broker in cluster.allBrokers
-        where broker.endedAt != nil && cluster.truth.views[node.index][broker.index].token == nil {
+        for broker in cluster.allBrokers where cluster.truth.views[node.index][broker.index].token == nil {
+            guard broker.endedAt != nil || seemsEnded(broker, to: node) else { continue }
             prepare(node.index).model.mayHaveEnded(broker.replica, at: node.host.now)
         }
+    }
+
+    /// The reset of a new, unanswered probe connection counts as a refusal, at any node. The broker is then dead at a node that it
+    /// cannot answer within `closeGrace` (failure-detection.md, "Doubt").
+    private func seemsEnded(_ broker: SimulatedBroker, to node: SimulatedNode) -> Bool {
+        let world = cluster.world
+        guard cluster.nodes.contains(where: { world.link(from: $0.host, to: broker.host).hasLostConnections }) else {
+            return false
+        }
+        guard broker.host.pause == nil, let sound = world.soundSince(node.host, broker.host) else { return true }
+        let answersSince = max(sound, cluster.truth.resumedAt[broker.host.index])
+        return world.time - answersSince < IntendedDifference.recovery.wholeNanoseconds
     }
 
     /// Reports expiries and learned brokers to the model. No request shows when they happen.

@@ -30,6 +30,8 @@ final class Link {
     var stalledUntil: Int64 = 0
     /// True time of its last change, or of the last loss of connections over it.
     var disturbedAt: Int64 = 0
+    /// Whether a fault has ever reset or forgotten the connections over it.
+    var hasLostConnections = false
     /// When the line is free for the next byte.
     private var busyUntil: Int64 = 0
     /// When the last backlog of `congestion` or more has passed, which can be long after the link was narrow.
