@@ -36,6 +36,8 @@ struct ApacheComparisonTests {
             (18_601_324, .replicate),
             // A paused broker is cut from one node, and its new probe connection to another node is reset.
             (25_000_967, .protect),
+            // A peer has a broker for only a second, which is enough for another node to learn it.
+            (26_000_642, .protect),
         ] as [(UInt64, GossipMode)])
     func holds(seed: UInt64, mode: GossipMode) {
         #expect(Simulation(options(mode, seed: seed)).run().violation == nil)

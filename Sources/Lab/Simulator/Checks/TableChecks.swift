@@ -66,8 +66,6 @@ final class LateEntriesAreReplaced: Invariant {
     private var outdated = Lasting()
     /// The pairs of node and broker that had no entry at the last look.
     private var absent: Set<Int> = []
-    /// For each pair of node and broker: true time when the entry was last first-hand.
-    private var firstHandAt: [Int: Int64] = [:]
 
     static let limit: Int64 = 10_000_000_000
     /// A request for an image that was lost before the calm is repeated after 20 s.
@@ -87,7 +85,6 @@ final class LateEntriesAreReplaced: Invariant {
                     return
                         "\(node.host.name) keeps a registration of \(broker.replica.label) that is older than its peers'"
                 }
-                if view.token != nil { firstHandAt[key] = watch.time }
                 guard view.token == nil, node.startedWith?.gossip?.settings.mode == .protect else { continue }
                 if node.node?.inspectTables({ $0.learned(broker.replica) }) == nil {
                     absent.insert(key)
@@ -105,9 +102,8 @@ final class LateEntriesAreReplaced: Invariant {
     private func isAtHalfOfNodes(_ broker: SimulatedBroker, for node: SimulatedNode) -> Bool {
         let cluster = watch.cluster
         let holders = cluster.nodes.count { peer in
-            let last = firstHandAt[peer.index * cluster.brokers.count + broker.index] ?? .min
-            return peer !== node
-                && (cluster.truth.views[peer.index][broker.index].token != nil || last >= watch.time - Self.retry)
+            let view = cluster.truth.views[peer.index][broker.index]
+            return peer !== node && (view.token != nil || view.entryLostAt ?? .min >= watch.time - Self.retry)
         }
         return 2 * holders > watch.peers[node.index].count
     }

@@ -23,6 +23,8 @@ public final class Truth {
         fileprivate var lastHeard: Instant?
         /// Its first-hand entry.
         var token: ReplicaToken?
+        /// True time when the node last lost that entry, also by a restart.
+        var entryLostAt: Int64?
         /// True time of the last light heartbeat that this node processed while the broker was learned.
         var extendedAt: Int64?
         /// True time when light heartbeats last began to keep it without a registration: after an expiry or a close, or as a
@@ -171,6 +173,7 @@ public final class Truth {
             views[node][broker] = View(
                 lastServedByShadow: old.isServedByShadow ? world.time : old.lastServedByShadow, revivedAt: old.revivedAt
             )
+            views[node][broker].entryLostAt = old.token != nil ? world.time : old.entryLostAt
         }
     }
 
@@ -196,6 +199,7 @@ public final class Truth {
         let wasLearned = view.isServed && view.token == nil
         let hasLostEntry = view.token != nil && token == nil
         view.token = token
+        if hasLostEntry { view.entryLostAt = time }
         let hasTarget =
             token == nil
             && server.inspectTables { tables in broker.roles.contains { tables.learned($0)?.probeTarget != nil } }
