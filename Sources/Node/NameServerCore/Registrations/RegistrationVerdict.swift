@@ -61,7 +61,7 @@ struct IncomingRegistration {
         // A registration of one topic is an increment and must not create a replica (step 7). Apache's NameServer leaves a group
         // without addresses behind; here nothing has changed yet.
         // It also refuses the increment of a broker that only this node has kept, where accepting would remove all other topics.
-        if body.topics.count == 1, standing.isFirst || removesUnnamed && isKept(standing, tables) {
+        if body.topicCount == 1, standing.isFirst || removesUnnamed && isKept(standing, tables) {
             return .refused(NameServer.incrementRefusal)
         }
         return .accepted
