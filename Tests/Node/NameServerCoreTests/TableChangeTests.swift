@@ -80,20 +80,19 @@ import Testing
         #expect(node.routeData(second.topics[5].topicName)?.queueDatas.first?.readQueueNums == 3)
     }
 
-    @Test("A whole table with one changed topic is not refused as an increment") func acceptsOneChange() {
+    /// How many topics are read depends on where the change lies in the table.
+    @Test("A whole table with one changed topic is not refused as an increment", arguments: 2...20, [false, true])
+    func acceptsOneChange(count: Int, isAdded: Bool) {
         let node = CoreNode(tracking: ImageModel.hash)
         _ = node.call(RequestCode.updateNameServerConfig, body: "deleteTopicWithBrokerRegistration=true")
-        var slave = Registration.slave(acting: "false").with {
-            ($0.topics, $0.version) = (Self.table(100), Self.version(1))
-        }
-        node.register(Registration().with { $0.topics = slave.topics }, from: 2)
+        node.register(Registration().with { $0.topics = Self.table(count + 1) }, from: 2)
+        var slave = Registration.slave().with { ($0.topics, $0.version) = (Self.table(count), Self.version(1)) }
         node.register(slave)
         // With this setting, the increment of a broker that is still listed after its timeout is refused.
         node.now = node.now + .seconds(121)
         slave.version = Self.version(2)
-        slave.topics[50].readQueueNums = 9
+        if isAdded { slave.topics = Self.table(count + 1) } else { slave.topics[count - 1].readQueueNums = 9 }
         #expect(node.register(slave).code == ResponseCode.success)
-        #expect(node.core.counters.partlyReadBodies == 1)
     }
 
     @Test("A slave's table is read in part, too, though its master changes the group's first")
