@@ -26,9 +26,13 @@ private enum Bound {
     static let beat = 1.0
     /// A new connection, and what waited for it: real brokers dial every 3 s, at a moment of their own, and a SYN is repeated.
     static let dial = 3.1
-    /// At one time, for whoever looks at a list of events: longer than what lies between a fault and the next beat, and far
-    /// shorter than a beat.
-    static let burst = 1.0
+    /// Events that are closer than this count as simultaneous. Requests that waited follow each other within 0.05 s. Other gaps
+    /// are 0.9 s or more, and often one second: a repeated SYN makes a connection one second before a beat.
+    static let burst = 0.5
+    /// The latest time after a question at which a fault comes. The next question must follow it on a busy machine, too.
+    static let latestFault = 4.5
+    /// The longest delay of the test process that must not change a result.
+    static let stall = 0.25
 }
 
 /// What follows a fault on one connection.
@@ -36,16 +40,16 @@ private struct Strand {
     var steps: [BrokerTimeline.Event] = []
 
     /// Without what is chance.
-    func essence(afterSilence: Bool) -> [BrokerTimeline.Event] {
+    func essence(afterSilence: Bool, burst: Double) -> [BrokerTimeline.Event] {
         var kept: [BrokerTimeline.Event] = []
         for (index, step) in steps.enumerated() {
             let isQuestion = step.what.hasPrefix("106")
             let last = index > 0 ? steps[index - 1] : nil
-            let follows = last.map { step.time - $0.time < Bound.burst } ?? false
+            let follows = last.map { step.time - $0.time < burst } ?? false
             if isQuestion, follows, last?.what == step.what { continue }
             if isQuestion, last?.what.hasPrefix("103") == true, index + 1 < steps.count,
                 steps[index + 1].what == "gone",
-                steps[index + 1].time - step.time < Bound.burst
+                steps[index + 1].time - step.time < burst
             {
                 continue
             }
@@ -67,9 +71,14 @@ extension BrokerTimeline {
         guard let question = before.last(where: { $0.what == "106" }).map({ -$0.time }) else {
             return (RequestCode.registerBroker, 1, registration)
         }
-        // A question that came just after the fault must do so here, too, on a busy machine as well.
-        let delay = min(question, 4.5)
+        let delay = min(question, Bound.latestFault)
         return (RequestCode.getBrokerClusterInfo, Int(((registration - question) / 5).rounded()) + 1, delay)
+    }
+
+    /// A fault that is replayed earlier than it was measured also ends earlier, and the next beat follows that much later.
+    private var burst: Double {
+        let question = events.last { $0.time <= 0 && $0.what == "106" }.map { -$0.time } ?? 0
+        return Bound.burst + max(0, question - Bound.latestFault)
     }
 
     /// The connections after the fault, in their order, up to a time.
@@ -92,8 +101,8 @@ extension BrokerTimeline {
     fileprivate func difference(from own: BrokerTimeline, until limit: Double = .infinity) -> String? {
         // At an event, so that the next is far from it.
         let end = events.last { $0.time <= limit }!.time
-        let expected = strands(until: end).map { $0.essence(afterSilence: isSilence) }
-        let found = own.strands(until: end + Bound.beat).map { $0.essence(afterSilence: isSilence) }
+        let expected = strands(until: end).map { $0.essence(afterSilence: isSilence, burst: burst) }
+        let found = own.strands(until: end + Bound.beat).map { $0.essence(afterSilence: isSilence, burst: burst) }
         guard expected.map({ $0.map(\.what) }) == found.map({ $0.map(\.what) }) else { return "other events" }
         for (index, (mine, theirs)) in zip(found, expected).enumerated() {
             // Given up during the silence.
@@ -112,6 +121,15 @@ extension BrokerTimeline {
         }
         let isNew = strand[0].what == "connected" && other.time - strand[0].time < Bound.dial
         return abs(one.time - other.time) <= (isNew ? Bound.dial : Bound.beat)
+    }
+
+    /// The same events, as noted by a process that is kept waiting for `Bound.stall` from a time on.
+    fileprivate func stalled(at time: Double) -> BrokerTimeline {
+        var result = self
+        for index in events.indices where events[index].time >= time {
+            result.events[index].time = max(events[index].time, time + Bound.stall)
+        }
+        return result
     }
 
     fileprivate var text: String {
@@ -210,7 +228,23 @@ private final class Replay {
         for _ in 0..<180 where replay.time < timeline.events.last!.time + 2 { world.run(for: .seconds(1)) }
         let difference = timeline.difference(from: replay.result)
         #expect(difference == nil, "\(timeline.text)\n   own: \(replay.result.text)")
+        for own in [timeline, replay.result] {
+            for event in own.events where event.time > 0 {
+                #expect(timeline.difference(from: own.stalled(at: event.time)) == nil, "stalled at \(event.time) s")
+            }
+        }
         withExtendedLifetime(broker) {}
+    }
+
+    @Test("A missing beat is a difference, also just after a new connection")
+    func missingBeat() throws {
+        let timeline = try #require(
+            BrokerTimeline.all.first { $0.testDescription == "5.3.3, link silent for 20 s, trial 1" })
+        for time in [28.995, 38.997] {
+            var own = timeline
+            own.events.removeAll { $0.time == time }
+            #expect(timeline.difference(from: own) == "other events", "at \(time) s")
+        }
     }
 
     private func cut(_ world: World, _ one: Host, _ other: Host, _ isCut: Bool) {
@@ -243,7 +277,7 @@ private final class NamespaceStage {
     /// How long after a fault's end events are compared, in seconds: until the next registration.
     private static let aftermath = 31.0
     /// Half of what separates a fault from the next event that it must come before.
-    private static let longestStall = Duration.milliseconds(250)
+    private static let longestStall = Duration.seconds(Bound.stall)
 
     var onEnd: (() -> Void)?
     private let loop: EventLoop
