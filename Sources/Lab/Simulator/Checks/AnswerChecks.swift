@@ -132,15 +132,15 @@ final class AnswerChecks: Invariant {
     }
 
     /// The reset of a new, unanswered probe connection counts as a refusal, at any node. The broker is then dead at a node that it
-    /// cannot answer within `closeGrace` (failure-detection.md, "Doubt").
+    /// cannot answer within `closeGrace`, unless that node has a heartbeat that is surely newer (failure-detection.md, "Doubt").
     private func seemsEnded(_ broker: SimulatedBroker, to node: SimulatedNode) -> Bool {
-        let world = cluster.world
-        guard cluster.nodes.contains(where: { world.link(from: $0.host, to: broker.host).hasLostConnections }) else {
-            return false
-        }
+        let (world, recovery) = (cluster.world, IntendedDifference.recovery.wholeNanoseconds)
+        let resets = cluster.nodes.compactMap { world.link(from: $0.host, to: broker.host).connectionsLostAt }
+        let heartbeat = cluster.truth.views[node.index][broker.index].lastHeartbeat
+        guard let reset = resets.max(), heartbeat < reset + recovery else { return false }
         guard broker.host.pause == nil, let sound = world.soundSince(node.host, broker.host) else { return true }
         let answersSince = max(sound, cluster.truth.resumedAt[broker.host.index])
-        return world.time - answersSince < IntendedDifference.recovery.wholeNanoseconds
+        return world.time - answersSince < recovery
     }
 
     /// Reports expiries and learned brokers to the model. No request shows when they happen.

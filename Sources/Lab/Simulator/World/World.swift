@@ -168,7 +168,7 @@ public final class World {
 
     private func disturbConnections(of first: Host, to second: Host, _ disturb: (SimulatedStream) -> Void) {
         link(from: first, to: second).disturbedAt = time
-        for link in [link(from: first, to: second), link(from: second, to: first)] { link.hasLostConnections = true }
+        for link in [link(from: first, to: second), link(from: second, to: first)] { link.connectionsLostAt = time }
         for process in first.processes {
             for stream in process.streamsInOrder where stream.peer?.platform.host === second { disturb(stream) }
         }
