@@ -34,10 +34,6 @@ struct ApacheComparisonTests {
             (3231, .observe),
             // Lost frames delay the update of a learned broker, and then the node is cut off.
             (18_601_324, .replicate),
-            // A paused broker is cut from one node, and its new probe connection to another node is reset.
-            (25_000_967, .protect),
-            // A peer has a broker for only a second, which is enough for another node to learn it.
-            (26_000_642, .protect),
         ] as [(UInt64, GossipMode)])
     func holds(seed: UInt64, mode: GossipMode) {
         #expect(Simulation(options(mode, seed: seed)).run().violation == nil)

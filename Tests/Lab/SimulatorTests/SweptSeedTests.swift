@@ -29,13 +29,24 @@ struct SweptSeedTests {
         #expect(Simulation(options).run().violation == nil)
     }
 
-    /// A broker stops while a narrow link to a node has a backlog, which lasts 12 s longer than the fault.
-    @Test func aBacklogDelaysTheNewsOfAStop() {
-        var cluster = ClusterOptions(seed: 15_301_519)
+    /// Each run ends shortly after the second at which a check was wrong.
+    @Test(
+        arguments: [
+            // A broker stops while a narrow link to a node has a backlog, which lasts 12 s longer than the fault.
+            (15_301_519, 840),
+            // A peer that is cut from all its brokers hands over none.
+            (22_000_484, 180),
+            // A paused broker is cut from one node, and its new probe connection to another node is reset.
+            (25_000_967, 830),
+            // A peer has a broker for only a second, which is enough for another node to learn it.
+            (26_000_642, 1_150),
+        ] as [(UInt64, Int)])
+    func holdsInProtect(seed: UInt64, until end: Int) {
+        var cluster = ClusterOptions(seed: seed)
         (cluster.nodes, cluster.clients, cluster.mode) = (3, 2, .protect)
         cluster.drawWorld()
         var options = SimulationOptions(cluster: cluster)
-        options.stopAt = .seconds(840)
+        options.stopAt = .seconds(end)
         #expect(Simulation(options).run().violation == nil)
     }
 
