@@ -27,7 +27,7 @@ private enum Bound {
     /// A new connection, and what waited for it: real brokers dial every 3 s, at a moment of their own, and a SYN is repeated.
     static let dial = 3.1
     /// Events that are closer than this count as simultaneous. Requests that waited follow each other within 0.05 s. Other gaps
-    /// are 0.9 s or more, and often one second: a repeated SYN makes a connection one second before a beat.
+    /// are 0.9 s or more. The limit lies halfway, so that a short stall cannot move a gap across it.
     static let burst = 0.5
     /// The latest time after a question at which a fault comes. The next question must follow it on a busy machine, too.
     static let latestFault = 4.5
