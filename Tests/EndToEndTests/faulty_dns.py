@@ -147,6 +147,16 @@ def late_address() -> None:
     assert not any(is_open("127.0.0.9", port) for port in (9876, 9877, 9878))
 
 
+def slow_address() -> None:
+    """Each lookup of the node's own name takes longer than the 6 s after which the node reports the wait."""
+    records["a.test"], delays["a.test"] = ["127.0.0.2"], 6.5
+    Path("cluster.yaml").write_text("nodes: [{name: a, listen: 'a.test.:9876', http: 'a.test.:9878'}]\n")
+    serve("a", "--node a")
+    assert "DNS now resolves a.test." in log("a")
+    assert is_open("127.0.0.2", 9876)
+    assert not is_open("127.0.0.9", 9876)
+
+
 def is_open(host: str, port: int) -> bool:
     with socket.socket() as connection:
         return connection.connect_ex((host, port)) == 0

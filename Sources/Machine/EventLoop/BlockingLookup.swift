@@ -14,15 +14,20 @@ package final class BlockingLookup {
         let (lookups, deadline) = (Set(hosts).map { BlockingLookup($0) }, Clock.monotonic() + limit)
         var result: [String: [String]] = [:]
         for lookup in lookups {
-            while lookup.answer.withLock({ $0 == nil }), Clock.monotonic() < deadline { usleep(1_000) }
-            let found = lookup.answer.withLock { try? $0?.get() } ?? []
-            result[lookup.host] = Resolution.chosen(found.map(\.address)).map(\.host)
+            result[lookup.host] = lookup.addresses(within: deadline - Clock.monotonic()) ?? []
         }
         return result
     }
 
-    /// A name gets its own thread, because a lookup cannot be interrupted.
-    private init(_ host: String) {
+    /// Waits for the answer. Nil if it has not come yet; a later call can still get it.
+    package func addresses(within limit: Duration) -> [String]? {
+        let deadline = Clock.monotonic() + limit
+        while answer.withLock({ $0 == nil }), Clock.monotonic() < deadline { usleep(1_000) }
+        return answer.withLock { $0 }.map { Resolution.chosen(((try? $0.get()) ?? []).map(\.address)).map(\.host) }
+    }
+
+    /// Starts a lookup. A name gets its own thread, because a lookup cannot be interrupted.
+    package init(_ host: String) {
         self.host = host
         if Address(host: host, port: 0).isNumeric || !startThread() { run() }
     }
