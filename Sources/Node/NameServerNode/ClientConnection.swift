@@ -139,7 +139,14 @@ final class ClientConnection: StreamHandler {
         _ outer: any ByteStream, _ tls: RemotingTLS, _ bytes: UnsafeRawBufferPointer, behind header: Int,
         _ output: inout ByteWriter
     ) -> Consumption {
-        guard let context = tls.contextForConnection() else { return refuse(outer, bytes, behind: nil, .noCertificate) }
+        if tls.needsKey {
+            // The same bytes are offered again when the key is there.
+            isGreeting = true
+            beginWaiting()
+            tls.generateKey { [weak self] in self?.endWaiting() }
+            return Consumption(consumed: 0)
+        }
+        guard let context = tls.context else { return refuse(outer, bytes, behind: nil, .noCertificate) }
         var limits = SecureOptions()
         limits.plaintextLimit = 2 * node.options.frameLimit
         let secured = SecureStream.accept(outer, on: node.platform, context: context, secure: limits)

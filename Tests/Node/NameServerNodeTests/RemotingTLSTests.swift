@@ -71,6 +71,24 @@ import Testing
         #expect(try codes(of: node, client(trusting: TestAuthority("stranger"))) == [nil])
     }
 
+    /// They all wait for the one key that a worker makes.
+    @Test func theFirstClientsOfANodeWithoutACertificateAreAnswered() throws {
+        let (node, loop) = (try NameServerProcess([:]), try EventLoop())
+        let platform = SecuredPlatform(loop, client: try TLSContext(client: client()))
+        let connections = (0..<4).map { _ in
+            RemotingConnection(platform: platform, address: Address(host: "127.0.0.1", port: node.port))
+        }
+        var codes: [Int32?] = []
+        for connection in connections {
+            connection.call(Self.listTopics, timeout: .seconds(60)) { result in
+                codes.append((try? result.get())?.code)
+                if codes.count == connections.count { loop.stop() }
+            }
+        }
+        loop.run()
+        #expect(codes == [0, 0, 0, 0])
+    }
+
     /// By what clients show: nothing, a certificate of the right authority, one of another.
     @Test(arguments: [
         ("none", true, [true, true, true]), ("optional", true, [true, true, false]),

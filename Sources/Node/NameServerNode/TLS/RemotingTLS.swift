@@ -9,10 +9,13 @@ final class RemotingTLS {
 
     private let platform: any Platform
     private let log: NodeLog
-    private var context: TLSContext?
+    /// What a new connection is secured with; nil when TLS is not to be had, or `needsKey`.
+    private(set) var context: TLSContext?
     private var probeContext: TLSContext?
     /// A certificate for testing could not be made; said once.
     private var cannotGenerate = false
+    /// What to do when the worker has made the key; empty while none works on it.
+    private var waiting: [() -> Void] = []
     private var watch: CertificateWatch?
 
     /// Loads the files, if any are named.
@@ -24,7 +27,12 @@ final class RemotingTLS {
         self.log = log
         guard let files = options.files else {
             // At once, for who may connect must not depend on a file that nobody has looked at.
-            if options.authority != nil, options.isForTesting { context = try generated() }
+            if let path = options.authority, options.isForTesting {
+                var credentials = generatedCredentials
+                credentials.authority = try CredentialFile(reading: path, from: platform.files)
+                context = try TLSContext(server: credentials)
+                log.certificateGenerated()
+            }
             return
         }
         let paths = CertificateWatch.Paths(
@@ -58,17 +66,26 @@ final class RemotingTLS {
 
     func stop() { watch?.stop() }
 
-    /// What a new connection is secured with; nil when TLS is not to be had.
-    func contextForConnection() -> TLSContext? {
-        if let context { return context }
-        guard options.files == nil, options.isForTesting, !cannotGenerate else { return nil }
-        do throws(SecureTransportError) {
-            context = try generated()
-        } catch {
-            cannotGenerate = true
-            log.certificateRefused(error, isRenewal: false)
+    /// Whether a TLS connection must wait for `generateKey`.
+    var needsKey: Bool { context == nil && options.isForTesting && !cannotGenerate }
+
+    /// Makes a certificate for testing on a worker, because an RSA key takes up to a second.
+    func generateKey(then resume: @escaping () -> Void) {
+        waiting.append(resume)
+        guard waiting.count == 1 else { return }
+        platform.offload { [credentials = generatedCredentials] in
+            Result { () throws(SecureTransportError) in try TLSContext(server: credentials) }
+        } completion: { [self] result in
+            switch result {
+            case .success(let generated):
+                context = generated
+                log.certificateGenerated()
+            case .failure(let error):
+                cannotGenerate = true
+                log.certificateRefused(error, isRenewal: false)
+            }
+            for resume in exchange(&waiting, with: []) { resume() }
         }
-        return context
     }
 
     /// What brokers that registered over TLS are probed with; nil if OpenSSL cannot make it. It accepts any certificate, because
@@ -87,16 +104,11 @@ final class RemotingTLS {
     }
 
     /// With a certificate that proves nothing; those of clients are judged all the same.
-    private func generated() throws(SecureTransportError) -> TLSContext {
+    private var generatedCredentials: ServerCredentials {
         var credentials = ServerCredentials(identity: .generated)
         credentials.clientCertificates = options.clientCertificates
         credentials.ciphers = options.ciphers
-        credentials.authority = try options.authority.map { (path) throws(SecureTransportError) in
-            try CredentialFile(reading: path, from: platform.files)
-        }
-        let context = try TLSContext(server: credentials)
-        log.certificateGenerated()
-        return context
+        return credentials
     }
 
     private static func load(
