@@ -54,6 +54,14 @@ SECRETS = [
     ({"hearsay-gossip": "hearsay"}, None, "mq-gossip", "new"),
 ]
 
+# Replicas, the version of Kubernetes, the readiness probe's initialDelaySeconds, and minReadySeconds.
+PAUSES = [
+    (1, "1.33.9", None, None),
+    (1, "1.34.0", None, None),
+    (2, "v1.33.9-gke.100", 35, None),
+    (3, "v1.34.0-eks-abc", None, 35),
+]
+
 
 def main(program, path):
     with open(path, encoding="utf-8") as file:
@@ -64,7 +72,7 @@ def main(program, path):
 def check_chart(program, helm):
     found = {}
     for release, *values in CHOICES:
-        command = [helm, "template", release, os.path.join(HERE, "chart"), "--namespace", NAMESPACE]
+        command = [helm, "template", release, os.path.join(HERE, "chart"), "--namespace", NAMESPACE, "--kube-version", OLDEST]
         for value in values:
             command += ["--set", value]
         answer = subprocess.run(command, capture_output=True, text=True)
@@ -77,7 +85,7 @@ def check_chart(program, helm):
 
 def check_usage(program, helm):
     found = []
-    for check in dependency_faults, reuse_faults, secret_faults:
+    for check in dependency_faults, reuse_faults, secret_faults, pause_faults:
         with tempfile.TemporaryDirectory() as directory:
             chart = shutil.copytree(os.path.join(HERE, "chart"), pathlib.Path(directory, "charts", "hearsay"))
             found += check(program, helm, chart)
@@ -85,8 +93,9 @@ def check_usage(program, helm):
     return 1 if found else 0
 
 
-def render(helm, chart, release, *values):
-    command = [helm, "template", release, chart, "--namespace", NAMESPACE] + ["--set=" + value for value in values]
+def render(helm, chart, release, *values, version=OLDEST):
+    command = [helm, "template", release, chart, "--namespace", NAMESPACE, "--kube-version", version]
+    command += ["--set=" + value for value in values]
     return read(subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout)
 
 
@@ -128,6 +137,17 @@ def secret_faults(_, helm, chart):
         found = [mounted, key if key in (None, "same") else "new"]
         if found != expected:
             yield "with the Secrets %s and gossipSecret %s: %s, not %s" % (existing, named, found, expected)
+
+
+def pause_faults(_, helm, chart):
+    """A readiness delay keeps clients from a restarted pod, so it is used only where nothing else can pace an update."""
+    for replicas, version, *expected in PAUSES:
+        documents = render(helm, chart, "mq", f"replicas={replicas}", version=version)
+        (spec,) = (one["spec"] for one in documents if one["kind"] == "StatefulSet")
+        probe = spec["template"]["spec"]["containers"][0]["readinessProbe"]
+        found = [probe.get("initialDelaySeconds"), spec.get("minReadySeconds")]
+        if found != expected:
+            yield f"{replicas} replicas on Kubernetes {version} have the delays {found}, not {expected}"
 
 
 def tell(found, what):

@@ -151,6 +151,7 @@ spec:
           readinessProbe:
             httpGet: {path: /readyz, port: http}
             # The pause between two pods of an update. Kubernetes before 1.34 ignores minReadySeconds with parallel pods.
+            # Remove it with one replica. From 1.34 on, replace it with minReadySeconds: 35 in the StatefulSet's spec.
             initialDelaySeconds: 35
             periodSeconds: 2
             timeoutSeconds: 2

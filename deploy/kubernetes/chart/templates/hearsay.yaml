@@ -4,6 +4,9 @@
 {{- /* Running nodes must accept a new pod. This default is not in values.yaml, which --reuse-values would skip. */}}
 {{- $discovery := dict "gossip" (dict "discovery" (printf "%s.%s.svc:9877" $name .Release.Namespace)) }}
 {{- $configuration := tpl (toYaml (merge (deepCopy .Values.configuration) $discovery)) . }}
+{{- /* An update pauses between two pods. Kubernetes before 1.34 ignores minReadySeconds with parallel pods. */}}
+{{- $pauses := gt (int .Values.replicas) 1 }}
+{{- $hasMinReady := semverCompare ">=1.34.0-0" .Capabilities.KubeVersion.Version }}
 {{- $viewPorts := dict }}
 {{- range .Values.configuration.views }}
 {{- $_ := set $viewPorts .name (.port | default (add 9876 (.portOffset | default 0)) | int) }}
@@ -86,6 +89,9 @@ spec:
   replicas: {{ .Values.replicas }}
   podManagementPolicy: Parallel
   updateStrategy: {type: RollingUpdate}
+  {{- if and $pauses $hasMinReady }}
+  minReadySeconds: 35
+  {{- end }}
   selector:
     matchLabels: {{ $labels }}
   template:
@@ -173,8 +179,9 @@ spec:
             timeoutSeconds: 5
           readinessProbe:
             httpGet: {path: /readyz, port: http}
-            # The pause between two pods of an update. Kubernetes before 1.34 ignores minReadySeconds with parallel pods.
+            {{- if and $pauses (not $hasMinReady) }}
             initialDelaySeconds: 35
+            {{- end }}
             periodSeconds: 2
             timeoutSeconds: 2
           resources: {{ toJson .Values.resources }}
