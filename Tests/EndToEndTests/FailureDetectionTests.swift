@@ -43,15 +43,15 @@ import Testing
     }
 
     /// Of two nodes one dies, so there is no majority.
-    @Test func aHungBrokerIsExcludedByTheLastNodeAndReturns() throws {
+    @Test func aHungBrokerIsReadOnlyAtTheLastNodeUntilItReturns() throws {
         let cluster = try Self.cluster(["protect", "protect"])
         let node = cluster.nodes[0]
         try cluster.nodes[1].kill()
         try cluster.broker(Self.broker).pause()
-        try waitForRoute(["broker-b"], at: [node], in: cluster)
+        try cluster.wait("broker-a is read-only") { try node.connect().queues("orders")?["broker-a"]?.perm == 4 }
         #expect(try node.view().events("putAside", of: Self.broker).count == 1, "\(node.log)")
         try cluster.broker(Self.broker).resume()
-        try waitForRoute(["broker-a", "broker-b"], at: [node], in: cluster)
+        try cluster.wait("broker-a is writable") { try node.connect().queues("orders")?["broker-a"]?.perm == 6 }
     }
 
     @Test func theOnlyBrokerOfATopicStaysInItsRoute() throws {

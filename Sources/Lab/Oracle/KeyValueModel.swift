@@ -103,6 +103,11 @@ public struct KeyValueModel {
         namespaces[name]?.values[key]?.all.contains { $0 != nil } == true
     }
 
+    /// The values that the key may have.
+    func possibleValues(at key: String, in name: String) -> [String] {
+        shared?.values(at: key, in: name) ?? namespaces[name]?.values[key]?.all.compactMap { $0 } ?? []
+    }
+
     /// Whether a key may have this value; nil is none.
     mutating func allows(_ value: String?, at key: String, in name: String) -> Bool {
         if let shared { return shared.allows(value, at: key, in: name) }
@@ -143,6 +148,8 @@ public final class SharedKeyValues {
     public func note(_ name: String, _ key: String, _ value: String?) {
         if let value { written["\(name)\n\(key)", default: []].insert(value) }
     }
+
+    func values(at key: String, in name: String) -> [String] { written["\(name)\n\(key)"]?.sorted() ?? [] }
 
     func allows(_ value: String?, at key: String, in name: String) -> Bool {
         value.map { written["\(name)\n\(key)"]?.contains($0) == true } ?? true

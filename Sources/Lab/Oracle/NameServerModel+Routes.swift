@@ -86,6 +86,7 @@ extension NameServerModel {
         if isGated, topic == "TBW102" || awaitsBrokers && mayLackMaster(topic ?? "", names, ZoneFilter(request)) {
             return
         }
+        if isGated, awaitsBrokers, mayLackOrderedMaster(topic ?? "") { return }
         if isGated || answer.code == ResponseCode.topicNotExist {
             let remark =
                 "No topic route info in name server for the topic: \(topic ?? "null")\n"
@@ -110,6 +111,19 @@ extension NameServerModel {
         let route = try body(TopicRouteData.self, of: answer, to: request)
         try checkDialect(request, answer)
         try check(route, of: topic ?? "", names, ZoneFilter(request))
+    }
+
+    /// Whether the topic's `orderTopicConf` may name a group that has no master (readiness.md).
+    private mutating func mayLackOrderedMaster(_ topic: String) -> Bool {
+        guard settings.orderMessageEnable else { return false }
+        let parts = keyValues.possibleValues(at: topic, in: KeyValueModel.orderNamespace).flatMap {
+            $0.split(separator: ";")
+        }
+        return parts.contains { part in
+            withGroup(String(part.prefix { $0 != ":" })) {
+                $0.isUnknown || $0.all.contains { $0.data?.brokerAddrs[0] == nil }
+            }
+        }
     }
 
     /// Whether the route may have a group of only slaves, and no writable queue (readiness.md).

@@ -67,6 +67,10 @@ public enum BrokerEvent: Sendable {
     case portWitnessed
     /// It is learned, and its witnessed port has not answered this node since then; `.never` if it never has.
     case portSilent(since: Instant)
+    /// It is learned from a handover, and its first registration here is overdue at that instant.
+    case handedOver(overdueAt: Instant)
+    /// Another broker has taken its id 0.
+    case displaced
     /// It is learned in place of its first-hand entry, which had this last heartbeat and timeout.
     case replaced(heartbeat: Instant, timeout: Duration, isConnected: Bool)
     /// Another broker has begun, or ceased, to have the same probe address.

@@ -26,7 +26,7 @@ public struct DetectorTimeouts: Hashable, Sendable {
     /// Silence after which a broker is drained until its next sign. At least 5 s, more than two probe intervals. Default nil:
     /// never. It needs a policy that probes regularly.
     public var drain: Duration?
-    /// Whether a broker that Apache's rule would not list is drained when its port has not answered this node for `suspect`.
+    /// Whether a broker that Apache's rule would not list is drained while this node has no evidence of its own.
     /// Default false. Only gossip mode protect sets it, because mode replicate keeps the routes of all nodes equal.
     package var drainsUnlisted = false
 

@@ -70,6 +70,8 @@ public struct FailureDetector: ~Copyable {
         case .broker(let id, let event):
             guard brokers.contains(id) else { return }
             brokers[id].handle(event, &step)
+            // A registration of its group is being applied, so the broker must not be removed now. Its deadlines have not changed.
+            if case .displaced = event { return }
             review(id, &step)
         case .connectedPeers(let count): connectedPeers = count
         case .resumed(let start):

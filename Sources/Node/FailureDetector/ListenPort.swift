@@ -52,6 +52,8 @@ struct ListenPort {
     }
 
     var isUsable: Bool { target != nil && !isShared }
+    /// Whether a probe can be of use. It cannot at a port that has only ever closed its connections.
+    var mayAnswer: Bool { isUsable && (!isSparing || workedAt != .never) }
 
     /// Whether the port has answered, and has not been silent while the broker showed life in other ways.
     func isReliable(lastSign: Instant) -> Bool {

@@ -107,6 +107,16 @@ extension Gossip {
     /// How many connected peers report their doubts.
     public var doubtingPeers: Int { peers.count { $0.link != nil && $0.reportsDoubts } }
 
+    /// Whether this node and its connected peers are more than half of the cluster.
+    ///
+    /// - Parameter nodes: how many nodes the configuration or DNS lists, including this one and those that do not gossip.
+    package func hasMajority(of nodes: Int, now: Instant) -> Bool {
+        let connected = peers.count { peer in
+            peer.link.flatMap { links.open[$0] }.map { now - $0.lastReceived < settings.peerSilence } ?? false
+        }
+        return 2 * (connected + 1) > max(nodes, peers.count(where: context.isMember) + 1)
+    }
+
     /// Asks the peers when a replica last answered them. A doubt is passed on first.
     public mutating func consult(about replica: ReplicaIdentity, doubt: Doubt?, now: Instant) {
         consultations.ask(about: settings.hash.replica(replica), doubt: doubt, now: now)

@@ -10,6 +10,8 @@ public struct ServedRegistration: Hashable, Sendable {
     public var imageBytes: Int
     /// Its topics are entering the tables right now: what the image has is not all.
     public var isUnderWay: Bool
+    /// Whether a handover leaves it out, because it may be dead.
+    package var isWithheld = false
 
     /// Puts the parts together.
     public init(

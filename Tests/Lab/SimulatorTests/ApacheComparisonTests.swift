@@ -32,6 +32,8 @@ struct ApacheComparisonTests {
             (652, .off),
             // An old registration arrives after a later one.
             (3231, .observe),
+            // A node restarts during a partition, and knows of its peers only from DNS.
+            (10, .protect),
             // Lost frames delay the update of a learned broker, and then the node is cut off.
             (18_601_324, .replicate),
         ] as [(UInt64, GossipMode)])
@@ -39,9 +41,40 @@ struct ApacheComparisonTests {
         #expect(Simulation(options(mode, seed: seed)).run().violation == nil)
     }
 
+    /// Situations in which two rules meet, and which few seeds draw. Broker 2 has a slave.
+    enum Meeting: CaseIterable {
+        case handoverOfSuspectMaster, partitionOfTwoNodes, cutSiteWithoutProbes, orderWithAwaitedGroup
+    }
+
+    @Test(arguments: Meeting.allCases) func holds(in meeting: Meeting) {
+        var cluster = ClusterOptions(seed: 1)
+        (cluster.mode, cluster.nodes, cluster.brokers, cluster.clients) = (.protect, 2, 3, 0)
+        let long: Int64 = 150_000_000_000
+        let restart = (95.0, Fault.restart(node: 0, after: 0))
+        var faults: [(Double, Fault)]
+        switch meeting {
+        case .handoverOfSuspectMaster:
+            faults = (0..<2).map { (80, .partition(.broker(1), .node($0), for: long)) }
+            faults.append(restart)
+        case .partitionOfTwoNodes:
+            faults = [Machine.node(1), .broker(0)].map { (80, .partition(.node(0), $0, for: long)) }
+        case .cutSiteWithoutProbes:
+            cluster.traits = [.noProbes]
+            faults = [(80, .siteCut(node: 0, broker: 0, for: long))]
+        case .orderWithAwaitedGroup:
+            (cluster.mode, cluster.nodes, cluster.traits) = (.off, 1, [.orderMessageEnable])
+            faults = [(80, .command(.putKeyValue("topic-0", "broker-1:4;broker-2:4"), nodes: 1)), restart]
+            faults.append((90, .powerLoss(.broker(1), restartAfter: nil)))
+        }
+        var options = SimulationOptions(cluster: cluster)
+        options.stopAt = .seconds(230)
+        options.script = { [faults] in for (time, fault) in faults { $0.at(time, fault) } }
+        #expect(Simulation(options).run().violation == nil)
+    }
+
     /// A row that no run needs would only hide faults.
     @Test func everyIntendedDifferenceOccurs() {
-        let runs = [99, 173, 831, 9_200_256].map { options(.protect, seed: $0) } + [options(.observe, seed: 3209)]
+        let runs = [99, 173, 831, 31_000_132].map { options(.protect, seed: $0) } + [options(.observe, seed: 3209)]
         let results = runs.map { Simulation($0).run() }
         #expect(results.compactMap(\.violation) == [])
         #expect(Set(IntendedDifference.allCases).subtracting(results.flatMap(\.differences)) == [])

@@ -86,6 +86,30 @@ import Testing
         #expect((0..<3).map { permission(at: $0, in: run) } == [nil, nil, nil])
     }
 
+    /// The master is suspect, or excluded.
+    @Test(arguments: [GossipMode.protect, .replicate], [15.0, 50])
+    func aRestartedNodeServesASilentMasterAsItsPeersDo(mode: GossipMode, silence: Double) {
+        let run = cluster(mode)
+        for node in 0..<3 { run.at(100, .partition(.broker(1), .node(node), for: 80 * Self.second)) }
+        run.at(100 + silence, .restart(node: 0, after: 0))
+        run.run(until: 105 + silence)
+        #expect(route(at: 0, in: run)?.contains(run.cluster.brokers[1].replica.address) == true)
+        #expect(route(at: 0, in: run) == route(at: 1, in: run))
+    }
+
+    @Test(arguments: [
+        (1, 0, false), (2, 0, false), (2, 1, true), (3, 1, false), (3, 2, true), (4, 2, true), (5, 2, false),
+    ])
+    func onlyAMajorityOmitsABroker(nodes: Int, lostPeers: Int, isListed: Bool) {
+        let run = cluster(.protect, nodes: nodes)
+        for peer in 0..<lostPeers { run.at(100, .partition(.node(0), .node(peer + 1), for: 60 * Self.second)) }
+        run.at(100, .powerLoss(.broker(0), restartAfter: nil))
+        run.run(until: 135)
+        #expect(permission(at: 0, in: run) == (isListed ? 4 : nil))
+        run.run(until: 175)
+        #expect(permission(at: 0, in: run) == nil)
+    }
+
     @Test func aReplicatedWipeEndsWhenALearnedBrokerLeaves() {
         let run = cluster(.replicate, traits: [.replicatePermissions])
         run.run(until: 100)

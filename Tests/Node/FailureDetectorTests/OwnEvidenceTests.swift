@@ -65,12 +65,60 @@ import Testing
         #expect(bench.detector.drainedCount == 0)
     }
 
-    @Test func inReplicateAndWithoutAnAnswerEverItStaysWritable() {
-        for bench in [bench(drainsUnlisted: false), bench(answers: false)] {
-            bench.send(.peer(.heartbeat(bench.now + .seconds(60))))
-            waitCutOff(bench, .seconds(150))
-            #expect(bench.state == .alive && bench.detector.drainedCount == 0)
+    @Test func inReplicateItStaysWritable() {
+        let bench = bench(drainsUnlisted: false)
+        waitCutOff(bench, .seconds(150))
+        #expect(bench.state == .alive && bench.detector.drainedCount == 0)
+    }
+
+    @Test(arguments: [true, false]) func anUnprobedBrokerIsDrainedFromItsTimeoutUntilItRegisters(hasTarget: Bool) {
+        let bench = bench(answers: false)
+        if !hasTarget { bench.send(.target(nil)) }
+        bench.send(.peer(.heartbeat(bench.now + .seconds(60))))
+        bench.wait(.seconds(120))
+        #expect(bench.detector.drainedCount == 0)
+        bench.wait(.milliseconds(1))
+        #expect(bench.detector.isDrained(Bench.id) && bench.state == .alive)
+        bench.heartbeat()
+        #expect(bench.detector.drainedCount == 0)
+    }
+
+    @Test(arguments: [true, false]) func anUnprobedBrokerIsDrainedOnlyIfItSurvivesAClose(survives: Bool) {
+        let bench = bench(answers: false)
+        bench.wait(.seconds(20))
+        bench.send(.disconnected)
+        if survives { bench.send(.peer(.sign(bench.now, portAnswer: nil))) }
+        bench.wait(.seconds(1))
+        #expect(bench.state == (survives ? .alive : .dead))
+        #expect(bench.effects.contains(.drain(Bench.id, isOver: false)) == survives)
+    }
+
+    /// Each probe makes such a broker log a stack trace.
+    @Test func aKeptBrokerWithAccessControlIsAskedOnceAPeriod() {
+        let bench = bench(answers: false)
+        bench.answer(isAccessDenied: true)
+        bench.effects = []
+        bench.wait(.seconds(200)) {
+            bench.send(.peer(.heartbeat(bench.now)))
+            bench.answer(isAccessDenied: true)
         }
+        #expect(!bench.effects.contains(.drain(Bench.id, isOver: false)) && bench.dials + bench.sends <= 5)
+        waitCutOff(bench, .seconds(37.5))
+        #expect(bench.detector.isDrained(Bench.id) == true)
+    }
+
+    @Test func anUnprobedBrokerFromAHandoverIsWritableUntilItIsOverdue() {
+        let bench = bench()
+        bench.handle(.added(Self.learned, host: "10.0.0.9"))
+        bench.handle(.broker(Self.learned, .handedOver(overdueAt: bench.now + .seconds(37.5))))
+        bench.handle(.broker(Self.learned, .target(nil)))
+        bench.wait(.milliseconds(37_499))
+        #expect(!bench.effects.contains(.drain(Self.learned, isOver: false)))
+        bench.wait(.milliseconds(1))
+        #expect(bench.detector.isDrained(Self.learned) == true)
+        // A light heartbeat is evidence too.
+        bench.handle(.heartbeat(Self.learned, overdueAfter: Bench.overdue))
+        #expect(bench.detector.isDrained(Self.learned) == false)
     }
 
     @Test func anAddedBrokerIsDrainedUntilItAnswers() {
@@ -104,10 +152,10 @@ import Testing
         #expect(bench.detector.report(Self.learned)?.state == .alive)
     }
 
-    @Test func aNodeThatMayNotDialItConcludesNothing() {
+    @Test func aNodeThatMayNotDialItTakesOnlyTheWriteBit() {
         let bench = bench()
         learn(bench, target: nil, isAdded: true)
         bench.wait(.seconds(60))
-        #expect(bench.detector.report(Self.learned)?.state == .alive && !bench.detector.isDrained(Self.learned))
+        #expect(bench.detector.report(Self.learned)?.state == .alive && bench.detector.isDrained(Self.learned))
     }
 }

@@ -29,6 +29,7 @@ import Testing
     private func displaced(_ detector: consuming FailureDetector = FailureDetector()) -> CoreNode {
         let node = CoreNode(tracking: Hearsay.key, detector: detector)
         node.register(Self.elected, from: 1)
+        node.detect(.broker(.firstHand(node.token(of: Self.elected)!), .connected(nil)))
         node.pass(.seconds(1))
         _ = node.takeDirectives()
         node.register(Self.former, from: 2)
@@ -104,8 +105,22 @@ import Testing
 
     // MARK: An id that was taken only for a moment
 
+    /// The answer counts only if the node has asked.
+    private func answerProbe(at node: CoreNode) {
+        node.detect(.broker(.firstHand(node.token(of: Self.elected)!), .registrationAnswered))
+    }
+
+    @Test(arguments: [DetectorPolicy.off, .observe, .protect])
+    func aMasterThatHasBeenSilentSinceDoesNotGetItBack(policy: DetectorPolicy) {
+        let node = displaced(FailureDetector(policy: policy))
+        node.pass(.seconds(5))
+        node.register(Self.former.with { $0.id = "1" }, from: 2)
+        #expect(node.group() == [1: "10.0.0.2:10911"])
+    }
+
     @Test(arguments: ["false", "true"]) func theElectedMasterGetsItsIDBack(acting: String) {
         let node = displaced()
+        answerProbe(at: node)
         node.pass(.seconds(30))
         node.register(Self.former.with { ($0.id, $0.actingMaster) = ("1", acting) }, from: 2)
         #expect(node.group() == [0: "10.0.0.1:10911", 1: "10.0.0.2:10911"] && queues(node)?.perm == 6)
@@ -125,6 +140,7 @@ import Testing
         let node = displaced(FailureDetector(policy: policy))
         let id = BrokerID.firstHand(try #require(node.token(of: Self.elected)))
         var slave = Self.former.with { $0.id = "1" }
+        answerProbe(at: node)
         switch obstacle {
         case .tooLate: node.pass(.milliseconds(30_001))
         case .idIsTaken: node.register(Self.elected.with { $0.address = "10.0.0.3:10911" }, from: 3)

@@ -59,6 +59,8 @@ struct ReferenceModel {
     var live: [LiveKey: Live] = [:]
     /// Whom answers leave out.
     var aside: Set<LiveKey> = []
+    /// When all brokers last answered a probe.
+    var answeredAt = Instant.never
     /// Brokers that missed a timeout below the default. Their requests have the queues that their groups had then.
     var lapsed: [LiveKey: (entry: Live, hasSetPermissions: Bool)] = [:]
     var defaultTimeout = Duration.seconds(120)
@@ -156,7 +158,7 @@ struct ReferenceModel {
         let key = request.key
         guard let (master, since) = live[key]?.took, now - since <= .seconds(30), let slots = groups[key.name]?.slots,
             slots[0] == Slot(address: key.address, cluster: key.cluster), let entry = live[master], entry.isDisplaced,
-            entry.request.id == "0", !aside.contains(master)
+            entry.request.id == "0", max(entry.lastHeard, answeredAt) >= since, !aside.contains(master)
         else { return nil }
         let members = slots.values.compactMap {
             live[LiveKey(cluster: $0.cluster, name: key.name, address: $0.address)]

@@ -66,6 +66,7 @@ private struct RandomRun {
         for token in node.core.firstHandTokens {
             node.detect(.broker(.firstHand(token), .peer(.sign(node.now + .nanoseconds(10), portAnswer: nil))))
         }
+        model.answeredAt = node.now
         pass(.milliseconds(1 + any(120)))
         switch any(100) {
         case 0..<25: return register(fresh())

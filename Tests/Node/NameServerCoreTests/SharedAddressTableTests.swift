@@ -62,6 +62,25 @@ import Testing
         #expect(addresses("A", node) == nil && addresses("Own", node) == Self.both)
     }
 
+    @Test(arguments: [false, true], [false, true]) func aMinorityTakesOnlyTheWriteBit(acts: Bool, hasSlave: Bool) {
+        let node = withExcludedMaster(acting: "\(acts)", isSupported: acts)
+        if !hasSlave { node.exclude(Registration.slave()) }
+        let withMajority = node.route("A").text
+        node.core.hasMajority = false
+        #expect(addresses("A", node) == Self.both && permission("A", node) == 4)
+        #expect(addresses("Own", node) == Self.both && permission("Own", node) == 6)
+        node.core.hasMajority = true
+        #expect(node.route("A").text == withMajority)
+    }
+
+    @Test func anExcludedMasterIsHandedOverOnlyWithItsSlave() {
+        let node = withExcludedMaster(acting: "false", isSupported: false)
+        let first = node.core.served(from: 0)
+        #expect(first?.summary.identity == Registration().identity && first?.isWithheld == false)
+        node.exclude(Registration.slave())
+        #expect(node.core.served(from: 0)?.summary.identity == Self.other.identity)
+    }
+
     // MARK: An awaited master
 
     /// The slave of broker-a has registered over connection 2, and broker-b over 3.
@@ -100,6 +119,22 @@ import Testing
         let node = awaitingMaster()
         _ = node.call(RequestCode.wipeWritePermOfBroker, ["brokerName": "broker-b"])
         #expect(node.route("A").code == ResponseCode.systemError)
+    }
+
+    @Test(
+        arguments: [("broker-a:4;broker-b:4", true, true), ("broker-b:4", true, false), ("broker-a:4", false, false)],
+        [true, false])
+    func anOrderThatNamesAnAwaitedGroupIsRefused(
+        order: (text: String, isEnabled: Bool, isRefused: Bool), hasSlave: Bool
+    ) {
+        let node = awaitingMaster()
+        if !hasSlave { node.close(2) }
+        _ = node.call(RequestCode.updateNameServerConfig, body: "orderMessageEnable=\(order.isEnabled)")
+        _ = node.call(RequestCode.putKVConfig, ["namespace": "ORDER_TOPIC_CONFIG", "key": "A", "value": order.text])
+        #expect(node.route("A").code == (order.isRefused ? 1 : 0) && node.route("B").code == 0)
+        node.pass(.seconds(65))
+        _ = node.core.serving.handle(.timer, now: node.now)
+        #expect(node.route("A").code == 0)
     }
 
     @Test func aRegisteredBrokerGetsNoMemberListUntilTheMasterIsDue() {

@@ -68,6 +68,7 @@ final class DeadBrokersLeave: Invariant {
     let number = 30
     let name = "dead brokers leave"
     private let watch: GossipWatch
+    private var minorities = Lasting()
 
     /// What clocks drift by in that time.
     private static let slack: Int64 = 100_000_000
@@ -76,6 +77,12 @@ final class DeadBrokersLeave: Invariant {
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         guard node == nil, cluster.options.mode >= .protect else { return nil }
+        for node in cluster.nodes {
+            let isWrong = watch.calm.duration > 0 && node.node?.inspectTables { $0.hasMajority } == false
+            // `calm` can be a second old.
+            guard minorities.note(node.index, isWrong, at: watch.time) > 2_000_000_000 else { continue }
+            return "\(node.host.name) acts as a minority, although all nodes are connected"
+        }
         for broker in cluster.brokers {
             let pausedAt = broker.host.pause == nil ? nil : cluster.truth.pausedAt[broker.host.index]
             guard let stopped = broker.platform == nil ? broker.endedAt : pausedAt,

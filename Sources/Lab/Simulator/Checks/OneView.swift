@@ -114,6 +114,13 @@ final class OneView: Invariant {
             let staysListed =
                 node.keepsExcludedMaster(of: shown, in: topic) && all.brokerAddrTable[shown.brokerName] != nil
             if staysListed, shown.brokerAddrs[0] == nil { return "\(shown) lacks its excluded master" }
+            if node.listsExcluded(in: topic), let addresses = excluded[shown.brokerName] {
+                let listed = all.brokerAddrTable[shown.brokerName]?.brokerAddrs.values.map { $0 } ?? []
+                if Set(shown.brokerAddrs.values).subtracting(addresses) == Set(listed).subtracting(addresses) {
+                    continue
+                }
+                return "\(shown) has other replicas than the excluded ones and those of 106"
+            }
             if restored.contains(shown.brokerName) || staysListed && !writable.contains(shown.brokerName) {
                 let others = shown.brokerAddrs.filter { excluded[shown.brokerName]?.contains($0.value) != true }
                 if others == all.brokerAddrTable[shown.brokerName]?.brokerAddrs ?? [:] { continue }

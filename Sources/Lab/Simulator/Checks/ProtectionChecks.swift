@@ -184,7 +184,7 @@ final class WarmUpChecks: Invariant {
         let isEqual =
             cluster.options.mode == .observe
             && watch.peers[node.index].contains { $0.isWitness && $0.digest?.root == look.root }
-        if isFilled { return lacking(cluster, node) }
+        if isFilled { return lacking(cluster, node) ?? slaveWithoutMaster(cluster, node) }
         if isEqual || hasBrokersBack(node) { return nil }
         return "\(node.host.name) is ready \(seconds(uptime)) after its start, filled by nobody"
     }
@@ -230,6 +230,28 @@ final class WarmUpChecks: Invariant {
             let isHandedOver = node.node?.inspectTables { $0.learned(broker.replica) != nil } == true
             if isHeard, isSettled, !isHandedOver {
                 return "\(node.host.name) is ready without \(broker.replica.label), which all its peers serve"
+            }
+        }
+        return nil
+    }
+
+    /// A handed-over slave comes with its master, even a suspect one, if that runs and its timeout is far at all peers.
+    private func slaveWithoutMaster(_ cluster: Cluster, _ node: SimulatedNode) -> String? {
+        guard watch.time - node.startedAt < 3_000_000_000, watch.aged.allSatisfy({ $0 == 0 }),
+            cluster.options.olderNode == nil, let server = node.node
+        else { return nil }
+        let learned = server.inspectTables { $0.learned.map(\.summary.identity.name) }
+        for master in cluster.brokers where master.brokerID == 0 && master.isUp && learned.contains(master.replica.name)
+        {
+            let isListed = cluster.peers[node.index].allSatisfy { peer in
+                let view = cluster.truth.views[peer][master.index]
+                return view.token != nil
+                    && (master.startedAt..<max(master.startedAt, node.startedAt)).contains(view.lastHeartbeat)
+                    && watch.time - view.lastHeartbeat < master.timeout.wholeNanoseconds * 3 / 4
+            }
+            if isListed, !server.inspectTables({ $0.hasMaster(master.replica.name) }) {
+                return
+                    "\(node.host.name) is ready with a slave of \(master.replica.name), but without the master that its peers list"
             }
         }
         return nil

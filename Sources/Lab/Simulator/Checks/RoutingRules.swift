@@ -35,7 +35,7 @@ final class RoutingRules: Invariant {
         for place in ClientPlace.all(cluster.options.traits) {
             let answer = place == .inside ? inside : reader.lookUp(topic, from: place, likely: inside)
             let wrong =
-                drains(answer.route, server.drainMarks)
+                drains(answer.route, server.drainMarks) ?? order(answer.route, server)
                 ?? exclusion(answer.route, of: topic, excluded, node, server)
                 ?? (place == .outside ? view(answer, inside: inside, excluded, node, cluster) : nil)
             if let wrong { return "\(node.host.name), route of \(topic) \(place): \(wrong)" }
@@ -50,9 +50,17 @@ final class RoutingRules: Invariant {
             .map { "\($0) is drained, and producers send to \(writable)" }
     }
 
+    /// A route whose `orderTopicConf` names an awaited group is refused.
+    private func order(_ route: TopicRouteData, _ server: NameServerNode) -> String? {
+        guard let order = route.orderTopicConf else { return nil }
+        let awaited = server.inspectTables { $0.serving.awaitedGroups }.sorted()
+        return awaited.first { name in order.split(separator: ";").contains { $0.hasPrefix(name + ":") } }
+            .map { "its orderTopicConf names \($0), which is awaited" }
+    }
+
     /// A route names excluded brokers only if it has no others, or in a group whose excluded master takes sends because no other
     /// master can. A master that is drained without `--force` can. Apart from that, an excluded master whose slave cannot act for
-    /// it stays listed, and takes no sends.
+    /// it stays listed, and takes no sends. So do all excluded brokers at a node without a majority.
     private func exclusion(
         _ route: TopicRouteData, of topic: String, _ excluded: [String: Set<String>], _ node: SimulatedNode,
         _ server: NameServerNode
@@ -60,6 +68,11 @@ final class RoutingRules: Invariant {
         if excluded.isEmpty { return nil }
         var route = route
         let takers = route.writableGroups
+        var excluded = excluded
+        if node.listsExcluded(in: topic) {
+            route.brokerDatas.removeAll { !takers.contains($0.brokerName) && !node.servesMaster(of: $0.brokerName) }
+            excluded = excluded.filter { node.excludesMaster(of: $0.key) }
+        }
         route.brokerDatas.removeAll {
             node.keepsExcludedMaster(of: $0, in: topic) && !takers.contains($0.brokerName)
                 && node.servesAny(of: $0.brokerName)

@@ -117,9 +117,17 @@ extension SimulatedNode {
         node?.inspectTables { $0.hasMaster(name) && !$0.serves(name, id: 0) } == true
     }
 
+    /// Whether the node has a master of the group that is not excluded.
+    func servesMaster(of name: String) -> Bool { node?.inspectTables { $0.serves(name, id: 0) } == true }
+
     /// Whether a replica of the group is not excluded.
     func servesAny(of name: String) -> Bool {
         node?.inspectTables { $0.inspectIsServed(group: name) } == true
+    }
+
+    /// Whether the topic's route lists all excluded brokers, because the node has no majority. Invariants 30 and 39 judge that.
+    func listsExcluded(in topic: String) -> Bool {
+        !topic.hasPrefix("rmq_sys_SYNC_BROKER_MEMBER_") && node?.inspectTables { $0.hasMajority } == false
     }
 
     /// Whether the group's master is excluded, and no slave could act for it. A slave that reads its group's members

@@ -273,17 +273,15 @@ final class StateTransfer: GossipPart {
         return tables.hearing(ofLearned: identity)?.probeTarget ?? learned[settings.hash.replica(identity)]?.probeTarget
     }
 
-    /// Nil for a broker that is suspect or has lost its id, for a lease that has ended, and for what no frame can carry.
+    /// Nil for a broker that is withheld or has lost its id, for a lease that has ended, and for what no frame can carry.
     private func entry(
         for served: ServedRegistration, _ tables: borrowing some Tables, now: Instant
     ) -> HandoverEntry? {
-        guard served.summary.isCarriable else { return nil }
+        guard served.summary.isCarriable, !served.isWithheld else { return nil }
         let replica = settings.hash.replica(served.summary.identity)
         let item: UInt64
         if let token = served.token {
-            guard let known = own[token], let hearing = tables.hearing(of: token), hearing.mayBeCopied else {
-                return nil
-            }
+            guard let known = own[token], let hearing = tables.hearing(of: token) else { return nil }
             // A broker with a lease is handed on like a learned one, with the peers' heartbeat.
             guard hearing.heldUntil != nil, own.isLate(known) else {
                 let record = ReplicaRecord(summary: served.summary, hearing: clocks.report(hearing, now: now))
@@ -291,9 +289,7 @@ final class StateTransfer: GossipPart {
             }
             item = known.item
         } else {
-            guard let known = learned[replica], known.usableUntil > now,
-                tables.hearing(ofLearned: known.identity)?.mayBeCopied != false
-            else { return nil }
+            guard let known = learned[replica], known.usableUntil > now else { return nil }
             item = known.registeredItem
         }
         guard let latest = learned.latestLife(of: replica, witnesses.reports(at: now)) else { return nil }

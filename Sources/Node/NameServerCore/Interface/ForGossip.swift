@@ -74,7 +74,7 @@ extension NameServer {
 
     /// The first replica that is served whose number is at least `number`; nil when there is none. Needs tracking.
     ///
-    /// Excluded replicas are skipped: the other node would serve them until it has asked about them.
+    /// Excluded replicas are skipped, except a master with a living slave: the other node serves them until it has asked about them.
     public func served(from number: UInt64) -> ServedRegistration? {
         guard var served = registry.served(from: number) else { return nil }
         served.isUnderWay = registrations.entering.map { UInt64($0.number) } == served.number
@@ -128,6 +128,12 @@ extension NameServer {
 
     /// What was learned of the replica; nil when it is not learned.
     public func learned(_ replica: ReplicaIdentity) -> LearnedReplica? { registry.learned(replica) }
+
+    /// Whether this node and its connected peers are more than half of the cluster. Default true.
+    package var hasMajority: Bool {
+        get { registry.hasMajority }
+        set { registry.setMajority(newValue) }
+    }
 
     /// The number of learned replicas.
     public var learnedCount: Int { registry.learnedCount }

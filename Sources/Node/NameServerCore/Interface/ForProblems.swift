@@ -51,10 +51,10 @@ extension NameServer {
             return []
         }
         var broken: [(topic: String, missing: [String])] = []
-        for (name, order) in orders {
+        for name in orders.keys {
             guard let topic = name.withBytes({ registry.routedTopic(named: $0) }) else { continue }
             let routed = Set(route(of: topic, for: Audience()).shown.map(\.group.served.name))
-            let listed = Set(order.split(separator: ";").map { String($0.prefix { $0 != ":" }) })
+            let listed = orderedGroups(of: name)
             if !listed.isSubset(of: routed) { broken.append((name, listed.subtracting(routed).sorted())) }
         }
         return broken.sorted { $0.topic < $1.topic }

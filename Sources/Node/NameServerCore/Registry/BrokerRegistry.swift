@@ -30,6 +30,15 @@ struct BrokerRegistry: ~Copyable {
     /// No learned replica has changed after this tick.
     private(set) var learnedChangedAt: UInt64 = 0
 
+    /// Whether this node and its connected peers are more than half of the cluster. If not, routes list excluded brokers.
+    private(set) var hasMajority = true
+
+    mutating func setMajority(_ new: Bool) {
+        guard new != hasMajority else { return }
+        hasMajority = new
+        for broker in excludedBrokers { stamp(group: broker.name) }
+    }
+
     // MARK: Change stamps
 
     /// The tick of the last change. A cache stores it with each result.

@@ -17,12 +17,12 @@ extension BrokerRegistry {
         }
         var index = number <= Self.firstLearned ? 0 : Int(clamping: number - Self.firstLearned)
         while index < learnedTable.entries.count {
-            if let entry = learnedTable.entries[index], !detector.isExcluded(.learned(LearnedID(number: UInt32(index))))
-            {
-                return ServedRegistration(
+            if let entry = learnedTable.entries[index] {
+                let served = ServedRegistration(
                     number: Self.firstLearned + UInt64(index),
                     token: entry.isGivingWay ? token(of: entry.identity) : nil, summary: entry.replica.summary,
                     imageBytes: entry.imageBytes)
+                if let served = judged(served) { return served }
             }
             index += 1
         }
@@ -32,7 +32,7 @@ extension BrokerRegistry {
     private func served(_ replica: ReplicaToken) -> ServedRegistration? {
         // While a replica's registration is incomplete, its learned entry has all topics and is sent instead.
         guard let live = tables.inUse(replica), var summary = summary(of: replica), let hash = imageHash,
-            learnedTable.entryGivingWay(to: summary.identity) == nil, !detector.isExcluded(.firstHand(live))
+            learnedTable.entryGivingWay(to: summary.identity) == nil
         else { return nil }
         var bytes = imageSize(of: replica)
         firstHand?.forEachChangedTopic(of: live, tables) { id, registered, served in
@@ -46,9 +46,23 @@ extension BrokerRegistry {
             summary.topicCount += (served == nil ? 0 : 1) - (registered == nil ? 0 : 1)
             if let served { bytes += RegistrationImage.encodedBytes(served, name) }
         }
-        return ServedRegistration(
-            number: UInt64(replica.number), token: replica, summary: summary, imageBytes: bytes)
+        return judged(
+            ServedRegistration(number: UInt64(replica.number), token: replica, summary: summary, imageBytes: bytes))
     }
+
+    /// Withholds a replica that may be dead, and returns nil if it is excluded too. A master goes wherever one of its slaves goes,
+    /// because a route with only the slave would take the master's address from running clients.
+    private func judged(_ served: ServedRegistration) -> ServedRegistration? {
+        let broker = served.summary.identity
+        guard let id = brokerID(of: broker), mayBeDead(id) else { return served }
+        let hasLivingSlave = includedReplicas(of: broker.name).contains { $0.broker.map { !mayBeDead($0) } == true }
+        if broker.id == 0, hasLivingSlave { return served }
+        var withheld = served
+        withheld.isWithheld = true
+        return detector.isExcluded(id) ? nil : withheld
+    }
+
+    private func mayBeDead(_ id: BrokerID) -> Bool { detector.report(id).map { $0.state != .alive } ?? false }
 
     /// Appends the images of the replicas with these numbers, in this order, as one run (ImageCoding.swift).
     func encodeServedImages(of numbers: [UInt64], into output: inout ByteWriter) {

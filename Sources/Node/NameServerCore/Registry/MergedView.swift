@@ -84,7 +84,7 @@ extension BrokerRegistry {
 
     private func replica(_ broker: BrokerID?, id: Int64, at address: String) -> ServedGroup.Replica {
         ServedGroup.Replica(
-            id: id, address: address, isExcluded: broker.map { detector.isExcluded($0) } ?? false,
+            id: id, address: address, broker: broker, isExcluded: broker.map { detector.isExcluded($0) } ?? false,
             isSilent: broker.map { detector.isDrained($0) } ?? false)
     }
 

@@ -1,5 +1,7 @@
 // The values in which the registry's readers get topics, groups and queues.
 
+import FailureDetector
+
 /// A handle of a topic, valid until the registry changes. Each half is nil if that table does not have the name.
 struct ShownTopic: Equatable {
     /// It may be a topic without brokers, whose name a mapping or an image holds.
@@ -37,6 +39,8 @@ struct ServedGroup {
     struct Replica {
         var id: Int64
         var address: String
+        /// The failure detector's name for it; nil if its slot has outlived its entry.
+        var broker: BrokerID?
         /// Whether the failure detector has excluded it from routes.
         var isExcluded: Bool
         /// Whether the failure detector has drained it.

@@ -13,6 +13,8 @@ final class ClientGroup {
     let isMasterSilent: Bool
     /// Whether all replicas are excluded.
     let isExcluded: Bool
+    /// Whether any replica is excluded.
+    let hasExcluded: Bool
     let hasFilterServers: Bool
     /// The zone in lower case, in which zones are compared.
     let zoneKey: String?
@@ -31,9 +33,8 @@ final class ClientGroup {
         isExcluded = served.replicas.allSatisfy(\.isExcluded)
         hasFilterServers = view == nil && served.replicas.contains { !$0.filterServers.isEmpty }
         all = Self.addresses(of: served.replicas, named: served.name, in: view)
-        included =
-            served.replicas.contains(where: \.isExcluded)
-            ? Self.addresses(of: served.included, named: served.name, in: view) : all
+        hasExcluded = served.replicas.contains(where: \.isExcluded)
+        included = hasExcluded ? Self.addresses(of: served.included, named: served.name, in: view) : all
     }
 
     /// If the master has no outer address, the whole group is omitted: consumers would be assigned queues that they cannot read.

@@ -254,6 +254,10 @@ final class GossipShell {
             doubtingPeers = core.pointee.doubtingPeers
             node.detect(.connectedPeers(doubtingPeers))
         }
+        if isScheduleDue {
+            let nodes = max(node.serving.listed.nodes.count + 1, discovery?.nodeCount ?? 0)
+            node.hot.pointee.core.hasMajority = core.pointee.hasMajority(of: nodes, now: now)
+        }
         let directives = core.pointee.takeOutbox()
         for directive in directives { carryOut(directive) }
         guard directives.isEmpty, core.pointee.mustSwitchKey else { return }

@@ -17,6 +17,9 @@ final class PeerDiscovery {
     private var isStopped = false
     private lazy var timer = shell.node.platform.makeTimer { [weak self] in self?.lookUp() }
 
+    /// How many nodes DNS has named last, this one included. A node may have one address of each family.
+    private(set) var nodeCount = 0
+
     init(_ name: Address, for shell: GossipShell) { (self.name, self.shell) = (name, shell) }
 
     /// The discovered hosts in order, each with the name of its node if that has answered.
@@ -52,6 +55,8 @@ final class PeerDiscovery {
     }
 
     private func take(_ found: [Address]) {
+        let ipv6 = found.count { $0.host.contains(":") }
+        nodeCount = max(ipv6, found.count - ipv6)
         for (address, contact) in contacts.sorted(by: { $0.value < $1.value }) where !found.contains(address) {
             guard shell.core.pointee.retire(contact) else { continue }
             contacts[address] = nil
