@@ -286,6 +286,13 @@ let package = Package(
                 "ClusterView", "NodeReport",
             ]),
         tests(
+            "Tools/OperatorTests",
+            [
+                "Basics", "ProblemCatalogue", "Platform", "Remoting", "RemotingTransport", "EventLoop", "BrokerAgent",
+                "GossipCore", "NameServerNode", "NodeReport", "ClusterView", "ClusterPage", "Simulator", "TestSupport",
+                "hearsay",
+            ], exclude: ["Records"]),
+        tests(
             "Tools/MigrationTests",
             [
                 "Basics", "Platform", "Remoting", "RemotingTransport", "EventLoop", "ClusterView", "Migration",

@@ -1,0 +1,106 @@
+import Basics
+import ClusterView
+import EventLoop
+import Foundation
+import Platform
+import Remoting
+import RemotingTransport
+import Simulator
+import TestSupport
+import Testing
+
+@testable import ClusterPage
+
+/// What operators read in each recorded situation. `HEARSAY_REWRITE=1` rewrites the files Records/NAME.txt.
+@Suite struct RecordedTests {
+    private static let commands = [
+        "status", "diff --settle 10ms --topics \(RecordedAnswers.topics.joined(separator: ","))", "route topic-0",
+        "route only-broker-2", "explain broker-1", "explain --topic topic-0", "topics --search only",
+    ].flatMap { [$0, $0 + " --json"] }
+
+    @Test(arguments: Situation.all) func whatOperatorsRead(in situation: Situation) throws {
+        let recorded = try RecordedAnswers(of: situation)
+        let outputs = try runCommands(situation, recorded)
+        let live = try watch(situation, recorded)
+        let text =
+            zip(Self.commands, outputs).map { "$ hearsay \($0)\n\($1)\n" }.joined()
+            + "$ hearsay status --watch\n\(live.screen.joined(separator: "\n"))\n\nGET /page/stream\n\(live.stream)\n"
+        let path = Repository.path("Tests/Tools/OperatorTests/Records/\(situation.name).txt")
+        if ProcessInfo.processInfo.environment["HEARSAY_REWRITE"] != nil {
+            try text.write(toFile: path, atomically: true, encoding: .utf8)
+        }
+        let expected = try String(contentsOfFile: path, encoding: .utf8).components(separatedBy: "\n")
+        #expect(Array(text.components(separatedBy: "\n").difference(from: expected)) == [])
+    }
+
+    /// Runs the real program against the answers. Returns each command's output and exit status, with the ports 10001 to 10003.
+    private func runCommands(_ situation: Situation, _ recorded: RecordedAnswers) throws -> [String] {
+        let loop = try EventLoop()
+        let nodes = (0..<3).map { ReplayedNode(situation.servers[$0]) }
+        let servers = try nodes.map {
+            try RemotingServer(platform: loop, address: Address(host: "127.0.0.1", port: 0), handler: $0)
+        }
+        defer { for server in servers { server.close() } }
+        // The port of a node that is down stays taken, but nothing listens on it at the second loopback address.
+        let addresses = servers.indices.map {
+            "127.0.0.\(recorded.answers(of: $0).isEmpty ? 2 : 1):\(servers[$0].address.port)"
+        }
+        var local = recorded
+        for (simulated, address) in zip(RecordedAnswers.addresses, addresses) {
+            local.text = local.text.replacingOccurrences(of: "\(simulated)", with: address)
+        }
+        for (index, node) in nodes.enumerated() { node.answers = local.answers(of: index) }
+        let timeout = situation.servers.values.contains { $0 == .hung || $0 == .apache4 } ? "3s" : "60s"
+        let processes = try Self.commands.map {
+            try NodeProcess(
+                ProductsDirectory.executable("hearsay"),
+                arguments: $0.components(separatedBy: " ") + [
+                    "-n", addresses.joined(separator: ";"), "--timeout", timeout,
+                ],
+                environment: ["TZ": "UTC"])
+        }
+        var timer: (any PlatformTimer)?
+        timer = loop.makeTimer {
+            if processes.allSatisfy({ $0.ending != nil }) { return loop.stop() }
+            timer?.start(at: loop.now + .milliseconds(20))
+        }
+        timer?.start(at: loop.now)
+        loop.run()
+        timer = nil
+        return try processes.map { process in
+            let ending = try process.waitForExit()
+            let text = process.outputLines.map { $0 + "\n" }.joined() + process.errorText + "\(ending)\n"
+            return addresses.enumerated().reduce(text) {
+                $0.replacingOccurrences(of: $1.element, with: "127.0.0.1:1000\($1.offset + 1)")
+            }
+        }
+    }
+
+    /// Polls the answers for eight seconds of virtual time, as `status --watch` and the console do.
+    private func watch(_ situation: Situation, _ recorded: RecordedAnswers) throws -> (screen: [String], stream: String)
+    {
+        let world = World(seed: 1)
+        defer { world.tearDown() }
+        (world.defaultConditions.latency, world.defaultConditions.jitter) = (1_000, 0)
+        let nodes = (0..<3).map { ReplayedNode(situation.servers[$0]) }
+        let servers: [RemotingServer] = try RecordedAnswers.addresses.enumerated().compactMap { index, address in
+            let platform = SimulatedPlatform(on: world.makeHost("ns-\(index + 1)", ip: address.host), seed: 1)
+            nodes[index].answers = recorded.answers(of: index)
+            nodes[index].elapsedMillis = { Int(world.time / 1_000_000_000) * 1_000 }
+            return nodes[index].answers.isEmpty
+                ? nil : try RemotingServer(platform: platform, address: address, handler: nodes[index])
+        }
+        defer { for server in servers { server.close() } }
+        let platform = SimulatedPlatform(on: world.makeHost("operator", ip: "10.9.0.1"), seed: 1)
+        let places = RecordedAnswers.addresses.enumerated().map { (name: "ns-\($0 + 1)", address: $1) }
+        let poller = ClusterPoller(
+            platform: platform, cluster: "", nodes: places, interval: .seconds(1), place: .here, tellsFirstSight: false)
+        var encoder = RoundEncoder(origin: platform.now)
+        poller.start()
+        world.run(for: .seconds(8.5))
+        poller.stop()
+        let round = encoder.encode(poller.model, [], now: platform.now, wallTime: platform.wallTime, wantsWhole: false)
+        let screen = LiveScreen(width: 200, height: 0, colour: false).summary(poller.model)
+        return (screen, String(decoding: round.change, as: UTF8.self))
+    }
+}
