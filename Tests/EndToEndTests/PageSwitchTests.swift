@@ -151,7 +151,7 @@ struct PageSwitchTests {
         }
         #expect(
             try page.text("document.getElementById('verdict-text').textContent")?
-                .hasPrefix("1 of 3 nodes does not respond: ns-3") == true)
+                .hasPrefix("ns-3 does not answer") == true)
         try act("Start", "ns-3")
         try page.waitUntilAll(Self.allCells, are: "heard")
         try expectAgreement(page, cluster) { Set($0.values) == ["heard"] }

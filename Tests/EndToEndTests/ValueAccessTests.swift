@@ -3,6 +3,7 @@
 import ClusterView
 import Foundation
 import NodeReport
+import Remoting
 import TestSupport
 import Testing
 
@@ -45,7 +46,8 @@ import Testing
 
     @Test(arguments: oldTexts) func theConsoleDropsTheValuesOfAnEarlierRelease(text: String) throws {
         let event = #"{"wallMillis":1,"kind":"diverged","text":"\#(text)"}"#
-        let history = try #require(NodeHistory(Array(#"{"events":[\#(event)],"traffic":[]}"#.utf8)))
+        let answer = RemotingCommand(request: 0, body: Array(#"{"events":[\#(event)],"traffic":[]}"#.utf8))
+        let history = try #require(CallResult.success(answer).document(NodeHistory.self))
         let divergence = try JSONDecoder().decode(
             GossipReport.Divergence.self, from: Data(#"{"kind":"keyValue","peer":"b","text":"\#(text)"}"#.utf8))
         for shown in [ClusterHistory([("a", history.events)]).events[0].text, divergence.safeText] {

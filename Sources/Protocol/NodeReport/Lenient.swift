@@ -26,3 +26,9 @@ extension KeyedDecodingContainer {
         Lenient(wrappedValue: (try? decode(Value.self, forKey: key)) ?? Value())
     }
 }
+
+extension KeyedEncodingContainer {
+    mutating func encode<Value: Encodable>(_ member: Lenient<Value?>, forKey key: Key) throws {
+        try encodeIfPresent(member.wrappedValue, forKey: key)
+    }
+}

@@ -25,3 +25,12 @@ package struct NodeEvent: Codable, Hashable, Sendable {
         (self.text, self.cause, self.subject, self.parameters) = (text, cause, subject, parameters)
     }
 }
+
+/// The answer to GET_HISTORY (29003). Both lists have the oldest first.
+package struct NodeHistory: Decodable, Sendable {
+    package var events: [NodeEvent]
+    /// Time, lookups, registrations, and within how many milliseconds.
+    package var traffic: [[Int64]]
+    /// Where to go on, when there are more events.
+    package var next: Int?
+}

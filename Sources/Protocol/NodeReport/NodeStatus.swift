@@ -38,7 +38,7 @@ package struct NodeStatus: Codable, Hashable, Sendable {
         /// Why it is excluded from routes: `machineSilent` or `processHung`.
         package var aside: String?
         /// `probed`, or why the node cannot probe it; nil if the node does not probe regularly.
-        package var probe: String?
+        package var probe: ProbeState?
         /// Whether its port has never answered a probe.
         package var unprobed: Bool?
         /// For how long its port has not answered, if it did before and the broker still registers.
@@ -47,7 +47,7 @@ package struct NodeStatus: Codable, Hashable, Sendable {
 
         /// The age above which the node counts it as late.
         package var lateAfter: Int64 { lateAfterMillis ?? Lateness.assumed(timeout: timeoutMillis) }
-        package var isProbingEnabled: Bool { probe != nil && probe != "disabled" }
+        package var isProbingEnabled: Bool { probe != nil && probe != .disabled }
     }
 
     /// A broker name and id that several brokers use. Clients are sent to the last address.

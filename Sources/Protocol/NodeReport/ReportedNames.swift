@@ -114,3 +114,32 @@ package struct MasterlessReason: ReportedName {
     package static let acting = Self(rawValue: "acting")
     package static let readOnly = Self(rawValue: "readOnly")
 }
+
+/// Whether a topic can be written, or why it has no route.
+package struct TopicCondition: ReportedName {
+    package var rawValue: String
+
+    package init(rawValue: String) { self.rawValue = rawValue }
+
+    package static let writable = Self(rawValue: "writable")
+    package static let notWritable = Self(rawValue: "notWritable")
+    package static let notReady = Self(rawValue: "notReady")
+    package static let neverRegistered = Self(rawValue: "neverRegistered")
+    package static let deleted = Self(rawValue: "deleted")
+    package static let dropped = Self(rawValue: "dropped")
+    package static let brokerLeft = Self(rawValue: "brokerLeft")
+    package static let unknown = Self(rawValue: "unknown")
+}
+
+/// See the failure detector's `ProbeStatus`.
+package struct ProbeState: ReportedName {
+    package var rawValue: String
+
+    package init(rawValue: String) { self.rawValue = rawValue }
+
+    package static let noAnswer = Self(rawValue: "noAnswer")
+    package static let sharedAddress = Self(rawValue: "sharedAddress")
+    package static let accessControl = Self(rawValue: "accessControl")
+    package static let closesConnection = Self(rawValue: "closesConnection")
+    package static let disabled = Self(rawValue: "disabled")
+}

@@ -4,7 +4,6 @@ import HTTPServer
 import NodeReport
 import Platform
 import Remoting
-import RemotingTransport
 
 /// Finds the topics of one broker for `/page/broker-topics`.
 ///
@@ -37,8 +36,7 @@ final class BrokerTopicScan {
     }
 
     private let query: Query
-    private let platform: any Platform
-    private let connection: RemotingConnection
+    private let client: ClusterClient
     private let reply: HTTPReply
     private let onEnd: () -> Void
     private var candidates: [String] = []
@@ -47,17 +45,10 @@ final class BrokerTopicScan {
     private var found: [Topic] = []
 
     /// - Parameters:
-    ///   - connection: to `query.node`. The scan closes it.
+    ///   - client: of `query.node` alone. The scan closes it.
     ///   - onEnd: called once, when the scan has replied or the reader has left.
-    init(
-        _ query: Query, platform: any Platform, connection: RemotingConnection, reply: HTTPReply,
-        onEnd: @escaping () -> Void
-    ) {
-        self.query = query
-        self.platform = platform
-        self.connection = connection
-        self.reply = reply
-        self.onEnd = onEnd
+    init(_ query: Query, client: ClusterClient, reply: HTTPReply, onEnd: @escaping () -> Void) {
+        (self.query, self.client, self.reply, self.onEnd) = (query, client, reply, onEnd)
     }
 
     /// Starts the scan, which keeps itself alive until it ends.
@@ -66,9 +57,9 @@ final class BrokerTopicScan {
         // After one of Hearsay's own requests, the node does not list this connection as a client.
         let own = RemotingCommand(request: RequestCode.explainTopic, fields: ["topic": query.broker])
         let list = RemotingCommand(request: RequestCode.getTopicsByCluster, fields: ["cluster": query.cluster])
-        NodeConnections.call([(connection, own), (connection, list)]) { [self, query] results in
+        client.call([own, list], at: 0) { [self, query] results in
             guard let body = bodies([results[1]])?.first else { return }
-            platform.offload {
+            client.platform.offload {
                 Self.candidates(in: body, query)
             } completion: { [self] names in
                 guard let names else { return fail("returned an invalid topic list") }
@@ -81,9 +72,9 @@ final class BrokerTopicScan {
     private func readStatus() {
         let request = RemotingCommand(
             request: RequestCode.getNodeStatus, fields: ["sinceEvent": "\(Int64.max)", "topicsOf": query.broker])
-        NodeConnections.call([(connection, request)]) { [self, query] results in
-            platform.offload {
-                let group = NodeAnswer<NodeStatus>(query.node, results[0]).content?.topics?.groups?.first
+        client.call(request, at: 0) { [self, query] result in
+            client.platform.offload {
+                let group = result.document(NodeStatus.self)?.topics?.groups?.first
                 let topics = Self.matching(group.map { Array($0.queues.keys) } ?? [], query).compactMap { name in
                     group?.queues[name].flatMap(QueueShape.init).map { Topic(name: name, queues: $0.data) }
                 }
@@ -93,7 +84,7 @@ final class BrokerTopicScan {
                 )
             } completion: { [self] (list: ([Topic], Int)) in
                 (found, omitted) = list
-                end(.json(result))
+                end(.json(self.result))
             }
         }
     }
@@ -112,12 +103,10 @@ final class BrokerTopicScan {
         let size = min(Self.batchSize, Self.topicLimit - found.count, Self.lookupLimit - checked)
         let names = Array(candidates.dropFirst(checked).prefix(size))
         if names.isEmpty || reply.isVoid { return end(.json(result)) }
-        let calls = names.map {
-            (connection, RemotingCommand(inspectingRouteOf: $0))
-        }
-        NodeConnections.call(calls) { [self, broker = query.broker] results in
+        client.call(names.map { RemotingCommand(inspectingRouteOf: $0) }, at: 0) {
+            [self, broker = query.broker] results in
             guard let bodies = bodies(results) else { return }
-            platform.offload {
+            client.platform.offload {
                 zip(names, bodies).compactMap { name, body in
                     let queues = (try? TopicRouteData.decode(body))?.queueDatas.first { $0.brokerName == broker }
                     return queues.map { Topic(name: name, queues: $0) }
@@ -131,21 +120,12 @@ final class BrokerTopicScan {
     }
 
     /// The bodies of the responses; empty for a topic without a route. Any other error ends the scan and returns nil.
-    private func bodies(_ results: [Result<RemotingCommand, RemotingCallError>]) -> [[UInt8]]? {
-        var bodies: [[UInt8]] = []
-        for result in results {
-            switch result {
-            case .success(let answer) where [ResponseCode.success, ResponseCode.topicNotExist].contains(answer.code):
-                bodies.append(answer.body)
-            case .success(let answer):
-                fail("refused the request: \(answer.remark ?? "code \(answer.code)")")
-                return nil
-            case .failure(let error):
-                fail("does not respond: \(error)")
-                return nil
-            }
+    private func bodies(_ results: [CallResult]) -> [[UInt8]]? {
+        guard let failed = results.first(where: { $0.body == nil && $0.code != ResponseCode.topicNotExist }) else {
+            return results.map { $0.body ?? [] }
         }
-        return bodies
+        fail("\(failed.code == nil ? "does not respond" : "refused the request"): \(failed.reason)")
+        return nil
     }
 
     private var result: [UInt8] {
@@ -167,7 +147,7 @@ final class BrokerTopicScan {
     private func fail(_ reason: String) { end(.failure(.serviceUnavailable, "\(query.node) \(reason)")) }
 
     private func end(_ response: HTTPResponse) {
-        connection.close()
+        client.close()
         reply.send(response)
         onEnd()
     }

@@ -1,5 +1,6 @@
 import Basics
 import ClusterView
+import NodeReport
 import Remoting
 
 /// Writes the list of clients for `/page/client-list` and `/page/clients`.

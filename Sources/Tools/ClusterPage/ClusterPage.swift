@@ -101,7 +101,7 @@ public final class ClusterPage {
                 .failure(.forbidden, "key-values are shown only on this host; run hearsay admin kv export instead"))
         }
         // Neither the signature nor the TLS certificate of the page is used: the reader could send the same request.
-        let nodes = NodeConnections(platform: platform, nodes: site.nodes(), sign: nil)
+        let nodes = ClusterClient(platform: platform, nodes: site.nodes(), sign: nil)
         let search = request.parameter("search") ?? ""
         nodes.askAll(RemotingCommand(request: RequestCode.getAllKVConfig)) { [platform] answers in
             nodes.close()

@@ -2,7 +2,6 @@ import Basics
 import ClusterView
 import NodeReport
 import Remoting
-import RemotingTransport
 
 /// The lines of `/page/events`: the nodes' history, and what only the page's own polling has seen.
 struct EventListing {
@@ -23,10 +22,10 @@ struct EventListing {
     ///   - answers: the responses to GET_HISTORY.
     ///   - polled: `ClusterModel.eventGroups`.
     ///   - since: the start of the time range, in milliseconds since 1970.
-    init(_ answers: [NodeConnections.Answer], polled: [EventGroup], since: Int64) {
+    init(_ answers: [(node: String, answer: CallResult)], polled: [EventGroup], since: Int64) {
         var histories: [(node: String, events: [NodeEvent])] = []
         var start = since
-        for answer in answers.map({ NodeAnswer<NodeHistory>($0.node, $0.result) }) {
+        for answer in answers.map({ NodeAnswer<NodeHistory>($0.node, $0.answer) }) {
             if let problem = answer.problem { notes.append("\(answer.node): \(problem)") }
             guard let events = answer.content?.events else { continue }
             histories.append((answer.node, events))
@@ -62,13 +61,7 @@ struct EventListing {
             json.member("subject", line.subject)
             json.member("count", line.members.count)
             json.member("members", Array(line.members.prefix(LineEncoder.memberLimit)))
-            guard let parameters = line.parameters else { return }
-            json.member("parameters") { json in
-                for (name, value) in parameters.sorted(by: { $0.key < $1.key }) {
-                    json.key(name)
-                    json.add(value)
-                }
-            }
+            json.member("parameters", encoding: line.parameters)
         }
     }
 }

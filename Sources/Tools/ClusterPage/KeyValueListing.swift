@@ -1,6 +1,6 @@
 import Basics
+import ClusterView
 import Remoting
-import RemotingTransport
 
 /// The key-values of all nodes side by side, for `/page/key-values`.
 struct KeyValueListing {
@@ -19,19 +19,14 @@ struct KeyValueListing {
     private var notes: [String] = []
 
     /// Decodes the nodes' responses to GET_ALL_KV_CONFIG.
-    init(_ answers: [NodeConnections.Answer]) {
-        for answer in answers {
-            let node = answer.node
-            switch answer.result {
-            case .failure(let error): notes.append("\(node) does not respond: \(error)")
-            case .success(let response) where response.code != ResponseCode.success:
-                notes.append("\(node) refused to list its key-values: \(response.remark ?? "code \(response.code)")")
-            case .success(let response):
-                if let file = try? KVConfigFile(decoding: response.body) {
-                    tables.append((node, file.configTable))
-                } else {
-                    notes.append("\(node) returned an invalid list of key-values")
-                }
+    init(_ answers: [(node: String, answer: CallResult)]) {
+        for (node, answer) in answers {
+            if let file = answer.body.flatMap({ try? KVConfigFile(decoding: $0) }) {
+                tables.append((node, file.configTable))
+            } else {
+                notes.append(
+                    "\(node) \(answer.code == nil ? "does not respond" : "refused to list its key-values"): \(answer.reason)"
+                )
             }
         }
     }

@@ -2,9 +2,9 @@ import Basics
 import ClusterView
 import HTTPServer
 import NameServerNode
+import NodeReport
 import Platform
 import Remoting
-import RemotingTransport
 
 /// Answers what a reader asks about one broker or topic.
 final class PageQuestions {
@@ -18,7 +18,7 @@ final class PageQuestions {
 
     private let platform: any Platform
     private let site: PageSite
-    private var opened: NodeConnections?
+    private var opened: ClusterClient?
     private var runningScans = 0
     private var list: (at: Instant, topics: TopicTable.Source)?
     /// Searches that wait for the list.
@@ -34,8 +34,8 @@ final class PageQuestions {
     }
 
     /// The connections to the nodes, which are opened on first use.
-    private var nodes: NodeConnections {
-        let nodes = opened ?? NodeConnections(platform: site.dialling ?? platform, nodes: site.nodes(), sign: site.sign)
+    private var nodes: ClusterClient {
+        let nodes = opened ?? ClusterClient(platform: site.dialling ?? platform, nodes: site.nodes(), sign: site.sign)
         opened = nodes
         return nodes
     }
@@ -45,46 +45,24 @@ final class PageQuestions {
     /// Why each node sends clients to a broker, or does not: what `hearsay explain` says.
     func explain(_ broker: String, _ model: ClusterModel, _ reply: HTTPReply) {
         platform.offload {
-            let explanation = BrokerExplanation(broker, model.nodes.map(\.reading))
-            return JSONWriter.object { json in
-                json.member("broker", broker)
-                json.member("replicas", explanation.replicas) { Self.add($1, to: &$0) }
-            }
+            JSONWriter.text { $0.add(encoding: BrokerExplanation(broker, model.nodes.map(\.reading))) }
         } completion: {
-            reply.send(HTTPResponse(contentType: "application/json", body: $0))
-        }
-    }
-
-    private static func add(_ replica: BrokerExplanation.Replica, to json: inout JSONWriter) {
-        json.object { json in
-            json.member("name", replica.name)
-            json.member("id", replica.id)
-            json.member("cluster", replica.cluster)
-            json.member("address", replica.address)
-            json.member("nodes", replica.nodes) { json, opinion in
-                json.object { json in
-                    json.member("node", opinion.node)
-                    json.member("serves", opinion.serves)
-                    json.member("source", opinion.source)
-                    json.member("address", opinion.address)
-                    json.member("why", opinion.why)
-                }
-            }
+            reply.send(.json($0))
         }
     }
 
     /// The topics of a broker, as one node routes them.
     func brokerTopics(_ query: BrokerTopicScan.Query, _ reply: HTTPReply) {
         let named = site.nodes().filter { $0.name == query.node }
-        let own = NodeConnections(platform: site.dialling ?? platform, nodes: named, sign: site.sign)
-        guard let node = own.all.first else {
+        let own = ClusterClient(platform: site.dialling ?? platform, nodes: named, sign: site.sign)
+        guard !named.isEmpty else {
             return reply.send(.failure(.badRequest, "node does not name a node of this cluster"))
         }
         guard runningScans < Self.scanLimit else {
             return reply.send(.failure(.serviceUnavailable, "too many topic lists are being read; try again"))
         }
         runningScans += 1
-        BrokerTopicScan(query, platform: platform, connection: node.connection, reply: reply) { [weak self] in
+        BrokerTopicScan(query, client: own, reply: reply) { [weak self] in
             self?.runningScans -= 1
         }.start()
     }
@@ -103,13 +81,12 @@ final class PageQuestions {
             [weak self, platform] lists in
             nodes.askAll(RemotingCommand(request: RequestCode.getNodeStatus, fields: ["sinceEvent": "\(Int64.max)"])) {
                 statuses in
-                nodes.readCallers(of: nil, on: platform) { answers in
+                nodes.readCallers(of: nil) { answers in
                     platform.offload {
                         Result {
                             let callers = CallerReport(answers, system: SystemTopics(of: nil))
-                            var source = try TopicTable.Source(
-                                lists: lists.map { ($0.node, $0.result) }, callers, model)
-                            source.putBrokenFirst(statuses.map(\.result))
+                            var source = try TopicTable.Source(lists: lists, callers, model)
+                            source.putBrokenFirst(statuses.map(\.answer))
                             return source
                         }
                     } completion: {
@@ -133,11 +110,11 @@ final class PageQuestions {
     }
 
     private func find(_ search: TopicTable.Search, in source: TopicTable.Source, _ reply: HTTPReply) {
-        guard let connection = opened?.all.first(where: { $0.name == source.node })?.connection else {
+        guard let opened, let node = opened.nodes.firstIndex(where: { $0.name == source.node }) else {
             list = nil
             return reply.send(.failure(.serviceUnavailable, "the connection to \(source.node) was closed; try again"))
         }
-        TopicListing(platform: platform, connection: connection, reply: reply).start(search, in: source)
+        TopicListing(client: opened, node: node, reply: reply).start(search, in: source)
     }
 
     // MARK: Routes
@@ -151,16 +128,14 @@ final class PageQuestions {
         (explain["view"], lookup["view"]) = (view, view)
         // A node answers in order, so its explanation arrives before its route. RocketMQ 4 never sends one.
         var states: [String: TopicState] = [:]
-        for (name, connection) in nodes.all {
-            connection.call(explain, timeout: NodeConnections.timeout) {
-                states[name] = NodeAnswer<TopicState>(name, $0).content
-            }
+        for (index, node) in nodes.nodes.enumerated() {
+            nodes.call(explain, at: index) { states[node.name] = $0.document(TopicState.self) }
         }
         nodes.askAll(lookup) { answers in
             let body = JSONWriter.object { json in
                 json.member("topic", topic)
                 json.member("nodes", answers) {
-                    Self.add($1.node, $1.result, states[$1.node], showsValues: showsValues, to: &$0)
+                    Self.add($1.node, $1.answer, states[$1.node], showsValues: showsValues, to: &$0)
                 }
             }
             reply.send(.json(body))
@@ -180,7 +155,7 @@ final class PageQuestions {
     }
 
     private func listClients(of topic: String?, search: String, _ system: SystemTopics, _ reply: HTTPReply) {
-        nodes.readCallers(of: topic, on: platform) { [platform] answers in
+        nodes.readCallers(of: topic) { [platform] answers in
             platform.offload {
                 let report = CallerReport(answers, system: system)
                 return ClientListing.json(report, matching: search)
@@ -207,14 +182,8 @@ final class PageQuestions {
                 "every": "\(millis / Self.sampleLimit)",
             ])
         nodes.askAll(request) { [platform] answers in
-            let bodies = answers.map { answer in
-                (
-                    answer.node,
-                    (try? answer.result.get()).flatMap { $0.code == ResponseCode.success ? $0.body : nil } ?? []
-                )
-            }
             platform.offload {
-                let told = bodies.compactMap { node, body in NodeHistory(body).map { (node, $0) } }
+                let told = answers.compactMap { node, answer in answer.document(NodeHistory.self).map { (node, $0) } }
                 let events = ClusterHistory(told.map { ($0.0, $0.1.events) }).events.suffix(Self.eventLimit)
                 return JSONWriter.object { json in
                     json.member("events", events) { json, event in
@@ -226,9 +195,7 @@ final class PageQuestions {
                     json.member("traffic", told) { json, one in
                         json.object { json in
                             json.member("node", one.0)
-                            json.member("samples", one.1.traffic) { json, sample in
-                                json.array { json in for number in sample { json.add(number) } }
-                            }
+                            json.member("samples", encoding: one.1.traffic.filter { $0.count == 4 })
                         }
                     }
                 }
@@ -260,23 +227,17 @@ final class PageQuestions {
     // MARK: Answers
 
     private static func add(
-        _ node: String, _ answer: Result<RemotingCommand, RemotingCallError>, _ state: TopicState?,
+        _ node: String, _ answer: CallResult, _ state: TopicState?,
         showsValues: Bool, to json: inout JSONWriter
     ) {
         json.object { json in
             json.member("node", node)
             state?.encode(to: &json)
-            switch answer {
-            case .success(let answer) where answer.code == ResponseCode.success:
-                guard let route = try? TopicRouteData.decode(answer.body) else {
-                    return json.member("error", "the response is not a valid route")
-                }
-                add(showsValues ? route : ValueReaders.hidingValues(in: route), to: &json)
-            case .success(let answer):
-                json.member("code", answer.code)
-                json.member("error", answer.remark ?? "code \(answer.code)")
-            case .failure(let error): json.member("error", "no response: \(error)")
+            if let route = answer.decoded(TopicRouteData.self) {
+                return add(showsValues ? route : ValueReaders.hidingValues(in: route), to: &json)
             }
+            if answer.body == nil { json.member("code", answer.code) }
+            json.member("error", (answer.code == nil ? "no response: " : "") + answer.reason)
         }
     }
 

@@ -89,8 +89,8 @@ struct RoundEncoder: Sendable {
         let found = Self.worded(model.findings)
         let areFindingsNew = found != findings
         findings = found
-        let groups = (problems: model.problemGroups, differences: model.differenceGroups)
-        let areGroupsNew = take(groups.problems, groups.differences)
+        let verdict = Verdict(model)
+        let areGroupsNew = take(verdict.problems, verdict.differences)
         let (nodes, topics) = (ClusterStatus.nodes(of: model), model.topicsInUse)
         func event(isWhole: Bool) -> [UInt8] {
             JSONWriter.object { json in
@@ -98,12 +98,17 @@ struct RoundEncoder: Sendable {
                 json.member("wall", wallTime.milliseconds)
                 if isWhole { json.member("whole", true) }
                 json.member("brokers", brokers.count)
+                json.member("verdict") { json in
+                    json.member("level", verdict.level?.rawValue ?? "ok")
+                    json.member("cause", verdict.causes.first)
+                    json.member("causeCount", verdict.causes.count)
+                }
                 if let topics { json.member("topicsInUse", [topics.count, topics.healthy]) { $0.add($1) } }
                 json.member("nodes", zip(nodes, model.nodes)) { Self.add($1.0, $1.1, to: &$0) }
                 encode(isWhole ? wholeChange : change, &json)
                 if isWhole || areDifferencesNew { encodeDifferences(model.differences, now, &json) }
                 if isWhole || areFindingsNew { encodeFindings(model.findings, now, &json) }
-                if isWhole || areGroupsNew { encodeGroups(groups.problems, groups.differences, now, &json) }
+                if isWhole || areGroupsNew { encodeGroups(verdict.problems, verdict.differences, now, &json) }
                 let lines = isWhole ? model.events : events
                 if !lines.isEmpty { json.member("events", lines, Self.add) }
             }

@@ -3,7 +3,6 @@ import ClusterView
 import HTTPServer
 import Platform
 import Remoting
-import RemotingTransport
 
 /// Fills the table of `/page/topics` with routes, one batch at a time, and replies with it.
 struct TopicListing {
@@ -11,13 +10,13 @@ struct TopicListing {
     private static let topicLimit = 200
     private static let brokerLimit = 3
 
-    let platform: any Platform
-    /// To the node of the table.
-    let connection: RemotingConnection
+    let client: ClusterClient
+    /// The position of the table's node.
+    let node: Int
     let reply: HTTPReply
 
     func start(_ search: TopicTable.Search, in source: TopicTable.Source) {
-        platform.offload {
+        client.platform.offload {
             TopicTable(search, in: source, limit: Self.topicLimit)
         } completion: {
             fill($0)
@@ -27,8 +26,8 @@ struct TopicListing {
     private func fill(_ table: TopicTable) {
         let requests = table.nextRequests
         if requests.isEmpty || reply.isVoid { return reply.send(.json(Self.json(table))) }
-        NodeConnections.call(requests.map { (connection, $0) }) { answers in
-            platform.offload {
+        client.call(requests, at: node) { answers in
+            client.platform.offload {
                 var table = table
                 table.take(answers)
                 return table

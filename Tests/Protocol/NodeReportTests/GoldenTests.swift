@@ -13,7 +13,7 @@ import Testing
     }
 
     private func member(_ name: String, _ values: (some Encodable)?) -> String {
-        "\"\(name)\":" + String(decoding: JSONWriter.text { $0.add(report: values) }, as: UTF8.self)
+        "\"\(name)\":" + String(decoding: JSONWriter.text { $0.add(encoding: values) }, as: UTF8.self)
     }
 
     @Test func status() throws {

@@ -1,4 +1,5 @@
 import ClusterView
+import NodeReport
 import Remoting
 import TestSupport
 import Testing
@@ -7,9 +8,9 @@ import Testing
 
 /// The list of events combines the nodes' history with what the page has seen itself.
 @Suite struct EventListingTests {
-    private func history(_ node: String, _ events: [String]) -> NodeConnections.Answer {
+    private func history(_ node: String, _ events: [String]) -> (node: String, answer: CallResult) {
         let body = Array(#"{"events":[\#(events.joined(separator: ","))],"traffic":[]}"#.utf8)
-        return .init(node: node, result: .success(RemotingCommand(request: ResponseCode.success, body: body)))
+        return (node: node, answer: .success(RemotingCommand(request: ResponseCode.success, body: body)))
     }
 
     private func event(_ time: Int, _ kind: String, _ text: String, broker: String? = nil) -> String {
@@ -23,7 +24,7 @@ import Testing
         let seen = [
             registered, stopped, event(2_000, "nodeDown", "down"), event(90_000, "heartbeatsStopped", "", broker: "b"),
         ]
-        let polled = try #require(NodeAnswer<NodeHistory>("ns-1", history("ns-1", seen).result).content)
+        let polled = try #require(NodeAnswer<NodeHistory>("ns-1", history("ns-1", seen).answer).content)
         let listing = EventListing(
             [history("ns-1", [registered, stopped])], polled: ClusterHistory([("ns-1", polled.events)]).groups, since: 0
         )

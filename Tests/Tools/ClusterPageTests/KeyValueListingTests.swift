@@ -1,4 +1,5 @@
 import Basics
+import ClusterView
 import NameServerNode
 import Remoting
 import RemotingTransport
@@ -33,15 +34,15 @@ import Testing
         #expect(ValueReaders.admits(request, from: remote.map { Address(host: $0, port: 1) }) == isAdmitted)
     }
 
-    private func answer(_ node: String, _ values: [String: String]) -> NodeConnections.Answer {
+    private func answer(_ node: String, _ values: [String: String]) -> (node: String, answer: CallResult) {
         let body = KVConfigFile(configTable: ["N": values]).encoded()
-        return .init(node: node, result: .success(RemotingCommand(request: ResponseCode.success, body: body)))
+        return (node: node, answer: .success(RemotingCommand(request: ResponseCode.success, body: body)))
     }
 
     @Test func differencesComeFirstAndSilentNodesAreNamed() throws {
         let answers = [
             answer("ns-1", ["a": "1", "z": "2"]), answer("ns-2", ["a": "1"]),
-            .init(node: "ns-3", result: .failure(.timeout)),
+            (node: "ns-3", answer: .failure(.timeout)),
         ]
         let listing = try JSONMeaning(KeyValueListing(answers).json(matching: ""))
         let expected = """

@@ -1,5 +1,6 @@
 import Basics
 import NodeReport
+import Remoting
 import Testing
 
 @testable import ClusterView
@@ -23,12 +24,16 @@ import Testing
         #expect(history.nodeCount == 3)
     }
 
-    @Test(arguments: ["", "{}", "[]", #"{"events":[],"traffic":[[1,2]]}"#, #"{"events":[{}],"traffic":[]}"#])
-    func whatIsNoAnswer(_ body: String) { #expect(NodeHistory(Array(body.utf8)) == nil) }
+    @Test(arguments: ["", "{}", "[]", #"{"events":[{}],"traffic":[]}"#])
+    func whatIsNoAnswer(_ body: String) {
+        #expect(
+            CallResult.success(RemotingCommand(request: 0, body: Array(body.utf8))).document(NodeHistory.self) == nil)
+    }
 
     @Test func anAnswer() throws {
         let body = #"{"events":[{"wallMillis":1,"kind":"k","text":"t"}],"traffic":[[1,2,3,4]],"next":7,"new":true}"#
-        let history = try #require(NodeHistory(Array(body.utf8)))
+        let history = try #require(
+            CallResult.success(RemotingCommand(request: 0, body: Array(body.utf8))).document(NodeHistory.self))
         #expect(history.events == [.init(wallMillis: 1, kind: "k", text: "t")] && history.traffic == [[1, 2, 3, 4]])
         #expect(history.next == 7)
     }

@@ -167,9 +167,9 @@ import Testing
             #"{"mode":"observe","state":"ready","peers":[{"name":"ns-2","connected":true,"agrees":false}]}"#
         let agreeing = disagreeing.replacing("false", with: "true")
         let first = ClusterStatus(cluster: "c", [ours(1, all, gossip: disagreeing), ours(2, all)])
-        #expect(first.mayBeUnderWay && first.exitStatus == 1)
+        #expect(first.model.mayBeUnderWay && first.exitStatus == 1)
         let second = ClusterStatus(cluster: "c", [ours(1, all, gossip: agreeing), ours(2, [])], after: first)
-        #expect(!second.mayBeUnderWay && second.exitStatus == 0)
+        #expect(!second.model.mayBeUnderWay && second.exitStatus == 0)
         let third = ClusterStatus(cluster: "c", [ours(1, all, gossip: disagreeing), ours(2, all)], after: first)
         #expect(third.exitStatus == 1 && third.nodes[0].peers[0].agrees == false)
     }

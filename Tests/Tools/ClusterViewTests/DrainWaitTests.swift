@@ -3,6 +3,7 @@ import RemotingTransport
 import Testing
 
 @testable import ClusterView
+@testable import NodeReport
 
 /// ns-1 has no clients. Each case changes the answer of ns-2 by the second, and the poll period is 30 s.
 @Suite struct DrainWaitTests {

@@ -18,8 +18,9 @@ import Testing
 
     @Test func sixtyBrokersCutOffFromOneNode() throws {
         let model = ClusterModel(cluster: "c", readings: Self.partition)
-        #expect(model.differences.count == 60 && model.differenceGroups.count == 1 && model.problemGroups.isEmpty)
-        let group = try #require(model.differenceGroups.first)
+        #expect(
+            model.differences.count == 60 && Verdict(model).differences.count == 1 && Verdict(model).problems.isEmpty)
+        let group = try #require(Verdict(model).differences.first)
         #expect(group.headline == "ns-2 receives no heartbeats from 60 brokers")
         #expect(group.cause == .noHeartbeats && group.there == ["ns-2"] && group.here == ["ns-1", "ns-3"])
         #expect(group.members == Self.names.map { "\($0):0" } && group.subject == nil && group.sinceMillis == 110_000)
@@ -53,7 +54,7 @@ import Testing
             ours(3, Array(all.prefix(3)), uptime: 5_000),
         ]
         #expect(
-            ClusterModel(cluster: "c", readings: nodes).differenceGroups.map(\.headline) == [
+            Verdict(ClusterModel(cluster: "c", readings: nodes)).differences.map(\.headline) == [
                 "ns-2 receives no heartbeats from 2 brokers", "ns-2 refused the registration of a:0",
                 "ns-3 has just started and waits for d:0",
             ])
@@ -78,7 +79,7 @@ import Testing
         node.status?.lost = names.map { .init(cluster: "C", name: $0, id: 0, address: "h:1", sinceMillis: 7) }
         let model = ClusterModel(cluster: "c", readings: [node])
         #expect(model.findings.count == 2 * count)
-        #expect(model.problemGroups.map(\.headline) == [headline] && model.problemGroups[0].members == names)
+        #expect(Verdict(model).problems.map(\.headline) == [headline] && Verdict(model).problems[0].members == names)
     }
 
     @Test(arguments: [3, 12]) func statusFitsEightyColumnsAndEndsWithTheVerdict(_ count: Int) {

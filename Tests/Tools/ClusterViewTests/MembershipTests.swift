@@ -3,6 +3,7 @@ import RemotingTransport
 import Testing
 
 @testable import ClusterView
+@testable import NodeReport
 
 /// The cluster has the nodes ns-1 to ns-3 on the hosts h1 to h3.
 @Suite struct MembershipTests {
@@ -11,7 +12,11 @@ import Testing
     ) -> Membership.Node {
         var node = Membership.Node(address: Address(host: host, port: 9876))
         let peers = (1...3).filter { $0 != number }.map {
-            Introduction.Peer(name: "ns-\($0)", incarnation: "\(life)\($0)", connected: isConnected, mode: "protect")
+            var peer = GossipReport.Peer()
+            (peer.name, peer.incarnation, peer.connected, peer.mode) = (
+                "ns-\($0)", "\(life)\($0)", isConnected, "protect"
+            )
+            return peer
         }
         node.introduction = number.map {
             Introduction(

@@ -5,6 +5,8 @@ extension EventKind: ExpressibleByStringLiteral {}
 extension EventCause: ExpressibleByStringLiteral {}
 extension NodePhase: ExpressibleByStringLiteral {}
 extension MasterlessReason: ExpressibleByStringLiteral {}
+extension ProbeState: ExpressibleByStringLiteral {}
+extension TopicCondition: ExpressibleByStringLiteral {}
 extension BrokerSource: ExpressibleByStringLiteral {}
 
 extension ReportedName {

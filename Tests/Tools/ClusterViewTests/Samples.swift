@@ -110,3 +110,9 @@ extension ClusterDifference {
             + (sinceMillis.map { "\($0)" } ?? "-")
     }
 }
+
+extension ClusterStatus {
+    init(cluster: String, _ readings: [NodeReading], after earlier: ClusterStatus? = nil) {
+        self.init(ClusterModel(cluster: cluster, readings: readings, after: earlier?.model))
+    }
+}

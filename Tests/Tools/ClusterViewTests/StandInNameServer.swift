@@ -138,17 +138,17 @@ final class Stage {
     /// What `hearsay diff` finds.
     func search(
         topics: TopicSelection = .all(limit: 1_000), settle: Duration = .milliseconds(5),
-        options: SurveyOptions = .init(),
+        batchSize: Int = 64,
         nodes: [(name: String, address: Address)]? = nil
     ) throws -> DifferenceReport {
-        let survey = ClusterSurvey(platform: loop, nodes: nodes ?? self.nodes, options: options)
+        let client = ClusterClient(platform: loop, nodes: nodes ?? self.nodes)
         var search: DifferenceSearch?
         let report: DifferenceReport = try result { finish in
-            search = DifferenceSearch(
-                platform: loop, survey: survey, topics: topics, settle: settle, completion: finish)
+            search = DifferenceSearch(client, topics: topics, settle: settle, completion: finish)
+            search?.batchSize = batchSize
             search?.start()
         }
-        survey.close()
+        client.close()
         withExtendedLifetime((search, servers)) {}
         return report
     }

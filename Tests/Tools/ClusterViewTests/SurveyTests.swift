@@ -10,11 +10,13 @@ import Testing
 
 @Suite struct SurveyTests {
     private func read(_ stage: Stage, topics: Bool = true, route: String? = nil) throws -> [NodeReading] {
-        let survey = ClusterSurvey(platform: stage.loop, nodes: stage.nodes)
+        let client = ClusterClient(platform: stage.loop, nodes: stage.nodes)
         let readings: [NodeReading] = try stage.result {
-            survey.read(includesTopics: topics, routeOf: route, completion: $0)
+            NodeReader(client).read(
+                (topics ? NodeReader.listRequests : [])
+                    + (route.map { [RemotingCommand(inspectingRouteOf: $0)] } ?? []), completion: $0)
         }
-        survey.close()
+        client.close()
         withExtendedLifetime(stage.servers) {}
         return readings
     }
@@ -69,9 +71,9 @@ import Testing
                         """)
             }
             let nodes = stage.servers.map { ($0.address.description, $0.address) }
-            let survey = ClusterSurvey(platform: stage.loop, nodes: nodes)
-            let readings: [NodeReading] = try stage.result { survey.read(includesTopics: false, completion: $0) }
-            survey.close()
+            let client = ClusterClient(platform: stage.loop, nodes: nodes)
+            let readings: [NodeReading] = try stage.result { NodeReader(client).read(completion: $0) }
+            client.close()
             #expect(readings.map(\.name) == zip(adopted, nodes).map { $0 ?? $1.0 })
         }
     }
@@ -188,15 +190,13 @@ import Testing
     @Test func routesInFlightAreBounded() throws {
         let stage = try Stage(2)
         for server in stage.servers { server.holdsRoutes = true }
-        var options = SurveyOptions()
-        options.topicsInFlight = 3
         var timer: (any PlatformTimer)?
         timer = stage.loop.makeTimer { [loop = stage.loop, servers = stage.servers] in
             for server in servers { server.release() }
             timer?.start(at: loop.now + .milliseconds(1))
         }
         timer?.start(at: stage.loop.now)
-        let report = try stage.search(options: options)
+        let report = try stage.search(batchSize: 3)
         timer?.cancel()
         timer = nil
         #expect(report.comparedTopics == 15 && report.differences == [])
@@ -239,9 +239,7 @@ import Testing
             lost.stop()
             return nil
         }
-        var options = SurveyOptions()
-        options.topicsInFlight = 1
-        let report = try stage.search(options: options, nodes: nodes)
+        let report = try stage.search(batchSize: 1, nodes: nodes)
         #expect(lost.count(RequestCode.getRouteInfoByTopic) == 1)
         #expect(report.differences.map(\.row) == ["unreachable ns-2 ns-1|ns-2 -"])
         #expect(report.notes.contains { $0.hasPrefix("ns-2: it stopped answering while routes were compared") })
@@ -251,9 +249,7 @@ import Testing
     @Test func aNodeThatHangsUpIsAskedForNoMoreTopics() throws {
         let stage = try Stage(2)
         stage.servers[1].closingCode = RequestCode.getRouteInfoByTopic
-        var options = SurveyOptions()
-        options.topicsInFlight = 1
-        let report = try stage.search(options: options)
+        let report = try stage.search(batchSize: 1)
         #expect(stage.servers[1].count(RequestCode.getRouteInfoByTopic) == 1)
         #expect(report.comparedTopics == 15 && report.differences == [])
         #expect(report.notes.map { $0.prefix(46) } == ["ns-2: it stopped answering while routes were c"])
@@ -283,11 +279,9 @@ import Testing
         for code in [RequestCode.getNodeStatus, RequestCode.getBrokerClusterInfo] {
             stage.servers[1].replies[code] = { _ in nil }
         }
-        var options = SurveyOptions()
-        options.timeout = .milliseconds(100)
-        let survey = ClusterSurvey(platform: stage.loop, nodes: stage.nodes, options: options)
-        let readings: [NodeReading] = try stage.result { survey.read(includesTopics: false, completion: $0) }
-        survey.close()
+        let client = ClusterClient(platform: stage.loop, nodes: stage.nodes, timeout: .milliseconds(100))
+        let readings: [NodeReading] = try stage.result { NodeReader(client).read(completion: $0) }
+        client.close()
         #expect(readings.map(\.error) == [nil, "no answer in time"])
     }
 
@@ -303,9 +297,11 @@ import Testing
             answer.version = RemotingVersion.v4_9_8
             return answer
         }
-        let survey = ClusterSurvey(platform: stage.loop, nodes: stage.nodes)
-        let readings: [NodeReading] = try stage.result { survey.read(includesTopics: true, completion: $0) }
-        survey.close()
+        let client = ClusterClient(platform: stage.loop, nodes: stage.nodes)
+        let readings: [NodeReading] = try stage.result {
+            NodeReader(client).read(NodeReader.listRequests, completion: $0)
+        }
+        client.close()
         #expect(readings[0].isUp && readings[0].software == "RocketMQ 4.9.8" && readings[0].groups?.count == 1)
         #expect(stage.servers[0].count(RequestCode.getNodeStatus) == 0)
     }

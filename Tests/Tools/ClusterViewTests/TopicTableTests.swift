@@ -6,12 +6,12 @@ import Testing
 
 /// The table of topics, which never shows what is unknown as 0.
 @Suite struct TopicTableTests {
-    private func answer(_ json: String) -> TopicTable.Answer {
+    private func answer(_ json: String) -> CallResult {
         .success(RemotingCommand(request: ResponseCode.success, body: Array(json.utf8)))
     }
 
     /// Broker a is writable, b is read-only, and c has no master.
-    private func respond(to request: RemotingCommand) -> TopicTable.Answer {
+    private func respond(to request: RemotingCommand) -> CallResult {
         if request.code == RequestCode.explainTopic {
             return answer(#"{"uptimeMillis":1,"state":"\#(request["topic"] == "old" ? "deleted" : "writable")"}"#)
         }
@@ -28,7 +28,7 @@ import Testing
             {"uptimeMillis":90000,"isCut":false,"unasked":[],"connections":[{"address":"h:2","language":0,"version":1,"isOpen":true,
             "topics":[{"name":"orders","ageMillis":12000},{"name":"old","ageMillis":0},{"name":"%RETRY%g","ageMillis":0}]}]}
             """)
-        let down: [(node: String, answer: TopicTable.Answer)] = isOneDown ? [("ns-1", .failure(.timeout))] : []
+        let down: [(node: String, answer: CallResult)] = isOneDown ? [("ns-1", .failure(.timeout))] : []
         let report = CallerReport(
             (down + [("ns-2", callers)]).map { NodeAnswer($0.0, $0.1) }, system: SystemTopics(of: nil))
         let source = try TopicTable.Source(lists: down + [("ns-2", answer(#"{"topicList":\#(names)}"#))], report, nil)

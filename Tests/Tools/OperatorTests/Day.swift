@@ -23,9 +23,9 @@ final class Day {
     private(set) var leaked: [RemotingConnection] = []
 
     var cluster: Cluster { script.cluster }
-    var model: ClusterModel { poller.model }
+    var verdict: Verdict { Verdict(poller.model) }
     var lines: [String] {
-        (model.problemGroups.map { ($0.rank, $0.headline) } + model.differenceGroups.map { ($0.rank, $0.headline) })
+        (verdict.problems.map { ($0.rank, $0.headline) } + verdict.differences.map { ($0.rank, $0.headline) })
             .sorted { $0.0 < $1.0 }.map(\.1)
     }
 
@@ -47,7 +47,7 @@ final class Day {
         pass(seconds: 95)
     }
 
-    /// Keeps `model` current from now on.
+    /// Keeps `verdict` current from now on.
     func watch() {
         poller.start()
         pass(seconds: 5)

@@ -166,11 +166,11 @@ import Testing
             step.act(day)
             for second in 1...step.seconds {
                 day.pass(seconds: 1)
-                guard let level = day.model.level, step.worst.map({ level > $0 }) ?? true else { continue }
+                guard let level = day.verdict.level, step.worst.map({ level > $0 }) ?? true else { continue }
                 Issue.record("\(step.what), second \(second): \(level) \(day.lines)")
                 return
             }
-            #expect(day.model.level == step.end, "\(step.what): \(day.lines)")
+            #expect(day.verdict.level == step.end, "\(step.what): \(day.lines)")
             if let headline = step.headline { #expect(day.lines.first?.hasPrefix(headline) == true, "\(day.lines)") }
         }
     }

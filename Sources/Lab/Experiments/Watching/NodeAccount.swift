@@ -1,5 +1,4 @@
 import ClusterView
-import FoundationEssentials
 import NodeReport
 import Remoting
 
@@ -133,19 +132,10 @@ extension GossipReport {
 
 extension NodeReading {
     /// Reads the answer to a request of the observer's; what cannot be read counts as no answer.
-    mutating func take(_ answer: RemotingCommand, to code: Int32) {
-        do {
-            switch code {
-            case RequestCode.getNodeStatus:
-                status = try JSONDecoder().decode(NodeStatus.self, from: Data(answer.body))
-            case RequestCode.getGossipStatus:
-                gossip = try JSONDecoder().decode(GossipReport.self, from: Data(answer.body))
-            case RequestCode.getAllTopicListFromNameServer:
-                topics = try TopicList.decode(answer.body).map { Set($0.topicList) }
-            default: groups = try ClusterInfo.decode(answer.body)?.brokerAddrTable
-            }
-        } catch {
-            self.error = "its answer to \(code) cannot be read: \(error)"
+    mutating func observe(_ answer: RemotingCommand, to code: Int32) {
+        take(answer, to: code)
+        if !notes.isEmpty || code == RequestCode.getGossipStatus && gossip == nil {
+            error = "its answer to \(code) cannot be read"
         }
     }
 }

@@ -123,7 +123,7 @@ private final class NodeWatch {
         waiting -= 1
         switch result {
         case .failure(let error): reading.error = error.description
-        case .success(let answer) where answer.code == ResponseCode.success: reading.take(answer, to: code)
+        case .success(let answer) where answer.code == ResponseCode.success: reading.observe(answer, to: code)
         case .success(let answer) where code == RequestCode.getBrokerClusterInfo:
             // Apache's reads its tables without a lock, and fails now and then: nothing is known then.
             reading.error = "it does not return its brokers: code \(answer.code)"

@@ -86,7 +86,7 @@ extension NameServer {
             kind: EventKind(rawValue: event.kind.rawValue), broker: event.broker?.name, id: event.broker?.id,
             text: event.text)
         (report.cluster, report.address) = (event.broker?.cluster, event.broker?.address)
-        json.add(report: report)
+        json.add(encoding: report)
     }
 
     /// Adds the members `brokers` and, if there are any, `learned` and `contested`, by cluster, broker name and id.

@@ -2,6 +2,7 @@
 // optionally the `view` and the `zone` of the clients. With the field `kinds`, the obstacles are also listed for programs.
 
 import Basics
+import NodeReport
 import Remoting
 
 /// The answer to EXPLAIN_TOPIC.
@@ -15,60 +16,46 @@ enum TopicExplanation {
         guard let name = header.field("topic") else { throw RequestError("topic is missing") }
         var audience = Audience(zone: header.string("zone"))
         if let view = header.string("view") { audience.view = try node.responder.view(named: view) }
-        let mark = output.beginAnswer(arrival)
-        output.appendObject { json in
-            json.member("uptimeMillis", arrival.now.milliseconds(since: node.startedAt))
-            audience.encode(node.responder, to: &json)
-            if node.refusesLookup(of: name, for: audience, now: arrival.now) { return json.member("state", "notReady") }
-            if let topic = node.registry.routedTopic(named: name) {
-                return encodeObstacles(
-                    of: topic, for: audience, withKinds: header.field("kinds") != nil, node, to: &json)
+        var report = TopicState(uptimeMillis: arrival.now.milliseconds(since: node.startedAt))
+        (report.view, report.zone) = (node.responder.name(of: audience.view), audience.zone)
+        if node.refusesLookup(of: name, for: audience, now: arrival.now) {
+            report.state = .notReady
+        } else if let topic = node.registry.routedTopic(named: name) {
+            let entries = node.route(of: topic, for: audience).entries
+            let found = obstacles(in: entries, for: audience, node)
+            (report.state, report.obstacles) = (
+                found.count < entries.count ? .writable : .notWritable, found.map(\.text)
+            )
+            if header.field("kinds") != nil { report.obstacleKinds = found.map { GroupObstacle($0.broker, $0.kind) } }
+            if report.state == .writable, audience == Audience() {
+                report.notWritableIn = blocked(topic, entries, node)
             }
-            guard let removal = node.registry.removals[String(decoding: name, as: UTF8.self)] else {
-                return json.member("state", node.registry.removals.isIncomplete ? "unknown" : "neverRegistered")
-            }
-            json.member("state", removal.cause.rawValue)
-            json.member("broker", removal.broker)
-            json.member("wallMillis", removal.at?.milliseconds)
+        } else if let removal = node.registry.removals[String(decoding: name, as: UTF8.self)] {
+            report.state = TopicCondition(rawValue: removal.cause.rawValue)
+            (report.broker, report.wallMillis) = (removal.broker, removal.at?.milliseconds)
+        } else if !node.registry.removals.isIncomplete {
+            report.state = .neverRegistered
         }
+        let mark = output.beginAnswer(arrival)
+        output.append(JSONWriter.text { $0.add(encoding: report) })
         ResponseFrame.end(&output, mark)
     }
 
-    private static func encodeObstacles(
-        of topic: ShownTopic, for audience: Audience, withKinds: Bool, _ node: borrowing NameServer,
-        to json: inout JSONWriter
-    ) {
-        let entries = node.route(of: topic, for: audience).entries
-        let isWritable = entries.contains(where: \.reachesMaster)
-        json.member("state", isWritable ? "writable" : "notWritable")
-        let found = obstacles(in: entries, for: audience, node)
-        json.member("obstacles", found.map(\.text))
-        if withKinds {
-            json.member("obstacleKinds", found) { json, obstacle in
-                json.object { json in
-                    json.member("broker", obstacle.broker)
-                    json.member("kind", obstacle.kind)
-                }
-            }
-        }
-        guard isWritable, audience == Audience() else { return }
-
+    /// The views, and the zones of these entries, in which the topic has no writable queue; nil for none.
+    private static func blocked(_ topic: ShownTopic, _ entries: [RouteEntry], _ node: borrowing NameServer)
+        -> [TopicState.Scope]?
+    {
         let zones = Set(entries.compactMap(\.group.served.zone)).sorted().prefix(zoneLimit)
-        var blocked: [(audience: Audience, obstacles: [String])] = []
+        var (audiences, scopes): ([Audience], [TopicState.Scope]) = ([], [])
         for other in node.responder.audiences(zones: Array(zones))
-        where !blocked.contains(where: { $0.audience.includes(other) }) {
+        where !audiences.contains(where: { $0.includes(other) }) {
             let entries = node.route(of: topic, for: other).entries
-            if !entries.contains(where: \.reachesMaster) {
-                blocked.append((other, obstacles(in: entries, for: other, node).map(\.text)))
-            }
+            if entries.contains(where: \.reachesMaster) { continue }
+            audiences.append(other)
+            let texts = obstacles(in: entries, for: other, node).map(\.text)
+            scopes.append(.init(view: node.responder.name(of: other.view), zone: other.zone, obstacles: texts))
         }
-        if blocked.isEmpty { return }
-        json.member("notWritableIn", blocked) { json, entry in
-            json.object { json in
-                entry.audience.encode(node.responder, to: &json)
-                json.member("obstacles", entry.obstacles)
-            }
-        }
+        return scopes.isEmpty ? nil : scopes
     }
 
     /// One sentence for each group that takes no sends. Groups of other zones come last.

@@ -24,12 +24,7 @@ public struct NodeWarning: Hashable, Sendable {
 extension Statement {
     /// Adds the member `parameters`.
     package func encode(to json: inout JSONWriter) {
-        json.member("parameters") { json in
-            for (name, value) in parameters.sorted(by: { $0.key < $1.key }) {
-                json.key(name)
-                json.add(value)
-            }
-        }
+        json.member("parameters", encoding: parameters)
     }
 }
 

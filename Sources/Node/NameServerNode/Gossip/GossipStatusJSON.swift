@@ -83,7 +83,7 @@ extension GossipShell {
         report.offsetUncertaintyMicros = peer.offsetUncertainty.map { $0.wholeNanoseconds / 1_000 }
         (report.stallMillis, report.exchanges) = (peer.stalled.wholeMilliseconds, peer.exchanges)
         (report.agrees, report.problem) = (peer.agrees, peer.problem)
-        json.add(report: report)
+        json.add(encoding: report)
     }
 
     private func encode(_ divergence: Divergence, _ json: inout JSONWriter) {
@@ -97,7 +97,7 @@ extension GossipShell {
         (report.text, report.advice, report.parameters) = (
             divergence.text, divergence.advice, divergence.statement?.parameters
         )
-        json.add(report: report)
+        json.add(encoding: report)
     }
 
     private func encode(_ replica: GossipStatus.Replica, _ json: inout JSONWriter) {

@@ -37,9 +37,8 @@ struct DiffCommand: ParsableCommand {
         let target = try ClusterTarget(nodes, timeout: timeout)
         let run = try SurveyRun(target)
         var search: DifferenceSearch?
-        let report: DifferenceReport = run.result { survey, finish in
-            search = DifferenceSearch(
-                platform: run.loop, survey: survey, topics: selection, settle: settle.duration, completion: finish)
+        let report: DifferenceReport = run.result { client, finish in
+            search = DifferenceSearch(client, topics: selection, settle: settle.duration, completion: finish)
             search?.start()
         }
         if json {

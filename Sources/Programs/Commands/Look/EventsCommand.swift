@@ -40,11 +40,11 @@ struct EventsCommand: ParsableCommand {
         let target = try ClusterTarget(nodes, timeout: timeout)
         let run = try SurveyRun(target)
         let (start, end) = try period(now: run.loop.wallTime.milliseconds)
-        let survey = run.history(
-            since: WallTime(milliseconds: start),
+        let survey = HistorySurvey(
+            run.client, since: WallTime(milliseconds: start),
             until: WallTime(milliseconds: end))
         if follow { return try stream(survey, of: target, on: run.loop) }
-        let history = selection(of: run.result { _, finish in survey.start(completion: finish) })
+        let history = selection(of: run.result { _, finish in survey.next(completion: finish) })
         try checkNode(in: history, of: target)
         // A name without events may be a quiet broker, or no broker at all.
         if let broker, history.events.isEmpty {

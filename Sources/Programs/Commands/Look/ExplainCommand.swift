@@ -2,7 +2,9 @@ import Arguments
 import Basics
 import ClusterView
 import EventLoop
+import NodeReport
 import Platform
+import Remoting
 
 /// `hearsay explain BROKER`: why each node serves a broker, or does not.
 struct ExplainCommand: ParsableCommand {
@@ -34,8 +36,8 @@ struct ExplainCommand: ParsableCommand {
         }
         if topic { return try explainTopic() }
         let target = try ClusterTarget(nodes, timeout: timeout)
-        let explanation = try SurveyRun(target).result { survey, finish in
-            survey.read(includesTopics: false, routeOf: BrokerExplanation.ownTopic(broker)) {
+        let explanation = try SurveyRun(target).result { client, finish in
+            NodeReader(client).read([RemotingCommand(inspectingRouteOf: BrokerExplanation.ownTopic(broker))]) {
                 finish(BrokerExplanation(broker, $0))
             }
         }
@@ -63,6 +65,6 @@ struct ExplainCommand: ParsableCommand {
         for node in nodes where !causes.contains(where: { $0.node == node }) {
             printError("hearsay: \(node) does not answer, or cannot explain topics")
         }
-        if causes.count(where: { $0.cause == "writable" }) < nodes.count { throw ExitCode(causes.isEmpty ? 2 : 1) }
+        if causes.count(where: { $0.cause == .writable }) < nodes.count { throw ExitCode(causes.isEmpty ? 2 : 1) }
     }
 }

@@ -45,8 +45,9 @@ struct StatusCommand: ParsableCommand {
         let target = try ClusterTarget(nodes, timeout: timeout)
         let cluster = target.file?.name ?? ""
         if watch { return try StatusWatch(cluster, target.places, target.options.nameServers).run() }
-        var status = try SurveyRun(target).status(of: cluster)
-        status.leaveOut(target.leftOut, wereWanted: nodes.allNodes)
+        var model = try SurveyRun(target).model(of: cluster)
+        model.leaveOut(target.leftOut, wereWanted: nodes.allNodes)
+        let status = ClusterStatus(model)
         if json {
             printJSON(status)
         } else {

@@ -1,14 +1,13 @@
 import Basics
 import ClusterView
-import EventLoop
-import Platform
+import NodeReport
 import Remoting
 import RemotingTransport
 
 // Blocking requests to all nodes of a target at once. Results are in the order of the nodes.
 
 extension ClusterTarget {
-    typealias Answer = Result<RemotingCommand, RemotingCallError>
+    typealias Answer = CallResult
 
     func answers(_ request: RemotingCommand) throws -> [Answer] { try answers([request]).map { $0[0] } }
 
@@ -28,7 +27,7 @@ extension ClusterTarget {
 
     /// The status and the brokers of every node.
     func readings() throws -> [NodeReading] {
-        try SurveyRun(self).result { survey, finish in survey.read(includesTopics: false, completion: finish) }
+        try SurveyRun(self).result { NodeReader($0).read(completion: $1) }
     }
 
     /// The clients of the whole cluster, which includes the reported nodes, and whether any node has listed its clients.
@@ -36,12 +35,12 @@ extension ClusterTarget {
         report: CallerReport, isAnswered: Bool
     ) {
         let whole = try widened()
-        var answers = whole.nodes.map { NodeAnswer<NodeCallers>($0.name, .failure($0.failure ?? .timeout)) }
-        try talk(to: whole.nodes) { index, connection, platform, done in
-            guard whole.nodes[index].failure == nil else { return done() }
-            CallerPages(of: answers[index].node, over: connection, on: platform, timeout: timeout).read(topic: topic) {
-                answers[index] = $0
-                done()
+        let answers: [NodeAnswer<NodeCallers>] = try SurveyRun(whole).result { client, finish in
+            gather(whole.nodes.indices, finish) { index, done in
+                if let failure = whole.nodes[index].failure {
+                    return done(NodeAnswer(whole.nodes[index].name, .failure(failure)))
+                }
+                client.readCallers(of: topic, at: index, completion: done)
             }
         }
         let report = CallerReport(answers, system: system, leftOut: whole.notes, pollPeriod: pollPeriod)
@@ -62,58 +61,22 @@ extension ClusterTarget {
     private func answers(of nodes: [Membership.Node], _ requests: (Membership.Node) -> [RemotingCommand]) throws
         -> [[Answer]]
     {
-        var answers = [[Answer]](repeating: [], count: nodes.count)
-        try talk(to: nodes) { index, connection, _, done in
-            let requests = requests(nodes[index])
-            // Nothing goes to a reported address that has not shown which node it is.
-            if nodes[index].isReported, let failure = nodes[index].failure { answers[index] = [.failure(failure)] }
-            func next() {
-                if case .failure = answers[index].last { return done() }
-                guard answers[index].count < requests.count else { return done() }
-                connection.call(requests[answers[index].count], timeout: timeout) {
-                    answers[index].append($0)
-                    next()
+        try SurveyRun(self, nodes: nodes).result { client, finish in
+            gather(nodes.indices, finish) { index, done in
+                // Nothing goes to a reported address that has not shown which node it is.
+                if nodes[index].isReported, let failure = nodes[index].failure { return done([.failure(failure)]) }
+                let requests = requests(nodes[index])
+                var answers: [Answer] = []
+                func next() {
+                    if case .failure = answers.last { return done(answers) }
+                    guard answers.count < requests.count else { return done(answers) }
+                    client.call(requests[answers.count], at: index) {
+                        answers.append($0)
+                        next()
+                    }
                 }
+                next()
             }
-            next()
-        }
-        return answers
-    }
-
-    /// Gives `start` a connection to each node, and returns when all have called back, or when one has and `isOver` is true.
-    func talk(
-        to nodes: [Membership.Node], until isOver: @escaping () -> Bool = { false },
-        _ start: (Int, RemotingConnection, any Platform, @escaping () -> Void) -> Void
-    ) throws {
-        guard !nodes.isEmpty else { return }
-        let signer = try options.nameServers.signing.signer()
-        try run { platform, finish in
-            let connections = nodes.map { node in
-                var options = RemotingConnectionOptions()
-                (options.connectTimeout, options.sign) = (timeout, node.isReported && !signsEverywhere ? nil : signer)
-                return RemotingConnection(platform: platform, address: node.address, options: options)
-            }
-            var waiting = nodes.count
-            for (index, connection) in connections.enumerated() {
-                start(index, connection, platform) {
-                    waiting -= 1
-                    guard waiting == 0 || waiting > 0 && isOver() else { return }
-                    waiting = 0
-                    for connection in connections { connection.close() }
-                    finish()
-                }
-            }
-        }
-    }
-
-    /// Runs an event loop until `start` has called back.
-    func run(_ start: (any Platform, @escaping () -> Void) -> Void) throws {
-        do {
-            let loop = try EventLoop()
-            start(try options.nameServers.tls.platform(over: loop)) { loop.stop() }
-            loop.run()
-        } catch let error as PlatformError {
-            throw failUsage(error)
         }
     }
 }

@@ -3,6 +3,7 @@ import Basics
 import ClusterConfiguration
 import ClusterView
 import EventLoop
+import NodeReport
 import Remoting
 import RemotingTransport
 import TerminalText
@@ -91,21 +92,15 @@ struct ClusterTarget {
     ///
     /// - Parameter endsEarly: whether to stop when a node lists exactly these addresses, so that a hung node costs no time.
     private func introduce(_ candidates: [Membership.Node], endsEarly: Bool) throws -> [Membership.Node] {
-        var (nodes, isOver) = (candidates, false)
-        try talk(to: candidates, until: { isOver }) { index, connection, _, done in
-            // Apache's 4.x does not answer a request that it does not know, so its version must be known first.
-            connection.call(RemotingCommand(request: RequestCode.getBrokerClusterInfo), timeout: timeout) { result in
-                if case .failure(let error) = result, !isOver { nodes[index].failure = error }
-                guard case .success(let answer) = result, answer.version >= RemotingVersion.v5_0_0 else {
-                    return done()
-                }
-                connection.call(Introduction.request, timeout: timeout) { result in
-                    nodes[index].introduction = NodeAnswer<Introduction>("", result).content
-                    if endsEarly, nodes[index].introduction?.lists(candidates.map(\.address)) == true { isOver = true }
-                    done()
+        try SurveyRun(self, nodes: candidates).result { client, finish in
+            var nodes = candidates
+            gather(nodes.indices, finish) { index, done in
+                NodeReader(client).introduce(index) { introduction, failure in
+                    (nodes[index].introduction, nodes[index].failure) = (introduction, failure)
+                    if endsEarly, introduction?.lists(candidates.map(\.address)) == true { return finish(nodes) }
+                    done(nodes[index])
                 }
             }
         }
-        return nodes
     }
 }

@@ -3,32 +3,23 @@ import ClusterView
 import EventLoop
 import Platform
 
-/// One survey on a loop of its own.
+/// A client of a target's nodes, on a loop of its own.
 struct SurveyRun {
     let loop: EventLoop
-    let survey: ClusterSurvey
-    private let platform: any Platform
-    private let options: SurveyOptions
-    private let nodes: [(name: String, address: Address)]
+    let client: ClusterClient
 
-    init(_ target: ClusterTarget) throws {
-        let nameServers = target.options.nameServers
-        var options = SurveyOptions()
-        options.timeout = target.timeout
-        options.sign = try nameServers.signing.signer()
+    /// The nodes and the timeout are the target's, unless they are given.
+    init(_ target: ClusterTarget, nodes: [Membership.Node]? = nil, timeout: Duration? = nil) throws {
+        let (nameServers, nodes) = (target.options.nameServers, nodes ?? target.nodes)
         do {
             loop = try EventLoop()
         } catch {
             throw failUsage(error)
         }
-        platform = try nameServers.tls.platform(over: loop)
-        (self.options, nodes) = (options, target.places)
-        survey = ClusterSurvey(platform: platform, nodes: nodes, options: options)
-    }
-
-    /// A survey of the nodes' events in a period, on this loop.
-    func history(since: WallTime, until: WallTime) -> HistorySurvey {
-        HistorySurvey(platform: platform, nodes: nodes, since: since, until: until, options: options)
+        client = ClusterClient(
+            platform: try nameServers.tls.platform(over: loop), nodes: nodes.map { ($0.name, $0.address) },
+            timeout: timeout ?? target.timeout, sign: try nameServers.signing.signer(),
+            unsigned: nodes.filter { $0.isReported && !target.signsEverywhere }.map(\.address))
     }
 
     /// Time between two readings of nodes that differ, and how often they are read at the most: what is on its way from a broker
@@ -36,15 +27,16 @@ struct SurveyRun {
     private static let settling = (pause: Duration.milliseconds(600), readings: 4)
 
     /// What the nodes say, asked again while they differ.
-    func status(of cluster: String) -> ClusterStatus {
+    func model(of cluster: String) -> ClusterModel {
         var timer: (any PlatformTimer)?
         defer { timer?.cancel() }
-        return result { survey, finish in
-            func read(_ left: Int, after earlier: ClusterStatus?) {
-                survey.read(includesTopics: false) { readings in
-                    let status = ClusterStatus(cluster: cluster, readings, after: earlier)
-                    guard status.mayBeUnderWay, left > 1 else { return finish(status) }
-                    timer = loop.makeTimer { read(left - 1, after: status) }
+        return result { client, finish in
+            let reader = NodeReader(client)
+            func read(_ left: Int, after earlier: ClusterModel?) {
+                reader.read { readings in
+                    let model = ClusterModel(cluster: cluster, readings: readings, after: earlier)
+                    guard model.mayBeUnderWay, left > 1 else { return finish(model) }
+                    timer = loop.makeTimer { read(left - 1, after: model) }
                     timer?.start(at: loop.now + Self.settling.pause)
                 }
             }
@@ -52,12 +44,13 @@ struct SurveyRun {
         }
     }
 
-    /// Runs the loop until `ask` has finished with a value.
-    func result<Value>(_ ask: (ClusterSurvey, @escaping (Value) -> Void) -> Void) -> Value {
+    /// Runs the loop until `ask` has finished with a value. Later values are ignored.
+    func result<Value>(_ ask: (ClusterClient, @escaping (Value) -> Void) -> Void) -> Value {
         var value: Value?
-        ask(survey) { [survey, loop] in
+        ask(client) { [client, loop] in
+            guard value == nil else { return }
             value = $0
-            survey.close()
+            client.close()
             loop.stop()
         }
         loop.run()

@@ -1,4 +1,4 @@
-// Codable values as JSON, for files and reports; JSONDecoding.swift reads them. No request of a node comes here.
+// Codable values as JSON, for files and reports; JSONDecoding.swift reads them. No request of a broker or client comes here.
 
 import Basics
 
@@ -12,6 +12,18 @@ extension JSONWriter {
         } catch {
             preconditionFailure("\(value) has no JSON form: \(error)")
         }
+    }
+
+    /// Adds a member with such a value, unless that is nil.
+    package mutating func member(_ name: StaticString, encoding value: (some Encodable)?) {
+        guard let value else { return }
+        self.name(name)
+        add(encoding: value)
+    }
+
+    /// Adds a member with a list of such values, unless the list is empty.
+    package mutating func member(_ name: StaticString, unlessEmpty values: [some Encodable]) {
+        if !values.isEmpty { member(name, encoding: values) }
     }
 }
 
@@ -37,6 +49,13 @@ private final class ValueEncoder: Encoder, SingleValueEncodingContainer, Unkeyed
         case let value as Bool: json.add(value)
         case let number as any BinaryInteger: json.add { $0.append(utf8: "\(number)") }
         case let duration as Duration: json.add { $0.append(seconds: duration) }
+        case let table as [String: String] where type(of: value) == [String: String].self:
+            json.object { json in
+                for (name, text) in table.sorted(by: { $0.key < $1.key }) {
+                    json.key(name)
+                    json.add(text)
+                }
+            }
         default:
             let outer = bracket
             bracket = nil

@@ -113,18 +113,17 @@ let hasFewer = false;
 const tally = () => {
   const now = clock.now();
   const counts = { heard: 0, late: 0, protected: 0, aside: 0, learned: 0, missing: 0, unknown: 0, listed: 0, lost: 0, drained: 0 };
-  let brokers = 0, silent = 0;
+  let brokers = 0;
   for (const row of rows.values()) {
     if (row.goneAt !== undefined) continue;
     if (!isLost(row)) brokers += 1;
     if (drained.has(row.name)) counts.drained += 1;
     for (const word of new Set(row.cells.map((cell) => reading(cell, now).word))) counts[word] += 1;
-    if (row.cells.some(([kind]) => kind === "aside")) silent += 1;
   }
-  return { brokers, silent, ...counts };
+  return { brokers, ...counts };
 };
 
-/// Updates the summary above the table, and returns the number of brokers, and how many are in each state at some node.
+/// Updates the summary above the table.
 export const summarize = () => {
   const counts = tally();
   const parts = [["lost", "✕"], ["late", "▲"], ["missing", "✕"], ["aside", "⊘"], ["protected", "◆"], ["learned", "◇"], ["drained", "●"]]
@@ -132,7 +131,6 @@ export const summarize = () => {
   const size = `${t("count.brokers", { count: total })} × ${t("count.nodes", { count: nodes.length })}`;
   const state = parts.join(", ") || (counts.brokers && !counts.unknown ? t("brokers.allOnTime") : "");
   say(find("counts"), [size, state, total > counts.brokers && t("list.cut", { shown: counts.brokers })].filter(Boolean).join(" · "));
-  return { ...counts, brokers: total };
 };
 
 /// Switches between the short table of the overview and the full one.

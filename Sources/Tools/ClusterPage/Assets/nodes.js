@@ -19,7 +19,7 @@ const version = (node) => node.software + (node.commit ? ` (${node.commit})` : "
 /// The name of a node state. A newer node may report a state that the page does not know.
 export const stateName = (state) => hasText(`state.${state}`) ? t(`state.${state}`) : state;
 
-export const isReady = (node) => ["ready", undefined].includes(node.state);
+const isReady = (node) => ["ready", undefined].includes(node.state);
 
 /// The CSS class, the sign and the state of a node.
 const appearance = (node) => {

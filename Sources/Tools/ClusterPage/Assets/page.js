@@ -55,9 +55,9 @@ const takeRound = (round) => {
   say(find("link"), t("link.live"));
   clock.set(round.t, round.wall);
   nodes.show(round.nodes);
-  const found = problems.take(round);
-  matrix.take(round, found.findings);
-  verdict.judge(round.nodes, found, matrix.summarize());
+  matrix.take(round, problems.take(round));
+  matrix.summarize();
+  verdict.take(round, problems.translate);
   verdict.showTopics(round.topicsInUse);
   events.take(round);
   topics.take(round);

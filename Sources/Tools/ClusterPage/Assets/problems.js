@@ -55,7 +55,7 @@ const resolvedCard = (line) => ({
   time: t("time.ago", { time: short(clock.now() - line.at) }),
 });
 
-/// Shows a round's cards. Returns the single `findings`, and the cards of current `problems` and `differences`.
+/// Shows a round's cards. Returns the single `findings`.
 export const take = (round) => {
   const before = state.differenceGroups;
   for (const name of Object.keys(state)) state[name] = round[name] ?? state[name];
@@ -74,5 +74,11 @@ export const take = (round) => {
   const [first, second] = (isDifferenceFirst ? ["differences", "findings"] : ["findings", "differences"]).map((id) => find(id));
   if (first.nextElementSibling !== second) first.after(second);
   find("problems").hidden = !(problems.length + differences.length + resolved.length);
-  return { findings: state.findings, problems, differences };
+  return state.findings;
+};
+
+/// The headline of a card in the reader's language. The only cause without a card is that the nodes' digests differ.
+export const translate = (headline) => {
+  const [problem, difference] = [state.problemGroups, state.differenceGroups].map((lines) => lines.find((line) => line.headline === headline));
+  return problem ? kinds.problem(problem).headline : difference ? kinds.difference(difference).headline : t("verdict.differ");
 };

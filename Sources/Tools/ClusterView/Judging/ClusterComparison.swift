@@ -1,4 +1,4 @@
-// Who lacks what: from each node's answers to a sorted list of differences. Pure; the asking is ClusterSurvey's.
+// Who lacks what: from each node's answers to a sorted list of differences. Pure; the asking is NodeReader's.
 //
 //   readings ──┬─▶ nodes that do not answer
 //              ├─▶ nodes that answer and do not compare                        (LinkComparison)
@@ -160,9 +160,9 @@ public enum ClusterComparison {
 
     private static func clusterNames(_ readings: [NodeReading]) -> [ClusterDifference] {
         let nodes = readings.filter(\.isUp)
-        let names = Set(nodes.flatMap { $0.groups.map { Array($0.keys) } ?? [] }).sorted()
+        let names = Set(nodes.flatMap(\.clusters.keys)).sorted()
         return names.compactMap { name in
-            let sides = sides(nodes) { $0.groups?[name].flatMap { $0.brokerAddrs.isEmpty ? nil : $0.cluster } }
+            let sides = sides(nodes) { $0.clusters[name] }
             guard sides.count > 1 else { return nil }
             let text = sides.map { "in \($0.value) at \(enumeration($0.members.map(\.name)))" }.joined(separator: "; ")
             return ClusterDifference(

@@ -102,33 +102,46 @@ public struct ClusterModel: Sendable {
 
     private var records: [ClusterHistory.Event] = []
 
-    /// What is wrong, one line per cause, the most severe first.
-    public var problemGroups: [ProblemGroup] {
-        let problems = ProblemGroup.all(findings)
-        guard problems.contains(where: { $0.kind == .noBrokers }) else { return problems }
-        let differences = DifferenceGroup.all(otherDifferences)
-        return problems.map { problem in
-            guard problem.kind == .noBrokers, let cause = differences.first(where: { $0.explains(problem) }) else {
-                return problem
-            }
-            var problem = problem
-            problem.refine(to: .allBrokersCut, number: cause.members.count)
-            (problem.members, problem.sinceMillis) = (cause.members, cause.sinceMillis)
-            return problem
+    /// The nodes of the cluster that were not asked, and those of them that were wanted and of which no asked node knows anything.
+    private(set) var leftOut: [String] = [], unknownNodes: [String] = []
+
+    /// Makes the verdict cover the nodes that were not asked.
+    package mutating func leaveOut(_ others: [Membership.LeftOut], wereWanted: Bool) {
+        leftOut = others.map(\.name)
+        unknownNodes = others.filter { wereWanted && $0.connectedMode == nil }.map(\.name)
+    }
+
+    /// The peers of the asked nodes that were not asked themselves.
+    var unaskedPeers: Set<String> {
+        Set(nodes.flatMap { $0.gossip?.peers ?? [] }.map(\.label)).subtracting(nodes.map(\.reading).names).union(
+            leftOut)
+    }
+
+    /// Whether every node answers and none differs.
+    var isHealthy: Bool { nodes.allSatisfy { [opponents] in $0.reading.isUp && opponents[$0.name] ?? [] == [] } }
+
+    /// Whether nodes differ in what may be on its way from a broker to one of them.
+    package var mayBeUnderWay: Bool {
+        !disagreements.isEmpty || differences.contains { !$0.isReportedByNodes && $0.problem.level != .notice }
+    }
+
+    /// With whom each node differs: found here in what they list, or by themselves.
+    var opponents: [String: [String]] {
+        var opponents: [String: Set<String>] = [:]
+        func oppose(_ left: String, _ right: String) {
+            opponents[left, default: []].insert(right)
+            opponents[right, default: []].insert(left)
         }
+        for difference in differences where difference.problem.level != .notice {
+            for left in difference.here {
+                for right in difference.there { oppose(left, right) }
+            }
+        }
+        for pair in disagreements { oppose(pair.first, pair.second) }
+        let order = nodes.map(\.name)
+        return opponents.mapValues { names in order.filter(names.contains) }
     }
-    /// What the nodes differ in, one line per cause, the most severe first. Differences that `problemGroups` reports are left out.
-    public var differenceGroups: [DifferenceGroup] {
-        let problems = ProblemGroup.all(findings.filter { $0.kind == .noBrokers || $0.problem == .isolated })
-        return DifferenceGroup.all(otherDifferences).filter { !problems.contains(where: $0.explains) }
-    }
-    /// The level of the worst problem or difference; nil if there is none.
-    package var level: Problem.Level? {
-        if nodes.allSatisfy({ !$0.reading.isUp }) { return .critical }
-        return
-            (findings.map(\.level) + otherDifferences.map(\.problem.level) + (disagreements.isEmpty ? [] : [.warning]))
-            .max()
-    }
+
     /// What has happened since polling began, one line per cause, the oldest first. Each call merges up to 2,000 events.
     public var eventGroups: [EventGroup] {
         var grouper = EventGrouper(nodes: nodes.map(\.name))
@@ -188,11 +201,6 @@ public struct ClusterModel: Sendable {
         records = (records + new.flatMap(\.records)).enumerated()
             .sorted { ($0.element.wallMillis, $0.offset) < ($1.element.wallMillis, $1.offset) }.map(\.element)
             .suffix(Self.recordLimit)
-    }
-
-    /// Differences that no finding tells already.
-    var otherDifferences: [ClusterDifference] {
-        differences.filter { !$0.isMisfit }
     }
 
     /// One row for each report of a node that a broker has disappeared without unregistering.

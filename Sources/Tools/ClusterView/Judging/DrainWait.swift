@@ -1,4 +1,5 @@
 import Basics
+import NodeReport
 import TerminalText
 
 /// Decides when `drain --wait` ends, from repeated answers of all nodes. It has no IO; all times count from the change.

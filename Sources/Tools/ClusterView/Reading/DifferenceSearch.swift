@@ -17,8 +17,9 @@ public final class DifferenceSearch {
     /// How often what differs is read again before it is reported.
     static let confirmations = 2
 
-    private let platform: any Platform
-    private let survey: ClusterSurvey
+    /// The topics that a node is asked for at a time, which bounds what waits in sockets.
+    var batchSize = 64
+    private let reader: NodeReader
     private let selection: TopicSelection
     private let settle: Duration
     private let completion: (DifferenceReport) -> Void
@@ -29,7 +30,7 @@ public final class DifferenceSearch {
     private var isIncomplete = false
     private var unknownTopics: [String] = []
     private var confirmationsLeft = DifferenceSearch.confirmations
-    private lazy var timer = platform.makeTimer { [weak self] in self?.read() }
+    private lazy var timer = reader.client.platform.makeTimer { [weak self] in self?.read() }
     private var suspects: [String] = []
     /// Nodes whose topics were all compared.
     private var swept: Set<String> = []
@@ -38,26 +39,22 @@ public final class DifferenceSearch {
     /// A search that calls back once, with what lasted.
     ///
     /// - Parameter settle: time between two readings; brokers may be heard by one node before the other in between.
-    public init(
-        platform: any Platform, survey: ClusterSurvey, topics: TopicSelection, settle: Duration,
+    package init(
+        _ client: ClusterClient, topics: TopicSelection, settle: Duration,
         completion: @escaping (DifferenceReport) -> Void
     ) {
-        self.platform = platform
-        self.survey = survey
-        selection = topics
-        self.settle = settle
-        self.completion = completion
+        (reader, selection, self.settle, self.completion) = (NodeReader(client), topics, settle, completion)
     }
 
     /// Reads for the first time, at once.
     public func start() { read() }
 
     private func read() {
-        survey.read(includesTopics: true, includesKeyValues: true) { [self] readings in
+        reader.read(NodeReader.listRequests) { [self] readings in
             startOver(readings)
-            let topics = topics(in: readings)
-            survey.compare(topics: topics, at: readings) { [self] comparison, notes in
-                take(readings, comparison, notes)
+            let sweep = TopicSweep(readings, over: reader.client)
+            sweep.compare(topics(in: readings)[...], batchSize: batchSize) { [self] in
+                take(readings, sweep.comparison, sweep.notes.compactMap { $0 })
             }
         }
     }
@@ -111,7 +108,7 @@ public final class DifferenceSearch {
         }
         let isBlind = readings.allSatisfy { !$0.isUp }
         if lasting?.isEmpty ?? true || isBlind || confirmationsLeft == 0 { return report(readings) }
-        timer.start(at: platform.now + settle)
+        timer.start(at: reader.client.platform.now + settle)
     }
 
     private func nameUnknown(_ topics: [String], _ readings: [NodeReading]) {

@@ -1,8 +1,6 @@
 import Basics
 import NodeReport
-import Platform
 import Remoting
-import RemotingTransport
 
 /// Asks every node for its history, page by page.
 public final class HistorySurvey {
@@ -10,10 +8,7 @@ public final class HistorySurvey {
     static let eventLimit = 100_000
 
     private struct Node {
-        var name: String
-        var address: Address
-        var connection: RemotingConnection
-        /// The name that the node reports, if it was given by its address and has been asked.
+        /// The name that the node reports; nil until it has been asked.
         var ownName: String?
         /// The time of its newest event so far, or the start of the requested period.
         var since: Int64
@@ -22,96 +17,49 @@ public final class HistorySurvey {
         var events: [NodeEvent] = []
     }
 
-    private struct Identity: Decodable, Sendable {
-        var node: String
-    }
-
-    private var nodes: [Node]
-    private let timeout: Duration
+    private let client: ClusterClient
     private let until: WallTime
-    private var silent: [String: String] = [:]
-    private var waiting = 0
-    private var completion: ((ClusterHistory) -> Void)?
+    private var nodes: [Node]
 
-    /// - Parameters:
-    ///   - since: the start of the period, by the nodes' clocks.
-    ///   - until: its end, which is not included.
-    public init(
-        platform: any Platform, nodes: [(name: String, address: Address)], since: WallTime, until: WallTime,
-        options: SurveyOptions = .init()
-    ) {
-        (self.until, timeout) = (until, options.timeout)
-        var connectionOptions = RemotingConnectionOptions()
-        connectionOptions.connectTimeout = options.timeout
-        connectionOptions.sign = options.sign
-        self.nodes = nodes.map {
-            Node(
-                name: $0.name, address: $0.address,
-                connection: RemotingConnection(platform: platform, address: $0.address, options: connectionOptions),
-                since: since.milliseconds)
-        }
+    /// The period is by the nodes' clocks, and does not include its end.
+    package init(_ client: ClusterClient, since: WallTime, until: WallTime) {
+        (self.client, self.until, nodes) = (client, until, client.nodes.map { _ in Node(since: since.milliseconds) })
     }
 
-    /// Asks once, closes the connections, and calls back.
-    public func start(completion: @escaping (ClusterHistory) -> Void) {
-        next { [self] history in
-            for node in nodes { node.connection.close() }
+    /// Asks for the events that earlier calls have not returned, and calls back once.
+    public func next(completion: @escaping (ClusterHistory) -> Void) {
+        let finish: ([String?]) -> Void = { [self] problems in
+            let names = client.nodes.map(\.name)
+            var history = ClusterHistory(
+                nodes.indices.map { (names[$0], takeNewEvents($0)) },
+                silent: Dictionary(zip(names, problems)) { $1 }.compactMapValues { $0 })
+            let own = NodeReader.names(of: client.nodes, own: nodes.map(\.ownName))
+            history.ownNames = Dictionary(zip(names, own)) { $1 }
             completion(history)
         }
+        gather(nodes.indices, finish) { ask($0, after: 0, $1) }
     }
 
-    /// Asks for the events that earlier calls have not returned, and calls back once. The connections stay open.
-    public func next(completion: @escaping (ClusterHistory) -> Void) {
-        self.completion = completion
-        waiting = nodes.count
-        for index in nodes.indices { ask(index, after: 0) }
-    }
-
-    private func ask(_ index: Int, after line: Int) {
+    /// Calls back with the reason if the node has not sent its history.
+    private func ask(_ index: Int, after line: Int, _ done: @escaping (String?) -> Void) {
         let request = RemotingCommand(
             request: RequestCode.getHistory,
             fields: ["since": "\(nodes[index].since)", "until": "\(until.milliseconds)", "after": "\(line)"])
-        nodes[index].connection.call(request, timeout: timeout) { [self] result in
-            switch result {
-            case .success(let answer) where answer.code == ResponseCode.success:
-                guard let history = NodeHistory(answer.body) else { return done(index, "its answer cannot be read") }
-                nodes[index].events += history.events
-                if let next = history.next, next > line, nodes[index].events.count < Self.eventLimit {
-                    return ask(index, after: next)
-                }
-                askForName(index)
-            case .success(let answer) where answer.code == ResponseCode.requestCodeNotSupported:
-                done(index, "it keeps no history")
-            case .success(let answer): done(index, answer.remark ?? "code \(answer.code)")
-            case .failure(let error): done(index, error.description)
+        client.call(request, at: index) { [self] result in
+            guard let history = result.document(NodeHistory.self) else {
+                return done(result.code == ResponseCode.requestCodeNotSupported ? "it keeps no history" : result.reason)
+            }
+            nodes[index].events += history.events
+            if let next = history.next, next > line, nodes[index].events.count < Self.eventLimit {
+                return ask(index, after: next, done)
+            }
+            // Events name peers by their own names.
+            guard nodes[index].ownName == nil else { return done(nil) }
+            NodeReader(client).introduce(index) { [self] introduction, _ in
+                nodes[index].ownName = introduction?.node ?? ""
+                done(nil)
             }
         }
-    }
-
-    /// Events name peers by their own names, so a node that was given by its address is asked for its name.
-    private func askForName(_ index: Int) {
-        let node = nodes[index]
-        guard node.name == node.address.description, node.ownName == nil else { return done(index, nil) }
-        node.connection.call(RemotingCommand(request: RequestCode.getNodeStatus), timeout: timeout) { [self] result in
-            nodes[index].ownName = NodeAnswer<Identity>(node.name, result).content?.node ?? ""
-            done(index, nil)
-        }
-    }
-
-    private func done(_ index: Int, _ problem: String?) {
-        silent[nodes[index].name] = problem
-        waiting -= 1
-        guard waiting == 0 else { return }
-        var history = ClusterHistory(nodes.indices.map { (nodes[$0].name, takeNewEvents($0)) }, silent: silent)
-        for node in nodes {
-            guard let name = node.ownName, !name.isEmpty, nodes.count(where: { $0.ownName == name }) == 1 else {
-                continue
-            }
-            history.ownNames[node.name] = name
-        }
-        let completion = completion
-        self.completion = nil
-        completion?(history)
     }
 
     private func takeNewEvents(_ index: Int) -> [NodeEvent] {

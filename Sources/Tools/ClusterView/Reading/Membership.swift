@@ -1,28 +1,8 @@
 import Basics
-import Remoting
+import NodeReport
 import RemotingTransport
 
-/// Who a node is, and which nodes it lists: its answer to GET_GOSSIP_STATUS with the field `introduce`.
-package struct Introduction: Decodable, Sendable {
-    struct Peer: Decodable, Sendable {
-        var name: String
-        var incarnation: String?
-        var connected: Bool?
-        var mode: String?
-    }
-
-    package static var request: RemotingCommand {
-        RemotingCommand(request: RequestCode.getGossipStatus, fields: ["introduce": "true"])
-    }
-
-    package var node: String
-    var incarnation: String?
-    var nodeList: [String]?
-    /// In the order of `nodeList`; nil from earlier releases.
-    var nodeNames: [String]?
-    /// Nil without gossip.
-    var peers: [Peer]?
-
+extension Introduction {
     /// Whether it lists exactly these addresses.
     package func lists(_ addresses: [Address]) -> Bool { Set(nodeList ?? []) == Set(addresses.map(\.description)) }
 
@@ -30,7 +10,7 @@ package struct Introduction: Decodable, Sendable {
 
     func isSame(as other: Introduction?) -> Bool { node == other?.node && incarnation == other?.incarnation }
 
-    func peer(_ name: String) -> Peer? { peers?.first { $0.name == name } }
+    func peer(_ name: String) -> GossipReport.Peer? { peers?.first { $0.name == name } }
 
     func address(of name: String) -> String? { zip(nodeNames ?? [], nodeList ?? []).first { $0.0 == name }?.1 }
 }

@@ -2,6 +2,35 @@ import FoundationEssentials
 import Remoting
 import RemotingTransport
 
+/// What a request has returned.
+package typealias CallResult = Result<RemotingCommand, RemotingCallError>
+
+extension CallResult {
+    /// The answer's code; nil without an answer.
+    package var code: Int32? { try? get().code }
+    /// Nil unless it is a success.
+    package var body: [UInt8]? { code == ResponseCode.success ? try? get().body : nil }
+    /// Whether the server answers Hearsay's own requests, if only with a refusal. Apache's 4.x ignores them (protocol.md, Appendix A).
+    package var answersAnyRequest: Bool { (try? get().version) ?? 0 >= RemotingVersion.v5_0_0 }
+
+    /// Why it has not given what was asked for.
+    package var reason: String {
+        switch self {
+        case .failure(let error): error.description
+        case .success(let answer) where answer.code == ResponseCode.success: "its answer cannot be read"
+        case .success(let answer): answer.remark ?? "code \(answer.code)"
+        }
+    }
+
+    /// One of RocketMQ's bodies.
+    package func decoded<Body: RemotingBody>(_: Body.Type) -> Body? { body.flatMap { try? Body.decode($0) } }
+
+    /// One of the documents of NodeReport.
+    package func document<Document: Decodable>(_: Document.Type) -> Document? {
+        body.flatMap { try? JSONDecoder().decode(Document.self, from: Data($0)) }
+    }
+}
+
 /// One node's answer to one of Hearsay's own requests, read as JSON.
 public struct NodeAnswer<Content: Decodable & Sendable>: Sendable {
     /// What the node is called.
@@ -22,9 +51,9 @@ public struct NodeAnswer<Content: Decodable & Sendable>: Sendable {
             problem = "it is Apache's NameServer or an older Hearsay, which cannot do this"
         case .success(let answer) where answer.code != ResponseCode.success:
             problem = "code \(answer.code): \(answer.remark ?? "no reason given")"
-        case .success(let answer):
-            content = try? JSONDecoder().decode(Content.self, from: Data(answer.body))
-            if content == nil { problem = "its answer cannot be read" }
+        case .success:
+            content = result.document(Content.self)
+            if content == nil { problem = result.reason }
         }
     }
 }

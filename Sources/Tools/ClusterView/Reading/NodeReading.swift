@@ -40,7 +40,13 @@ public struct NodeReading: Sendable {
     /// What it tells of its peers; nil when it does not.
     package var gossip: GossipReport?
     /// Its broker groups by name (GET_BROKER_CLUSTER_INFO); nil when it was not asked.
-    public var groups: [String: BrokerData]?
+    public var groups: [String: BrokerData]? {
+        didSet { clusters = groups?.compactMapValues { $0.brokerAddrs.isEmpty ? nil : $0.cluster } ?? [:] }
+    }
+    /// The cluster of each group, as of the last reading that had `groups`.
+    var clusters: [String: String] = [:]
+    /// Whether it has refused the request for its status as unknown.
+    var isApache = false
     /// Its topics; nil when it was not asked or refuses.
     public var topics: Set<String>?
     /// Its ORDER_TOPIC_CONFIG; nil when it was not asked or refuses.

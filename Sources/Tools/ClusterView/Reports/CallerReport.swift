@@ -1,37 +1,9 @@
+import NodeReport
 import Remoting
 import TerminalText
 
-/// One node's answer to GET_CALLERS (29006).
-public struct NodeCallers: Decodable, Sendable {
-    struct Connection: Decodable, Sendable {
-        var address: String
-        var language: UInt8
-        var version: Int32
-        var view: String?
-        var isOpen: Bool
-        var isProxy: Bool?
-        var usesTLS: Bool?
-        var topics: [CallerReport.Topic]
-    }
-
-    var uptimeMillis: Int64
-    var fullMillis: Int64?
-    var isCut: Bool
-    var connections: [Connection]
-    var unasked: [String]
-    var nextPage: String?
-}
-
 /// Who asks for which topics, merged over all nodes.
 public struct CallerReport: Encodable, Sendable {
-    /// A topic that a client asks for.
-    public struct Topic: Codable, Hashable, Sendable {
-        /// As the client sent it.
-        public var name: String
-        /// Since it last asked any node.
-        public var ageMillis: Int64
-    }
-
     /// The connections of one host that have the same language, version, view and use of TLS.
     public struct Client: Encodable, Hashable, Sendable {
         /// Its host, without a port.
@@ -55,7 +27,7 @@ public struct CallerReport: Encodable, Sendable {
         /// The consumer groups whose `%RETRY%` topics it asks for.
         public var groups: [String] = []
         /// All other topics, by name.
-        public var topics: [Topic] = []
+        package var topics: [NodeCallers.Topic] = []
         /// Since its last lookup.
         public var ageMillis: Int64 = 0
     }
@@ -77,7 +49,7 @@ public struct CallerReport: Encodable, Sendable {
     private static let retryPrefix = "%RETRY%"
 
     /// Merges the answers. `system` says which topics are RocketMQ's own.
-    public init(_ answers: [NodeAnswer<NodeCallers>], system: SystemTopics) {
+    package init(_ answers: [NodeAnswer<NodeCallers>], system: SystemTopics) {
         self.init(answers, system: system, leftOut: [])
     }
 
@@ -135,7 +107,7 @@ public struct CallerReport: Encodable, Sendable {
             if name.hasPrefix(retryPrefix) {
                 client.groups.append(String(name.dropFirst(retryPrefix.count)))
             } else {
-                client.topics.append(Topic(name: name, ageMillis: age))
+                client.topics.append(.init(name: name, ageMillis: age))
             }
         }
         return client

@@ -1,24 +1,5 @@
-import FoundationEssentials
 import NodeReport
 import ProblemCatalogue
-
-/// One node's answer to GET_HISTORY (29003), a request only Hearsay's nodes serve.
-public struct NodeHistory: Decodable, Sendable {
-    /// The oldest first.
-    package var events: [NodeEvent]
-    /// Time, lookups, registrations, and within how many milliseconds; the oldest first.
-    public var traffic: [[Int64]]
-    /// Where to go on, when there are more events.
-    public var next: Int?
-
-    /// Reads an answer; nil when it is none.
-    public init?(_ body: [UInt8]) {
-        guard let history = try? JSONDecoder().decode(NodeHistory.self, from: Data(body)),
-            history.traffic.allSatisfy({ $0.count == 4 })
-        else { return nil }
-        self = history
-    }
-}
 
 /// What happened in a cluster, as its nodes remember it.
 public struct ClusterHistory: Sendable, Encodable {

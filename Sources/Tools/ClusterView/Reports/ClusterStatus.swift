@@ -1,7 +1,6 @@
 import Basics
 import NodeReport
 import ProblemCatalogue
-import TerminalText
 
 /// A whole cluster at one moment, for `hearsay status`.
 public struct ClusterStatus: Sendable, Encodable {
@@ -72,7 +71,7 @@ public struct ClusterStatus: Sendable, Encodable {
         /// Whom it was learned from.
         public var origin: String?
         /// `probed`, or why the node cannot probe it.
-        public var probe: String?
+        package var probe: ProbeState?
     }
 
     /// One broker across all nodes.
@@ -110,32 +109,17 @@ public struct ClusterStatus: Sendable, Encodable {
     public var verdict = ""
     /// The nodes of the cluster that were not asked; nil for none.
     private var leftOut: [String]?
-    /// Those of them that were wanted, and of which no asked node knows anything.
-    private var unknown: [String] = []
-
-    /// Makes the verdict cover the nodes that were not asked.
-    package mutating func leaveOut(_ others: [Membership.LeftOut], wereWanted: Bool) {
-        leftOut = others.isEmpty ? nil : others.map(\.name)
-        unknown = others.filter { wereWanted && $0.connectedMode == nil }.map(\.name)
-        (level, verdict) = (worstLevel?.rawValue ?? "ok", verdict(within: .max))
-    }
 
     /// 0 = all nodes answer and agree, 1 = some does not, 2 = none answers.
     public var exitStatus: Int32 { nodes.contains(where: \.isUp) ? (isHealthy ? 0 : 1) : 2 }
     /// As `exitStatus`, but 1 whenever the verdict is `NOT OK`.
-    public var strictExitStatus: Int32 { exitStatus == 0 && !causes.isEmpty ? 1 : exitStatus }
-    /// The level of the worst line; nil if there is none.
-    package var worstLevel: Problem.Level? { [model.level, causes.isEmpty ? nil : .warning].compactMap { $0 }.max() }
+    public var strictExitStatus: Int32 { exitStatus == 0 && !judged.causes.isEmpty ? 1 : exitStatus }
     /// 1 if a problem has this level or a worse one, 2 if no node answers, and otherwise 0.
     package func exitStatus(failingOn level: Problem.Level) -> Int32 {
-        exitStatus == 2 ? 2 : worstLevel.map { $0 >= level } == true ? 1 : 0
-    }
-    /// Whether nodes differ in what may be on its way from a broker to one of them.
-    public var mayBeUnderWay: Bool {
-        !model.disagreements.isEmpty
-            || model.differences.contains { !$0.isReportedByNodes && $0.problem.level != .notice }
+        exitStatus == 2 ? 2 : judged.level.map { $0 >= level } == true ? 1 : 0
     }
 
+    let judged: Verdict
     let model: ClusterModel
 
     private enum CodingKeys: CodingKey {
@@ -143,12 +127,8 @@ public struct ClusterStatus: Sendable, Encodable {
     }
 
     /// Puts together what the nodes say.
-    ///
-    /// - Parameter earlier: what was known a moment before: only what differed then, too, counts as a difference.
-    public init(cluster: String, _ readings: [NodeReading], after earlier: ClusterStatus? = nil) {
-        let model = ClusterModel(cluster: cluster, readings: readings, after: earlier?.model)
-        self.cluster = cluster
-        self.model = model
+    package init(_ model: ClusterModel) {
+        (cluster, self.model, judged) = (model.cluster, model, Verdict(model))
         nodes = Self.nodes(of: model)
         let probes = model.nodes.map(\.reading.probes)
         brokers = model.brokers.map { row in
@@ -161,50 +141,15 @@ public struct ClusterStatus: Sendable, Encodable {
                 cluster: row.cluster, name: row.name, id: row.id, address: row.address,
                 nodes: Dictionary(sights, uniquingKeysWith: { first, _ in first }))
         }
-        isHealthy = nodes.allSatisfy { $0.differsFrom == [] }
-        findings = model.findings
-        problemGroups = model.problemGroups
-        differenceGroups = model.differenceGroups
-        (level, verdict) = (worstLevel?.rawValue ?? "ok", verdict(within: .max))
-    }
-
-    /// The reasons for `NOT OK`, in the order of their harm to clients.
-    private var causes: [String] {
-        let problems = problemGroups.filter { $0.level != .notice }.map { ($0.rank, $0.headline) }
-        let lines = problems + differenceGroups.filter { $0.level != .notice }.map { ($0.rank, $0.headline) }
-        if lines.isEmpty, !isHealthy { return ["the nodes report different tables; run hearsay diff"] }
-        return lines.sorted { $0.0 < $1.0 }.map(\.1) + unknown.map { "the state of \($0) is unknown" }
-    }
-
-    /// The peers of the asked nodes that were not asked themselves.
-    var unaskedPeers: Set<String> {
-        Set(nodes.flatMap(\.peers).map(\.name)).subtracting(model.nodes.map(\.reading).names).union(leftOut ?? [])
-    }
-
-    /// The verdict in at most `width` columns. The count of further problems is never cut off.
-    func verdict(within width: Int) -> String {
-        guard exitStatus != 2 else { return "NOT OK: no node answers" }
-        let causes = causes
-        guard var cause = causes.first else {
-            let state = nodes.count == 1 ? "1 node is up" : "\(nodes.count) nodes are up and agree"
-            let count = problemGroups.count + differenceGroups.count
-            let notices = count == 0 ? "" : ", \(counted(count, "notice"))"
-            let rest = unaskedPeers.isEmpty ? "" : " (\(counted(unaskedPeers.count, "peer")) not asked)"
-            return "OK: \(state)\(rest); \(counted(brokers.count, "broker"))\(notices)"
-        }
-        let hidesCritical = worstLevel == .critical && problemGroups.first?.statement.problem == .mostNodesDown
-        let more = causes.count > 1 ? " (and \(causes.count - 1) more\(hidesCritical ? ", also critical" : ""))" : ""
-        let room = max(20, width - "NOT OK: ".count - more.count)
-        if cause.count > room, let colon = cause.firstRange(of: ": "), cause[..<colon.lowerBound].contains(" ") {
-            cause = String(cause[..<colon.lowerBound])
-        }
-        if cause.count > room { cause = "\(cause.prefix(room - 3))..." }
-        return "NOT OK: \(cause)\(more)"
+        (isHealthy, findings) = (model.isHealthy, model.findings)
+        (problemGroups, differenceGroups) = (judged.problems, judged.differences)
+        (level, verdict) = (judged.level?.rawValue ?? "ok", judged.sentence())
+        leftOut = model.leftOut.isEmpty ? nil : model.leftOut
     }
 
     /// All nodes of a model, with whom each differs and how its peers are.
     public static func nodes(of model: ClusterModel) -> [Node] {
-        let (opponents, starting) = (opponents(model), ClusterModel.servingCopies(model.nodes.map(\.reading)))
+        let (opponents, starting) = (model.opponents, ClusterModel.servingCopies(model.nodes.map(\.reading)))
         return model.nodes.map { polled in
             var node = node(polled.reading, opponents[polled.name] ?? [])
             for index in node.peers.indices where node.peers[index].agrees == false {
@@ -215,23 +160,6 @@ public struct ClusterStatus: Sendable, Encodable {
             }
             return node
         }
-    }
-
-    /// With whom each node differs: found here in what they list, or by themselves.
-    private static func opponents(_ model: ClusterModel) -> [String: [String]] {
-        var opponents: [String: Set<String>] = [:]
-        func oppose(_ left: String, _ right: String) {
-            opponents[left, default: []].insert(right)
-            opponents[right, default: []].insert(left)
-        }
-        for difference in model.differences where difference.problem.level != .notice {
-            for left in difference.here {
-                for right in difference.there { oppose(left, right) }
-            }
-        }
-        for pair in model.disagreements { oppose(pair.first, pair.second) }
-        let order = model.nodes.map(\.name)
-        return opponents.mapValues { names in order.filter(names.contains) }
     }
 
     private static func node(_ reading: NodeReading, _ opponents: [String]) -> Node {

@@ -1,52 +1,14 @@
+import NodeReport
 import TerminalText
-
-/// One node's answer to GET_DRAIN (29005).
-public struct NodeDrain: Decodable, Sendable {
-    /// Since the node started.
-    public var uptimeMillis: Int64
-    /// Whether it lists the broker.
-    public var isKnown: Bool
-    /// The broker's mark; nil if it is not drained.
-    public var mark: String?
-    /// Pairs of connection and topic that poll the broker's routes.
-    public var polling: Int?
-    /// Those of them that have not fetched the route since the given time.
-    public var stale: Int?
-    /// One of those.
-    public var staleExample: String?
-    /// Whether the node has lately left callers out because of its limit.
-    public var isFull: Bool?
-
-    var topicCount: Int
-    var lastWritable: [String]
-    var lastWritableIn: [DrainEffect.Scope]?
-    var ordered: [String]
-    var staticTopics: [String]
-
-    // Nodes of earlier releases lack the following. See `StaleRoutes` in NameServerCore.
-    var node: String?
-    var fifo: [String]?
-    var keptByProxy: [String]?
-    var closedMillis: Int64?
-}
 
 /// What draining a broker does, according to all nodes.
 public struct DrainEffect: Encodable, Sendable {
-    /// The topics whose last writable broker it is for the clients of one view, one zone, or both.
-    struct Scope: Codable, Sendable {
-        var view: String?
-        var zone: String?
-        var topics: [String]
-
-        var clients: String { clientsText(view: view, zone: zone) }
-    }
-
     /// How many writable topics it has.
     public var topicCount: Int
     /// Topics that no other broker takes sends for. RocketMQ's own are left out, except TBW102.
     public var lastWritable: [String]
     /// Further such topics in views and zones; nil if no node reports any. Nodes of earlier releases never do.
-    var lastWritableIn: [Scope]?
+    var lastWritableIn: [NodeDrain.Scope]?
     /// Topics with an `orderTopicConf`, whose senders ignore the write permission.
     public var ordered: [String]
     /// Static topics, whose senders ignore it too.
@@ -55,14 +17,18 @@ public struct DrainEffect: Encodable, Sendable {
     var fifo: [String]
 
     /// Merges the answers.
-    public init(_ nodes: [NodeDrain], system: SystemTopics) {
+    package init(_ nodes: [NodeDrain], system: SystemTopics) {
         topicCount = nodes.map(\.topicCount).max() ?? 0
         func listed(_ topics: [String]) -> [String] {
             Set(topics).filter { $0 == "TBW102" || !system.contains($0) }.sorted()
         }
         lastWritable = listed(nodes.flatMap(\.lastWritable))
         let scopes = grouped(nodes.flatMap { $0.lastWritableIn ?? [] }) { [$0.view, $0.zone] }
-            .map { Scope(view: $0[0].view, zone: $0[0].zone, topics: listed($0.flatMap(\.topics))) }
+            .map { same in
+                var scope = same[0]
+                scope.topics = listed(same.flatMap(\.topics))
+                return scope
+            }
             .filter { !$0.topics.isEmpty }
         lastWritableIn = scopes.isEmpty ? nil : scopes.sorted { $0.clients < $1.clients }
         fifo = Set(nodes.flatMap { $0.fifo ?? [] }).sorted()
@@ -94,4 +60,8 @@ public struct DrainEffect: Encodable, Sendable {
             + ["Keys that producers hash over the queues move to other queues, so their order can break."]
         return lines.map(printable)
     }
+}
+
+extension NodeDrain.Scope {
+    fileprivate var clients: String { clientsText(view: view, zone: zone) }
 }

@@ -1,34 +1,8 @@
+import NodeReport
 import Remoting
 import TerminalText
 
-/// One node's answer to EXPLAIN_TOPIC (29008).
-public struct TopicState: Decodable, Sendable {
-    /// Why the clients of one view, one zone, or both have no writable queue.
-    struct Scope: Codable, Hashable, Sendable {
-        var view: String?
-        var zone: String?
-        var obstacles: [String]
-    }
-
-    /// Why one broker group takes no sends.
-    struct Obstacle: Decodable, Sendable {
-        var broker: String
-        var kind: String
-    }
-
-    var uptimeMillis: Int64
-    var state: String
-    var broker: String?
-    var wallMillis: Int64?
-    var obstacles: [String]?
-    /// The same for programs; nil from older nodes.
-    var obstacleKinds: [Obstacle]?
-    /// The view that the answer is about. A node of an earlier release ignores the requested view, and answers for its main port.
-    var view: String?
-    var notWritableIn: [Scope]?
-
-    var hasRoute: Bool { obstacles != nil }
-
+extension TopicState {
     /// The request that is answered with this. After it, the node does not count the connection as a client.
     package static func request(_ topic: String) -> RemotingCommand {
         RemotingCommand(request: RequestCode.explainTopic, fields: ["topic": topic, "kinds": "true"])
@@ -37,7 +11,7 @@ public struct TopicState: Decodable, Sendable {
     /// Adds the member `cause`, from which the console builds its sentence. It names at most ten obstacles.
     package func encode(to json: inout JSONWriter) {
         json.member("cause") { json in
-            json.member("state", state)
+            json.member("state", state.rawValue)
             json.member("view", view)
             json.member("broker", broker)
             json.member("wallMillis", wallMillis)
@@ -51,10 +25,7 @@ public struct TopicState: Decodable, Sendable {
                 }
             }
             json.member("notWritableIn", notWritableIn ?? []) { json, scope in
-                json.object { json in
-                    json.member("view", scope.view)
-                    json.member("zone", scope.zone)
-                }
+                json.add(encoding: ["view": scope.view, "zone": scope.zone].compactMapValues { $0 })
             }
         }
     }
@@ -64,8 +35,7 @@ public struct TopicState: Decodable, Sendable {
 public struct TopicCause: Encodable, Hashable, Sendable {
     /// The node.
     public var node: String
-    /// `writable`, `notWritable`, `neverRegistered`, `deleted`, `dropped`, `brokerLeft`, `notReady` or `unknown`.
-    public var cause: String
+    package var cause: TopicCondition
     /// In words.
     public var text: String
     /// The views and zones without a writable queue, although the main port has one; nil if the node reports none.
@@ -74,27 +44,19 @@ public struct TopicCause: Encodable, Hashable, Sendable {
     /// The causes at all nodes that tell one.
     ///
     /// - Parameters:
+    ///   - view: the one that the request has named.
     ///   - nearest: a topic with a similar name.
     ///   - time: writes milliseconds since 1970 for people.
-    public static func all(_ answers: [NodeAnswer<TopicState>], nearest: String?, time: (Int64) -> String)
-        -> [TopicCause]
-    {
-        all(answers, view: nil, nearest: nearest, time: time)
-    }
-
-    /// The same for answers to a request that named `view`.
     package static func all(
-        _ answers: [NodeAnswer<TopicState>], view: String?, nearest: String?, time: (Int64) -> String
-    )
-        -> [TopicCause]
-    {
+        _ answers: [NodeAnswer<TopicState>], view: String? = nil, nearest: String?, time: (Int64) -> String
+    ) -> [TopicCause] {
         let routing = answers.filter { $0.content?.hasRoute == true }.map(\.node)
         return answers.compactMap { answer in
             guard let state = answer.content else { return nil }
-            if let view, state.view == nil, state.state == "writable" {
+            if let view, state.view == nil, state.state == .writable {
                 let text =
                     "this release cannot explain view \(view); hearsay status lists brokers without an outer address"
-                return TopicCause(node: answer.node, cause: "unknown", text: text)
+                return TopicCause(node: answer.node, cause: .unknown, text: text)
             }
             var text = text(of: state, time: time)
             if !state.hasRoute, !routing.isEmpty {
@@ -114,13 +76,13 @@ public struct TopicCause: Encodable, Hashable, Sendable {
             "; \(clientsText(view: $0.view, zone: $0.zone)) have none: \(list($0.obstacles))"
         }
         return switch state.state {
-        case "writable": "it has a route with writable queues\(place)\(exceptions.joined())"
-        case "notWritable": "it has no writable queue\(place): \(list(state.obstacles ?? []))"
-        case "deleted": "it was deleted\(when)"
-        case "dropped": "its last broker, \(broker), no longer registers it"
-        case "brokerLeft": "its last broker, \(broker), left\(when)"
-        case "notReady": "the node is not ready, and refuses this lookup; hearsay status shows why"
-        case "neverRegistered":
+        case .writable: "it has a route with writable queues\(place)\(exceptions.joined())"
+        case .notWritable: "it has no writable queue\(place): \(list(state.obstacles ?? []))"
+        case .deleted: "it was deleted\(when)"
+        case .dropped: "its last broker, \(broker), no longer registers it"
+        case .brokerLeft: "its last broker, \(broker), left\(when)"
+        case .notReady: "the node is not ready, and refuses this lookup; hearsay status shows why"
+        case .neverRegistered:
             "it was never registered since the node started \(DurationText.short(state.uptimeMillis)) ago"
         default: "it was never registered, or it was removed so long ago that the node no longer has a record"
         }

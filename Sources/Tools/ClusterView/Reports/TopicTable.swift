@@ -1,14 +1,11 @@
 import NodeReport
 import Remoting
-import RemotingTransport
 import TerminalText
 
 /// The table of `hearsay topics` and of the console: the routes of one node, and the clients of all nodes.
 ///
 /// To fill it, send `nextRequests` to `node` over one connection and pass the answers to `take`, until no request is left.
 package struct TopicTable: Encodable, Sendable {
-    package typealias Answer = Result<RemotingCommand, RemotingCallError>
-
     /// Which topics the table has.
     package struct Search: Sendable {
         var text: String
@@ -35,7 +32,7 @@ package struct TopicTable: Encodable, Sendable {
         /// Why it has no route or no writable queue.
         package var state: TopicState?
         /// `TopicCause.cause` of `state`.
-        var cause: String?
+        var cause: TopicCondition?
 
         private enum CodingKeys: CodingKey {
             case name, brokers, readQueues, writeQueues, writableQueues, clients, lastAskedMillis, cause
@@ -63,8 +60,8 @@ package struct TopicTable: Encodable, Sendable {
         fileprivate var broken: Set<String> = []
 
         /// Puts the topics first that the nodes' answers to GET_NODE_STATUS report as unwritable.
-        package mutating func putBrokenFirst(_ statuses: [Answer]) {
-            for report in statuses.compactMap({ NodeAnswer<NodeStatus>(node, $0).content?.topics }) {
+        package mutating func putBrokenFirst(_ statuses: [CallResult]) {
+            for report in statuses.compactMap({ $0.document(NodeStatus.self)?.topics }) {
                 broken.formUnion((report.outages ?? []).flatMap(\.topics) + (report.idleOutages ?? []))
             }
         }
@@ -72,16 +69,18 @@ package struct TopicTable: Encodable, Sendable {
         /// - Parameters:
         ///   - lists: each node's answer to GET_ALL_TOPIC_LIST_FROM_NAMESERVER.
         ///   - model: the same nodes in the same order; nil if their state is not known.
-        package init(lists: [(node: String, answer: Answer)], _ callers: CallerReport, _ model: ClusterModel?) throws {
+        package init(lists: [(node: String, answer: CallResult)], _ callers: CallerReport, _ model: ClusterModel?)
+            throws
+        {
             let model = model?.nodes.count == lists.count ? model : nil
             let states = model.map { ClusterStatus.nodes(of: $0).map(\.state) }
             func isReady(_ index: Int) -> Bool { states?[index] ?? .ready == .ready }
             func rank(_ index: Int) -> (Int, Int, Int) {
                 (isReady(index) ? 1 : 0, model?.nodes[index].reading.replicas.count ?? 0, -index)
             }
-            let names = lists.map { body(of: $0.answer).flatMap { try? TopicList.decode($0)?.topicList } }
+            let names = lists.map { $0.answer.decoded(TopicList.self)?.topicList }
             guard let best = lists.indices.filter({ names[$0] != nil }).max(by: { rank($0) < rank($1) }) else {
-                let reasons = lists.map { "; \($0.node): \(failure(of: $0.answer))" }
+                let reasons = lists.map { "; \($0.node): \($0.answer.reason)" }
                 throw Unavailable(description: "no node lists its topics\(reasons.joined())")
             }
             (node, position, self.isReady) = (lists[best].node, best, isReady(best))
@@ -171,23 +170,23 @@ package struct TopicTable: Encodable, Sendable {
     private func looksUp(_ row: Row) -> Bool { !source.explains || source.listed.contains(row.name) }
 
     /// Takes the answers to `nextRequests`, which may end at the first failure. A node that fails is asked no more.
-    package mutating func take(_ answers: [Answer]) {
-        if let failed = answers.first(where: { (try? $0.get()) == nil }) {
+    package mutating func take(_ answers: [CallResult]) {
+        if let failed = answers.first(where: { $0.code == nil }) {
             done = topics.count
             return noteMissingRoutes(failed)
         }
         var rest = answers[...]
         for index in batch {
-            let state = source.explains ? NodeAnswer<TopicState>(node, rest.removeFirst()).content : nil
-            if state?.state != "writable" { (topics[index].state, topics[index].cause) = (state, state?.state) }
+            let state = source.explains ? rest.removeFirst().document(TopicState.self) : nil
+            if state?.state != .writable { (topics[index].state, topics[index].cause) = (state, state?.state) }
             guard looksUp(topics[index]) else {
-                if state?.hasRoute != true, state?.state != "notReady" { topics[index].take(TopicRouteData()) }
+                if state?.hasRoute != true, state?.state != .notReady { topics[index].take(TopicRouteData()) }
                 continue
             }
             let answer = rest.removeFirst()
-            if let route = Self.body(of: answer).flatMap({ try? TopicRouteData.decode($0) }) {
+            if let route = answer.decoded(TopicRouteData.self) {
                 topics[index].take(route)
-            } else if (try? answer.get())?.code == ResponseCode.topicNotExist {
+            } else if answer.code == ResponseCode.topicNotExist {
                 topics[index].take(TopicRouteData())
             } else {
                 noteMissingRoutes(answer)
@@ -196,21 +195,9 @@ package struct TopicTable: Encodable, Sendable {
         done = batch.upperBound
     }
 
-    private mutating func noteMissingRoutes(_ answer: Answer) {
-        if hasAllRoutes { notes.append("\(node) did not return every route: \(Self.failure(of: answer))") }
+    private mutating func noteMissingRoutes(_ answer: CallResult) {
+        if hasAllRoutes { notes.append("\(node) did not return every route: \(answer.reason)") }
         hasAllRoutes = false
-    }
-
-    private static func body(of answer: Answer) -> [UInt8]? {
-        (try? answer.get()).flatMap { $0.code == ResponseCode.success ? $0.body : nil }
-    }
-
-    private static func failure(of answer: Answer) -> String {
-        switch answer {
-        case .failure(let error): "\(error)"
-        case .success(let answer) where answer.code == ResponseCode.success: "the answer cannot be read"
-        case .success(let answer): answer.remark ?? "code \(answer.code)"
-        }
     }
 
     // MARK: Text

@@ -19,6 +19,11 @@ struct GroupText {
         var advice: String
     }
 
+    func line(_ verdict: Verdict) -> String {
+        let colour: Palette.Colour = verdict.causes.isEmpty ? .green : verdict.level == .critical ? .red : .yellow
+        return palette.paint(verdict.sentence(within: width), colour)
+    }
+
     /// The sections that are not empty, each after a blank line.
     func sections(_ problems: [ProblemGroup], _ differences: [DifferenceGroup]) -> [String] {
         let found = problems.map {

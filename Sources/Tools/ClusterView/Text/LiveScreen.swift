@@ -37,11 +37,12 @@ public struct LiveScreen: Sendable {
 
     /// The lines, without line feeds.
     public func lines(_ model: ClusterModel) -> [String] {
+        let verdict = Verdict(model)
         let place = page.map { ["Cut links and kill processes in a browser: \($0)"] } ?? []
         var lines = [header(model)] + place + [""] + nodeTable(model, limit: max(Self.nodeRows, height / 6)) + [""]
         // Two blank lines and a title stand between the table and the events.
         let room = height - lines.count - 3 - Self.eventLines
-        let alarms = alarms(model, within: room - Self.brokerRows - 2)
+        let alarms = alarms(verdict, within: room - Self.brokerRows - 2)
         lines += BrokerTable(palette: palette, width: width)
             .lines(model, within: room - alarms.count, atLeast: 1)
         lines += [""] + alarms + ["", "EVENTS, UTC"]
@@ -52,8 +53,10 @@ public struct LiveScreen: Sendable {
 
     /// A few plain lines for a log: all but the events.
     public func summary(_ model: ClusterModel) -> [String] {
-        ([header(model)] + nodeTable(model) + BrokerTable(palette: palette).lines(model)
-            + alarms(model, limit: Self.alarmLimit, hasAdvice: true))
+        let verdict = Verdict(model)
+        return
+            ([header(model)] + nodeTable(model) + BrokerTable(palette: palette).lines(model)
+            + alarms(verdict, limit: Self.alarmLimit, hasAdvice: true))
             .map { cut(printable($0)) }
     }
 
@@ -100,17 +103,17 @@ public struct LiveScreen: Sendable {
     // MARK: Problems and differences
 
     /// As many as fit: all without their advice are more useful than one with it.
-    private func alarms(_ model: ClusterModel, within room: Int) -> [String] {
+    private func alarms(_ verdict: Verdict, within room: Int) -> [String] {
         for (limit, hasAdvice) in [(Self.alarmLimit, true), (Self.alarmLimit, false), (2, false)] {
-            let lines = alarms(model, limit: limit, hasAdvice: hasAdvice)
+            let lines = alarms(verdict, limit: limit, hasAdvice: hasAdvice)
             if lines.count <= room { return lines }
         }
-        return alarms(model, limit: 1, hasAdvice: false, isWrapped: false)
+        return alarms(verdict, limit: 1, hasAdvice: false, isWrapped: false)
     }
 
-    private func alarms(_ model: ClusterModel, limit: Int, hasAdvice: Bool, isWrapped: Bool = true) -> [String] {
+    private func alarms(_ verdict: Verdict, limit: Int, hasAdvice: Bool, isWrapped: Bool = true) -> [String] {
         let text = GroupText(palette: palette, width: isWrapped ? width : .max, limit: limit, hasDetails: hasAdvice)
-        let lines = text.sections(model.problemGroups, model.differenceGroups).filter { !$0.isEmpty }
+        let lines = text.sections(verdict.problems, verdict.differences).filter { !$0.isEmpty }
         return lines.isEmpty ? ["DIVERGENCE  " + palette.paint("none", .green)] : lines
     }
 

@@ -4,13 +4,13 @@ import TerminalText
 /// Why a node cannot probe a broker, in words (docs/internals/failure-detection.md).
 enum ProbeWords {
     /// Nil for a broker that is probed, and for a value that this version does not know.
-    static func obstacle(_ probe: String?) -> String? {
+    static func obstacle(_ probe: ProbeState?) -> String? {
         switch probe {
-        case "noAnswer": "its listen port does not answer at the address that it registers from"
-        case "sharedAddress": "another broker registers from the same address with the same port"
-        case "accessControl": "ACL 1.0 logs each probe, so it is probed only when in doubt or overdue"
-        case "closesConnection": "it closes probe connections without an answer"
-        case "disabled": "probes are turned off"
+        case .noAnswer?: "its listen port does not answer at the address that it registers from"
+        case .sharedAddress?: "another broker registers from the same address with the same port"
+        case .accessControl?: "ACL 1.0 logs each probe, so it is probed only when in doubt or overdue"
+        case .closesConnection?: "it closes probe connections without an answer"
+        case .disabled?: "probes are turned off"
         default: nil
         }
     }
@@ -33,7 +33,7 @@ enum ProbeWords {
 
 extension NodeReading {
     /// `NodeStatus.Broker.probe` of each broker that has one.
-    var probes: [ReplicaKey: String] {
+    var probes: [ReplicaKey: ProbeState] {
         let pairs = status?.brokers.compactMap { broker in
             broker.probe.map { (ReplicaKey(name: broker.name, id: broker.id), $0) }
         }

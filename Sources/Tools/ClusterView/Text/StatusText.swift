@@ -23,11 +23,7 @@ extension ClusterStatus {
         }
         let text = GroupText(palette: palette, width: width)
         lines += text.sections(problemGroups, differenceGroups)
-        lines += [
-            "",
-            palette.paint(
-                verdict(within: width), strictExitStatus == 0 ? .green : worstLevel == .critical ? .red : .yellow),
-        ]
+        lines += ["", text.line(judged)]
         return lines.map(printable)
     }
 
@@ -83,7 +79,7 @@ extension ClusterStatus {
             .left("NODE"), .left("PEER"), .left("SESSION"), .right("ROUND TRIP"), .right("LAST EXCHANGE"),
             .left("GOSSIP"), .left("STATE"), .left("AGREES"),
         ])
-        let unasked = unaskedPeers
+        let unasked = model.unaskedPeers
         for node in nodes {
             for peer in node.peers {
                 table.add([

@@ -1,0 +1,39 @@
+/// The answer to EXPLAIN_TOPIC (29008): why a topic has no route, or groups that take no sends.
+package struct TopicState: Codable, Sendable {
+    /// Why the clients of one view, one zone, or both have no writable queue.
+    package struct Scope: Codable, Hashable, Sendable {
+        package var view: String?
+        package var zone: String?
+        package var obstacles: [String]
+
+        package init(view: String?, zone: String?, obstacles: [String]) {
+            (self.view, self.zone, self.obstacles) = (view, zone, obstacles)
+        }
+    }
+
+    package var uptimeMillis: Int64
+    /// The clients that the answer is about. A node of an earlier release ignores the request's, and answers for its main port.
+    package var view: String?
+    package var zone: String?
+    package var state = TopicCondition.unknown
+    /// The last broker of a topic without a route, and when the route ended.
+    package var broker: String?
+    package var wallMillis: Int64?
+    /// One sentence for each group that takes no sends; nil without a route.
+    package var obstacles: [String]?
+    /// The same for programs; nil from older nodes.
+    package var obstacleKinds: [GroupObstacle]?
+    package var notWritableIn: [Scope]?
+
+    package init(uptimeMillis: Int64) { self.uptimeMillis = uptimeMillis }
+
+    package var hasRoute: Bool { obstacles != nil }
+}
+
+/// Why one broker group takes no sends.
+package struct GroupObstacle: Codable, Hashable, Sendable {
+    package var broker: String
+    package var kind: String
+
+    package init(_ broker: String, _ kind: String) { (self.broker, self.kind) = (broker, kind) }
+}

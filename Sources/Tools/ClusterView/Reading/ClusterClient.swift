@@ -1,0 +1,73 @@
+import Basics
+import Platform
+import Remoting
+import RemotingTransport
+
+/// One connection to each node, through which the commands and the console send all their requests. Each opens at its first use.
+package final class ClusterClient {
+    package let platform: any Platform
+    package let nodes: [(name: String, address: Address)]
+    /// How long a node has to accept a connection, or to answer.
+    package let timeout: Duration
+    /// By node: whether it has accepted the connection of the last request.
+    private(set) var hasAccepted: [Bool]
+    private var isClosed = false
+    private let connections: [RemotingConnection]
+
+    /// The default timeout is that of RocketMQ's clients. Requests to the addresses in `unsigned` are never signed.
+    package init(
+        platform: any Platform, nodes: [(name: String, address: Address)], timeout: Duration = .seconds(3),
+        sign: RequestSigner? = nil, unsigned: [Address] = []
+    ) {
+        (self.platform, self.nodes, self.timeout, hasAccepted) = (platform, nodes, timeout, nodes.map { _ in false })
+        connections = nodes.map { node in
+            var options = RemotingConnectionOptions()
+            (options.connectTimeout, options.sign) = (timeout, unsigned.contains(node.address) ? nil : sign)
+            return RemotingConnection(platform: platform, address: node.address, options: options)
+        }
+        for index in nodes.indices { connections[index].onOpen = { [weak self] in self?.hasAccepted[index] = true } }
+    }
+
+    /// Closes the connections. Requests in flight fail, and so do later ones.
+    package func close() {
+        isClosed = true
+        for connection in connections { connection.close() }
+    }
+
+    func isOpen(_ node: Int) -> Bool { connections[node].isOpen }
+
+    package func call(_ request: RemotingCommand, at node: Int, completion: @escaping (CallResult) -> Void) {
+        if isClosed { return completion(.failure(.closed(.local))) }
+        hasAccepted[node] = isOpen(node)
+        connections[node].call(request, timeout: timeout, completion: completion)
+    }
+
+    /// Sends the requests at once, and calls back with the results in their order.
+    package func call(_ requests: [RemotingCommand], at node: Int, completion: @escaping ([CallResult]) -> Void) {
+        gather(requests, completion) { call($0, at: node, completion: $1) }
+    }
+
+    /// Sends a request to every node, and calls back with the results in their order.
+    package func askAll(
+        _ request: RemotingCommand, completion: @escaping ([(node: String, answer: CallResult)]) -> Void
+    ) {
+        gather(nodes.indices, completion) { node, done in
+            call(request, at: node) { [name = nodes[node].name] in done((name, $0)) }
+        }
+    }
+}
+
+/// Starts a task for each input, and calls back once with their results, in the order of the inputs.
+package func gather<Input, Output>(
+    _ inputs: some Collection<Input>, _ completion: @escaping ([Output]) -> Void,
+    start: (Input, @escaping (Output) -> Void) -> Void
+) {
+    if inputs.isEmpty { return completion([]) }
+    var (results, waiting) = ([Output?](repeating: nil, count: inputs.count), inputs.count)
+    for (index, input) in inputs.enumerated() {
+        start(input) { result in
+            (results[index], waiting) = (result, waiting - 1)
+            if waiting == 0 { completion(results.compactMap { $0 }) }
+        }
+    }
+}
