@@ -190,6 +190,8 @@ package struct NodeStatus: Codable, Hashable, Sendable {
     package var autoDrained: [String]?
     /// The groups whose write permission is wiped.
     package var wiped: [String]?
+    /// The groups that take no sends, except where they are a topic's last writable broker; nil only from earlier releases.
+    package var obstacles: [GroupObstacle]?
     package var views: [View]?
     package var missingTopics: [MissingTopic]?
     package var brokenOrders: [BrokenOrder]?

@@ -29,11 +29,3 @@ package struct TopicState: Codable, Sendable {
 
     package var hasRoute: Bool { obstacles != nil }
 }
-
-/// Why one broker group takes no sends.
-package struct GroupObstacle: Codable, Hashable, Sendable {
-    package var broker: String
-    package var kind: String
-
-    package init(_ broker: String, _ kind: String) { (self.broker, self.kind) = (broker, kind) }
-}

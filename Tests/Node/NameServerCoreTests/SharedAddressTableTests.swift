@@ -45,7 +45,7 @@ import Testing
         let node = withExcludedMaster(acting: acting, isSupported: isSupported)
         #expect(addresses("A", node) == Self.both && permission("A", node) == 4)
         #expect(addresses("Own", node) == Self.both && permission("Own", node) == 6)
-        #expect(node.call(RequestCode.explainTopic, ["topic": "A"]).text.contains("master of broker-a is excluded"))
+        #expect(node.call(RequestCode.explainTopic, ["topic": "A"]).text.contains("master of broker-a does not answer"))
         node.include(Registration())
         #expect(addresses("A", node) == Self.both && permission("A", node) == 6)
     }

@@ -349,8 +349,8 @@ extension BrokerRegistry {
 
     // MARK: Lists
 
-    /// The groups that are not excluded, by name.
-    func sortedShownGroups(where isWanted: (ShownGroup) -> Bool = { _ in true }) -> [ShownGroup] {
+    /// All groups, excluded ones too, in no particular order.
+    var knownGroups: [ShownGroup] {
         var groups: [ShownGroup] = []
         for index in tables.groups.indices where tables.groups[index].exists {
             groups.append(shownGroup(GroupID(number: UInt32(index))))
@@ -359,6 +359,12 @@ extension BrokerRegistry {
             let group = shownGroup(LearnedGroupID(number: UInt32(index)))
             if group.firstHand == nil { groups.append(group) }
         }
+        return groups
+    }
+
+    /// The groups that are not excluded, by name.
+    func sortedShownGroups(where isWanted: (ShownGroup) -> Bool = { _ in true }) -> [ShownGroup] {
+        var groups = knownGroups
         groups.removeAll { !isWanted($0) || isExcluded($0) }
         groups.sort { precedes($0, $1) }
         return groups

@@ -1,4 +1,5 @@
 import Basics
+import NodeReport
 import Remoting
 
 /// The route of one topic for one audience.

@@ -1,13 +1,9 @@
 import Basics
+import NodeReport
 import Remoting
 
 /// One broker group in the route of one topic. `RouteResponder.route` sets the flags, and the rest follows from them.
 struct RouteEntry {
-    /// Why clients do not get the entry.
-    enum Omission {
-        case excluded, awaited, otherZone, noOuterAddress
-    }
-
     let group: ClientGroup
     /// The queues as the registry has them.
     let queues: QueueSettings
@@ -27,8 +23,8 @@ struct RouteEntry {
 
     var hasMaster: Bool { group.hasMaster && (showsExcluded || !group.isMasterExcluded) }
 
-    /// A zone omits only groups with a master or an acting master (protocol.md 2.7).
-    var omission: Omission? {
+    /// Why clients do not get the entry. A zone omits only groups with a master or an acting master (protocol.md 2.7).
+    var omission: SendObstacle? {
         if group.isExcluded, !showsExcluded { return .excluded }
         if isAwaited { return .awaited }
         if isInOtherZone, hasMaster || hasActingMaster(undrainedPermission) { return .otherZone }

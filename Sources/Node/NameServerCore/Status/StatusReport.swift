@@ -3,6 +3,7 @@ import FailureDetector
 import NodeReport
 import ProblemCatalogue
 import Remoting
+import Serving
 
 // GET_NODE_STATUS (29001) is Hearsay's own request for a node's status as JSON. Apache's NameServer answers it with code 3, which
 // identifies it. The ext field `sinceEvent` selects the events with a larger number, and `topicsOf` the groups whose queues are listed.
@@ -56,7 +57,7 @@ enum StatusReport {
         json.member("lost", unlessEmpty: lost)
     }
 
-    /// Adds the members `drained`, `autoDrained` and `wiped`, each if there is any.
+    /// Adds the members `drained`, `autoDrained` and `wiped`, each if there is any, and `obstacles`.
     private static func encodeDrains(at wallTime: WallTime, _ node: borrowing NameServer, to json: inout JSONWriter) {
         let drains = node.keyValues.drains.sorted { $0.key < $1.key }.prefix(node.limits.brokers).map { name, mark in
             let since = mark.since.milliseconds
@@ -65,8 +66,12 @@ enum StatusReport {
                 sinceMillis: since > 0 ? max(0, wallTime.milliseconds - since) : nil)
         }
         json.member("drained", unlessEmpty: drains)
-        json.member("autoDrained", unlessEmpty: node.autoDrainedBrokers)
-        json.member("wiped", unlessEmpty: node.wipedBrokers)
+        let wiped = node.wipedBrokers
+        let obstacles = node.responder.obstacles(
+            awaited: node.serving.awaitedGroups, wiped: wiped, node.registry, node.keyValues)
+        json.member("autoDrained", unlessEmpty: obstacles.filter { $0.obstacle == .autoDrained }.map(\.broker))
+        json.member("wiped", unlessEmpty: wiped)
+        json.member("obstacles", encoding: obstacles)
     }
 
     private static func views(_ node: borrowing NameServer) -> [NodeStatus.View] {

@@ -26,7 +26,7 @@ enum TopicExplanation {
             (report.state, report.obstacles) = (
                 found.count < entries.count ? .writable : .notWritable, found.map(\.text)
             )
-            if header.field("kinds") != nil { report.obstacleKinds = found.map { GroupObstacle($0.broker, $0.kind) } }
+            if header.field("kinds") != nil { report.obstacleKinds = found.map(\.kind) }
             if report.state == .writable, audience == Audience() {
                 report.notWritableIn = blocked(topic, entries, node)
             }
@@ -60,27 +60,15 @@ enum TopicExplanation {
 
     /// One sentence for each group that takes no sends. Groups of other zones come last.
     private static func obstacles(in entries: [RouteEntry], for audience: Audience, _ node: borrowing NameServer)
-        -> [(broker: String, kind: String, text: String)]
+        -> [(kind: GroupObstacle, text: String)]
     {
         let (wiped, view) = (node.wipedBrokers, node.responder.name(of: audience.view))
         let sorted = entries.filter { !$0.isInOtherZone } + entries.filter(\.isInOtherZone)
-        return sorted.filter { !$0.reachesMaster }.map { entry in
+        return sorted.compactMap { entry in
             let name = entry.group.served.name
-            switch entry.omission {
-            case .excluded: return (name, "excluded", "\(name) is excluded from routes")
-            case .otherZone: return (name, "otherZone", "\(name) is not in zone \(audience.zone ?? "")")
-            case .noOuterAddress: return (name, "noOuterAddress", "\(name) has no outer address in view \(view ?? "")")
-            case .awaited, nil: break
+            return RouteResponder.obstacle(to: entry, wiped: wiped, node.registry).map {
+                (GroupObstacle(name, $0), $0.sentence(about: name, view: view, zone: audience.zone))
             }
-            if !entry.hasMaster { return (name, "noMaster", "\(name) has no master") }
-            if entry.takesSends { return (name, "excluded", "the master of \(name) does not answer") }
-            if entry.group.isMasterExcluded, entry.mark == nil, entry.permission != entry.undrainedPermission {
-                return (name, "excluded", "the master of \(name) is excluded, so producers do not use it")
-            }
-            if entry.permission & PermissionBits.write != 0 { return (name, "noQueues", "\(name) has 0 write queues") }
-            if wiped.contains(name) { return (name, "wiped", "the write permission of \(name) is wiped") }
-            return entry.permission != entry.undrainedPermission
-                ? (name, "drained", "\(name) is drained") : (name, "readOnly", "\(name) registered it as read-only")
         }
     }
 }
