@@ -81,7 +81,7 @@ public final class ClusterPage {
             let query = BrokerTopicScan.Query(
                 broker: broker, cluster: cluster, node: node, search: request.parameter("search") ?? "",
                 system: SystemTopics(of: watch.model), isRouted: request.parameter("routed") != "false")
-            questions.brokerTopics(query, reply)
+            questions.brokerTopics(query, watch.model, reply)
         case "client-list":
             questions.clientList(matching: request.parameter("search") ?? "", SystemTopics(of: watch.model), reply)
         case "key-values": keyValues(request, reply)

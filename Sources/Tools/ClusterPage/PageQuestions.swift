@@ -52,8 +52,10 @@ final class PageQuestions {
     }
 
     /// The topics of a broker, as one node routes them.
-    func brokerTopics(_ query: BrokerTopicScan.Query, _ reply: HTTPReply) {
-        let named = site.nodes().filter { $0.name == query.node }
+    func brokerTopics(_ query: BrokerTopicScan.Query, _ model: ClusterModel?, _ reply: HTTPReply) {
+        // The stream may use the name that a node reports.
+        let address = model?.nodes.first { $0.name == query.node }?.address
+        let named = site.nodes().filter { $0.name == query.node || $0.address == address }
         let own = ClusterClient(platform: site.dialling ?? platform, nodes: named, sign: site.sign)
         guard !named.isEmpty else {
             return reply.send(.failure(.badRequest, "node does not name a node of this cluster"))

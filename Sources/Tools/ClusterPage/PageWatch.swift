@@ -65,9 +65,9 @@ final class PageWatch {
     }
 
     private func begin() {
-        let poller = ClusterPoller(
-            platform: site.dialling ?? platform, cluster: site.cluster, nodes: site.nodes(), interval: site.interval,
-            place: .worker, tellsFirstSight: false, sign: site.sign)
+        let client = ClusterClient(
+            platform: site.dialling ?? platform, nodes: site.nodes(), timeout: site.interval, sign: site.sign)
+        let poller = ClusterPoller(client, cluster: site.cluster)
         self.poller = poller
         encoder = RoundEncoder(origin: platform.now)
         poller.onRound = { [weak self] in self?.took($0) }

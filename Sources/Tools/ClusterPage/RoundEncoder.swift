@@ -139,7 +139,7 @@ struct RoundEncoder: Sendable {
             let key = Key(
                 cluster: broker.cluster, name: broker.name, id: broker.id, lostAddress: isLost ? broker.address : nil)
             var cells = zip(broker.sights, model.nodes).map {
-                isLost && $0 == .missing ? Cell(kind: "lost") : cell($0, $1.answeredAt ?? origin)
+                isLost && $0 == .missing ? Cell(kind: "lost") : cell($0, $1.reading.answeredAt ?? origin)
             }
             for (node, limit) in broker.lateAfter
             where cells[node].kind == "heard" && limit != cells[node].timeout.map(Lateness.assumed) {
@@ -250,21 +250,23 @@ struct RoundEncoder: Sendable {
             json.member("address", node.address)
             json.member("up", node.isUp)
             json.member("error", node.error)
-            guard let status = polled.status else { return }
-            json.member("software", status.software)
-            json.member("commit", status.commit)
+            guard node.isUp else { return }
+            json.member("software", node.software)
+            json.member("commit", node.commit)
             json.member("mode", node.mode)
             json.member("state", node.state?.rawValue)
             json.member("warmUpLeft", polled.gossip?.warmUpLeftMillis)
             json.member("uptime", node.uptimeMillis)
             json.member("brokers", node.brokers)
             json.member("topics", node.topics)
-            // In thousandths: a table of numbers needs no fractions.
-            json.member("registrations", Int64((polled.registrationsPerSecond * 1000).rounded()))
-            json.member("lookups", Int64((polled.lookupsPerSecond * 1000).rounded()))
-            let drained = (status.drained ?? []).map(\.name) + (status.autoDrained ?? [])
-            if !drained.isEmpty { json.member("drained", drained) }
-            if let views = status.views { json.member("views", views.map(\.name)) }
+            if let status = polled.status {
+                // In thousandths: a table of numbers needs no fractions.
+                json.member("registrations", Int64((polled.registrationsPerSecond * 1000).rounded()))
+                json.member("lookups", Int64((polled.lookupsPerSecond * 1000).rounded()))
+                let drained = (status.drained ?? []).map(\.name) + (status.autoDrained ?? [])
+                if !drained.isEmpty { json.member("drained", drained) }
+                if let views = status.views { json.member("views", views.map(\.name)) }
+            }
             json.member("differs", node.differsFrom ?? [])
             json.member("peers", node.peers) { json, peer in
                 json.object { json in

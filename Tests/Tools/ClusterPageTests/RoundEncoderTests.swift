@@ -27,7 +27,7 @@ import Testing
                 counters: .init(requests: 0, registrations: 0, heartbeats: 0, lookups: 0, lookupMisses: 0),
                 brokers: listed, events: [], lastEventSequence: 0)
             model.nodes[index].error = nil
-            model.nodes[index].answeredAt = time
+            model.nodes[index].reading.answeredAt = time
         }
         return model
     }

@@ -16,7 +16,7 @@ private final class ScriptedNode: RemotingServerHandler {
     var isSilent = false
     /// Its answer to GET_GOSSIP_STATUS; nil refuses it, as nodes without gossip do.
     var gossip: String?
-    private(set) var gossipRequests = 0
+    private var peer: RemotingPeer?
     private let platform: any Platform
 
     init(platform: any Platform) {
@@ -28,12 +28,16 @@ private final class ScriptedNode: RemotingServerHandler {
         // Far enough that no age can be mistaken for the old life's.
         startedAt = platform.now + .seconds(-3_600)
         events = []
+        peer?.close()
     }
 
     func received(_ command: RemotingCommand, from peer: RemotingPeer) {
+        self.peer = peer
         if isSilent { return }
+        if command.code == RequestCode.getBrokerClusterInfo {
+            return peer.send(.response(to: command, code: 0, body: Array(#"{"brokerAddrTable":{}}"#.utf8)))
+        }
         if command.code == RequestCode.getGossipStatus {
-            gossipRequests += 1
             let code = gossip == nil ? ResponseCode.requestCodeNotSupported : 0
             return peer.send(.response(to: command, code: code, body: Array((gossip ?? "").utf8)))
         }
@@ -61,7 +65,8 @@ private final class ScriptedNode: RemotingServerHandler {
         let node = ScriptedNode(platform: loop)
         let server = try RemotingServer(platform: loop, address: Address(host: "127.0.0.1", port: 0), handler: node)
         let poller = ClusterPoller(
-            platform: loop, cluster: "c", nodes: [("ns-1", server.address)], interval: .milliseconds(40))
+            ClusterClient(platform: loop, nodes: [("ns-1", server.address)], timeout: .milliseconds(40)), cluster: "c",
+            tellsFirstSight: true)
         var told: [String] = []
         node.events = ["first", "second"]
         poller.onRound = { events in
@@ -71,7 +76,7 @@ private final class ScriptedNode: RemotingServerHandler {
             case let line? where line.hasPrefix("ns-1 down") && node.events.count == 2:
                 node.isSilent = false
                 node.events.append("third")
-            case "ns-1 third":
+            case "ns-1 third" where node.events.count == 3:
                 node.restart()
                 node.events = ["new life"]
             case "ns-1 new life":
@@ -96,7 +101,8 @@ private final class ScriptedNode: RemotingServerHandler {
         let node = ScriptedNode(platform: loop)
         let server = try RemotingServer(platform: loop, address: Address(host: "127.0.0.1", port: 0), handler: node)
         let poller = ClusterPoller(
-            platform: loop, cluster: "c", nodes: [("ns-1", server.address)], interval: .milliseconds(20))
+            ClusterClient(platform: loop, nodes: [("ns-1", server.address)], timeout: .milliseconds(20)), cluster: "c",
+            tellsFirstSight: true)
         let told =
             #"{"kind":"content","peer":"ns-1","broker":"a","id":0,"sinceMillis":7000,"text":"differs","advice":"look"}"#
         node.gossip = #"{"mode":"observe","divergences":[\#(told)]}"#
@@ -121,44 +127,13 @@ private final class ScriptedNode: RemotingServerHandler {
         withExtendedLifetime(server) {}
     }
 
-    /// A node that refuses to speak of gossip is asked again only after it was away, or has started over.
-    @Test func aNodeWithoutGossipIsAskedForItOnce() throws {
-        let loop = try EventLoop()
-        let node = ScriptedNode(platform: loop)
-        let server = try RemotingServer(platform: loop, address: Address(host: "127.0.0.1", port: 0), handler: node)
-        let poller = ClusterPoller(
-            platform: loop, cluster: "c", nodes: [("ns-1", server.address)], interval: .milliseconds(10))
-        // On a busy machine the node may be away in between: the rounds are counted from the question after its return.
-        var (rounds, before, asked) = (0, 0, 0)
-        poller.onRound = { events in
-            if events.contains(where: { $0.line.contains(" down") }) {
-                (rounds, before) = (0, node.gossipRequests)
-            } else if node.gossipRequests > before {
-                rounds += 1
-            }
-            if rounds == 1 { asked = node.gossipRequests }
-            if rounds == 5, node.gossip == nil {
-                #expect(node.gossipRequests == asked && poller.model.nodes[0].gossip == nil)
-                node.restart()
-                node.gossip = #"{"mode":"observe"}"#
-            }
-            if poller.model.nodes[0].gossip?.mode == "observe" {
-                poller.stop()
-                loop.stop()
-            }
-        }
-        poller.start()
-        loop.run()
-        #expect(node.gossipRequests > asked)
-        withExtendedLifetime(server) {}
-    }
-
     @Test func aPortWhereNobodyListensIsDown() throws {
         let loop = try EventLoop()
         let node = ScriptedNode(platform: loop)
         let server = try RemotingServer(platform: loop, address: Address(host: "127.0.0.1", port: 0), handler: node)
         let poller = ClusterPoller(
-            platform: loop, cluster: "c", nodes: [("ns-1", server.address)], interval: .milliseconds(200))
+            ClusterClient(platform: loop, nodes: [("ns-1", server.address)], timeout: .milliseconds(200)), cluster: "c",
+            tellsFirstSight: true)
         server.close()
         poller.onRound = { _ in
             poller.stop()

@@ -11,7 +11,7 @@ import Testing
         #expect(
             lines == [
                 "Hearsay  demo   3 of 3 nodes up   2 brokers   Ctrl-C stops everything",
-                "",
+                "OK: 3 nodes are up and agree; 2 brokers",
                 "NODE  ADDRESS         STATE  GOSSIP    UP  BROKERS  TOPICS  REGISTRATIONS/S  LOOKUPS/S",
                 "ns-1  127.0.0.1:9876  up     -       12 s        2       7              0.0        0.0",
                 "ns-2  127.0.0.1:9877  up     -       12 s        2       7              0.0        0.0",
@@ -46,7 +46,7 @@ import Testing
         #expect(
             lines == [
                 "Hearsay  demo   2 of 2 nodes up   2 brokers   Ctrl-C stops everything",
-                "",
+                "NOT OK: ns-2 receives no heartbeats from broker-a:0",
                 "NODE  ADDRESS         STATE    GOSSIP     UP  BROKERS  TOPICS  REGISTRATIONS/S  LOOKUPS/S",
                 "ns-1  127.0.0.1:9876  ready    protect  12 s        2       7              0.0        0.0",
                 "ns-2  127.0.0.1:9877  warming  protect  12 s        2       7              0.0        0.0",
@@ -95,7 +95,7 @@ import Testing
         #expect(lines.suffix(4).prefix(2) == ["DIVERGENCE", "  ns-2 has just started and waits for 9 brokers"])
         for index in cluster.differences.indices { cluster.differences[index].there = ["ns-\(index)"] }
         let separate = LiveScreen(width: 200, height: 60, colour: false).summary(cluster)
-        #expect(separate.count { $0.contains(" has just started ") } == 4)
+        #expect(separate.dropFirst(2).count { $0.contains(" has just started ") } == 4)
         #expect(separate.last == "  and 5 more: hearsay diff")
     }
 

@@ -38,9 +38,8 @@ final class Day {
         topics = ["topic-0"] + polled
         let cluster = script.cluster
         platform = SimulatedPlatform(on: cluster.world.makeHost("operator", ip: "10.9.0.1"), seed: 1)
-        poller = ClusterPoller(
-            platform: platform, cluster: "", nodes: cluster.nodes.map { ($0.host.name, $0.address) },
-            interval: .seconds(1))
+        let nodes = cluster.nodes.map { (name: $0.host.name, address: $0.address) }
+        poller = ClusterPoller(ClusterClient(platform: platform, nodes: nodes, timeout: .seconds(1)), cluster: "")
         if startsSmall {
             for machine in [Machine.node(2), .broker(0)] { script.at(0, .kill(machine, restartAfter: nil)) }
         }

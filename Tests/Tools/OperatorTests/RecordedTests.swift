@@ -2,6 +2,7 @@ import Basics
 import ClusterView
 import EventLoop
 import Foundation
+import GossipCore
 import Platform
 import Remoting
 import RemotingTransport
@@ -22,6 +23,7 @@ import Testing
         let recorded = try RecordedAnswers(of: situation)
         let outputs = try runCommands(situation, recorded)
         let live = try watch(situation, recorded)
+        try expectOneVerdict(status: outputs[1], live)
         let text =
             zip(Self.commands, outputs).map { "$ hearsay \($0)\n\($1)\n" }.joined()
             + "$ hearsay status --watch\n\(live.screen.joined(separator: "\n"))\n\nGET /page/stream\n\(live.stream)\n"
@@ -31,6 +33,26 @@ import Testing
         }
         let expected = try String(contentsOfFile: path, encoding: .utf8).components(separatedBy: "\n")
         #expect(Array(text.components(separatedBy: "\n").difference(from: expected)) == [])
+    }
+
+    /// `status --json`, `status --watch` and the console give the same level and the same first cause.
+    private func expectOneVerdict(status output: String, _ live: (screen: [String], stream: String)) throws {
+        struct Status: Decodable { var level: String, verdict: String }
+        struct Round: Decodable {
+            struct Verdict: Decodable { var level: String, cause: String? }
+            var verdict: Verdict
+        }
+        var json = String(output.prefix { $0 != "\n" })
+        for (index, address) in RecordedAnswers.addresses.enumerated() {
+            json = json.replacingOccurrences(of: "127.0.0.1:1000\(index + 1)", with: "\(address)")
+        }
+        let status = try JSONDecoder().decode(Status.self, from: Data(json.utf8))
+        let console = try JSONDecoder().decode(Round.self, from: Data(live.stream.utf8)).verdict
+        #expect(live.screen[1] == status.verdict)
+        #expect(console.level == status.level)
+        // If no node answers, only the console lists them.
+        let cause = console.cause?.replacing(/^no node answers .*/, with: "no node answers")
+        #expect(status.verdict.hasPrefix(cause.map { "NOT OK: \($0)" } ?? "OK: "))
     }
 
     /// Runs the real program against the answers. Returns each command's output and exit status, with the ports 10001 to 10003.
@@ -46,8 +68,11 @@ import Testing
             "127.0.0.\(recorded.answers(of: $0).isEmpty ? 2 : 1):\(servers[$0].address.port)"
         }
         var local = recorded
-        for (simulated, address) in zip(RecordedAnswers.addresses, addresses) {
-            local.text = local.text.replacingOccurrences(of: "\(simulated)", with: address)
+        // Commands follow the nodes' lists, so these must name only the test's servers.
+        for (index, address) in addresses.enumerated() {
+            for simulated in ["\(RecordedAnswers.addresses[index])", "ns-\(index + 1):9876"] {
+                local.text = local.text.replacingOccurrences(of: simulated, with: address)
+            }
         }
         for (index, node) in nodes.enumerated() { node.answers = local.answers(of: index) }
         let timeout = situation.servers.values.contains { $0 == .hung || $0 == .apache4 } ? "3s" : "60s"
@@ -92,13 +117,20 @@ import Testing
         }
         defer { for server in servers { server.close() } }
         let platform = SimulatedPlatform(on: world.makeHost("operator", ip: "10.9.0.1"), seed: 1)
-        let places = RecordedAnswers.addresses.enumerated().map { (name: "ns-\($0 + 1)", address: $1) }
-        let poller = ClusterPoller(
-            platform: platform, cluster: "", nodes: places, interval: .seconds(1), place: .here, tellsFirstSight: false)
+        let places = RecordedAnswers.addresses.map { (name: "\($0)", address: $0) }
+        let poller = ClusterPoller(ClusterClient(platform: platform, nodes: places, timeout: .seconds(1)), cluster: "")
         var encoder = RoundEncoder(origin: platform.now)
         poller.start()
         world.run(for: .seconds(8.5))
         poller.stop()
+        for (index, node) in nodes.enumerated() {
+            // Hearsay's nodes are not asked for the cluster list in each round, and Apache's log an error at each unknown request.
+            let code = situation.servers[index] == nil ? RequestCode.getBrokerClusterInfo : RequestCode.getNodeStatus
+            #expect(node.codes.count { $0 == code } <= 1 || situation.servers[index] == .denying)
+            if situation.mode == .off, situation.servers[index] == nil {
+                #expect(node.codes.count { $0 == RequestCode.getGossipStatus } == 1)
+            }
+        }
         let round = encoder.encode(poller.model, [], now: platform.now, wallTime: platform.wallTime, wantsWhole: false)
         let screen = LiveScreen(width: 200, height: 0, colour: false).summary(poller.model)
         return (screen, String(decoding: round.change, as: UTF8.self))

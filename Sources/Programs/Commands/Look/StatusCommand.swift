@@ -43,9 +43,8 @@ struct StatusCommand: ParsableCommand {
             throw failUsage("--strict means --fail-on warning; give only one of them")
         }
         let target = try ClusterTarget(nodes, timeout: timeout)
-        let cluster = target.file?.name ?? ""
-        if watch { return try StatusWatch(cluster, target.places, target.options.nameServers).run() }
-        var model = try SurveyRun(target).model(of: cluster)
+        if watch { return try StatusWatch(target, wantsAllNodes: nodes.allNodes).run() }
+        var model = try SurveyRun(target).model(of: target.file?.name ?? "")
         model.leaveOut(target.leftOut, wereWanted: nodes.allNodes)
         let status = ClusterStatus(model)
         if json {

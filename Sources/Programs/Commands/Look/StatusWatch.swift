@@ -1,4 +1,5 @@
 import Basics
+import ClusterConfiguration
 import ClusterView
 import EventLoop
 import Glibc
@@ -10,16 +11,15 @@ struct StatusWatch {
     private let poller: ClusterPoller
     private let screen: ClusterScreen
 
-    init(_ cluster: String, _ nodes: [(name: String, address: Address)], _ nameServers: NameServerOptions) throws {
-        do {
-            loop = try EventLoop()
-        } catch {
-            throw failUsage(error)
-        }
-        poller = ClusterPoller(
-            platform: try nameServers.tls.platform(over: loop), cluster: cluster, nodes: nodes, interval: .seconds(1),
-            tellsFirstSight: false, sign: try nameServers.signing.signer())
+    init(_ target: ClusterTarget, wantsAllNodes: Bool) throws {
+        let run = try SurveyRun(target, timeout: .seconds(1))
+        (loop, poller) = (run.loop, ClusterPoller(run.client, cluster: target.file?.name ?? ""))
         screen = ClusterScreen(isPlain: false, hint: "Ctrl-C quits", firstSummary: loop.now)
+        poller.onRound = { [poller, screen, loop] in
+            var model = poller.model
+            model.leaveOut(target.leftOut, wereWanted: wantsAllNodes)
+            screen.show(model, $0, now: loop.now)
+        }
     }
 
     func run() {
@@ -30,7 +30,6 @@ struct StatusWatch {
                 loop.stop()
             }
         }
-        poller.onRound = { [poller, screen, loop] in screen.show(poller.model, $0, now: loop.now) }
         screen.enter()
         poller.start()
         loop.run()

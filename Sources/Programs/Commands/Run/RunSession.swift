@@ -54,9 +54,9 @@ final class RunSession {
                 executable: ownExecutable(), file: command.config, cluster: played, logs: command.logs,
                 hasLinks: !pages.isEmpty))
         page = try Self.page(loop, cluster, processes, at: pages, sign)
-        poller = ClusterPoller(
-            platform: loop, cluster: cluster.name, nodes: cluster.nodes.map { ($0.name, $0.listen) },
-            interval: Self.pollInterval, sign: sign)
+        let client = ClusterClient(
+            platform: loop, nodes: cluster.nodes.map { ($0.name, $0.listen) }, timeout: Self.pollInterval, sign: sign)
+        poller = ClusterPoller(client, cluster: cluster.name, tellsFirstSight: true)
         screen = ClusterScreen(
             isPlain: command.plain, hint: "Ctrl-C stops everything", firstSummary: loop.now + .seconds(2))
         screen.page = page?.address.map { "http://\($0)/" }

@@ -25,8 +25,6 @@ struct ClusterTarget {
 
     var nodes: [Membership.Node] { membership.nodes }
     var leftOut: [Membership.LeftOut] { membership.leftOut }
-    /// The nodes in the form that the surveys take.
-    var places: [(name: String, address: Address)] { nodes.map { ($0.name, $0.address) } }
 
     /// Finds the nodes, and names those that are left out on standard error.
     ///

@@ -54,7 +54,8 @@ const showCard = (card, node) => {
   say(remark, note(node));
   list.hidden = peers.hidden = !node.up;
   if (!node.up) return;
-  keep(list, facts(node), ([key]) => key, ([key]) => make("div", {}, make("dt", {}, t(key)), make("dd")),
+  // Apache's NameServer reports only its brokers.
+  keep(list, facts(node).filter(([key]) => node.uptime !== undefined || key === "node.brokers"), ([key]) => key, ([key]) => make("div", {}, make("dt", {}, t(key)), make("dd")),
     (element, [, value]) => say(element.lastChild, value));
   keep(peers, node.peers, (peer) => peer.name, () => make("li"), (element, peer) => showPeer(element, node, peer));
 };

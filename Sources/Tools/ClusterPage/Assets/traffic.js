@@ -28,6 +28,6 @@ span.addEventListener("change", loadHistory);
 
 export const take = ({ t: time, nodes }) => {
   const names = nodes.map((node) => node.name);
-  for (const [name, chart] of charts) chart.add(time, names, nodes.map((node) => node.up ? (node[name] ?? 0) / 1000 : undefined));
+  for (const [name, chart] of charts) chart.add(time, names, nodes.map((node) => node[name] === undefined ? undefined : node[name] / 1000));
   if (loadedAt === undefined || (span.value !== "300" && performance.now() - loadedAt > reloadInterval)) loadHistory();
 };

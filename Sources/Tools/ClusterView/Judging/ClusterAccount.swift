@@ -1,41 +1,29 @@
 import Basics
-import FoundationEssentials
 import NodeReport
 
-/// Makes of the answers of one round after the other what is known of a cluster.
+/// Turns one round of readings after the other into a `ClusterModel`, with rates and events.
 ///
 /// Pure, so that it can run on whichever thread has time for it: a round of thousands of brokers takes milliseconds.
 struct ClusterAccount: Sendable {
     /// What is known now.
     private(set) var model: ClusterModel
 
-    /// Events kept of each node, as many as it keeps itself.
-    static let eventsRemembered = 64
-
     /// How long two nodes must disagree before it counts: a broker's new topic reaches one node before the other, and they compare
     /// once a second.
     static let disagreementPatience = Duration.seconds(5)
 
-    /// Whether a node's first answer is told as its being up.
-    private let tellsFirstSight: Bool
+    /// Whether it is an event that a node begins to answer. That may be false in the first round only.
+    private var reportsReturns: Bool
     private var previous: [Sample?]
     private var differences = DifferenceTracker()
     /// Since when two nodes say that they disagree.
     private var disagreeing: [NodePair: Instant] = [:]
     private var fresh: [ClusterModel.Event] = []
     private var wallTime = WallTime(milliseconds: 0)
-    /// Nodes worth asking for their gossip: not those that said they have none.
-    private(set) var hasGossip: [Bool]
-
-    /// The field `topicsOf` of the next requests.
-    private(set) var differingGroups: String?
     /// For each node, its counters over the last `rateWindow`, oldest first.
     private var counts: [[(at: Instant, counters: NodeStatus.Counters)]]
     /// Brokers and clients send a request every 30 s, so a rate over a shorter time is often zero.
     private static let rateWindow = Duration.seconds(30)
-
-    /// Nodes that have answered, or failed to.
-    private var isAsked: [Bool]
 
     private struct Sample: Sendable {
         var at: Instant
@@ -49,31 +37,23 @@ struct ClusterAccount: Sendable {
     }
 
     init(cluster: String, nodes: [(name: String, address: Address)], tellsFirstSight: Bool) {
-        self.tellsFirstSight = tellsFirstSight
+        reportsReturns = tellsFirstSight
         model = ClusterModel(cluster: cluster, nodes: nodes)
         previous = nodes.map { _ in nil }
         counts = nodes.map { _ in [] }
-        hasGossip = nodes.map { _ in true }
-        isAsked = nodes.map { _ in false }
     }
 
-    /// The number of the last event known of a node, 0 for none.
-    func lastEvent(_ index: Int) -> UInt64 { previous[index]?.status.lastEventSequence ?? 0 }
-
-    /// Takes the answers of a round and gives what happened since the last one.
-    mutating func take(_ round: PollRound, now: Instant, wallTime: WallTime) -> [ClusterModel.Event] {
-        self.wallTime = wallTime
-        fresh = round.notes
-        for (index, answers) in round.nodes.enumerated() {
-            take(status: answers.status, of: index, at: answers.at)
-            model.nodes[index].reading.isHung = answers.isHung
-            if model.nodes[index].status != nil { take(gossip: answers.gossip, of: index) }
-        }
-        let readings = model.nodes.map(\.reading)
+    /// Takes the readings of a round, and returns what has happened since the last one, beginning with `notes`.
+    mutating func take(_ readings: [NodeReading], notes: [ClusterModel.Event], now: Instant, wallTime: WallTime)
+        -> [ClusterModel.Event]
+    {
+        (self.wallTime, fresh) = (wallTime, notes)
+        for (index, reading) in readings.enumerated() { update(index, reading, at: reading.answeredAt ?? now) }
+        reportsReturns = true
         fresh += differences.update(
             ClusterComparison.brokerDifferences(readings), up: readings.filter(\.isUp).map(\.name), now: now,
             wallTime: wallTime, isReceived: Self.receipt(readings))
-        (model.differences, differingGroups) = (differences.standing, RouteComparison(readings).question)
+        model.differences = differences.standing
         let disagreements = ClusterModel.disagreements(readings)
         disagreeing = disagreeing.filter { disagreements.contains($0.key) }
         for pair in disagreements where disagreeing[pair] == nil { disagreeing[pair] = now }
@@ -104,63 +84,24 @@ struct ClusterAccount: Sendable {
         fresh.append(.init(seenAt: wallTime, "\(node) \(text)", records: [record]))
     }
 
-    private mutating func take(status: PollRound.Answer, of index: Int, at time: Instant) {
-        switch status {
-        case .none: break
-        case .refused(let code): down(index, "status refused, code \(code)")
-        case .failed(let reason): down(index, reason)
-        case .body(let bytes):
-            do {
-                update(index, try JSONDecoder().decode(NodeStatus.self, from: Data(bytes)), at: time)
-            } catch {
-                down(index, "its status cannot be read")
-            }
-        }
-    }
-
-    private mutating func take(gossip: PollRound.Answer, of index: Int) {
-        switch gossip {
-        case .none: break
-        case .body(let bytes):
-            model.nodes[index].gossip = try? JSONDecoder().decode(GossipReport.self, from: Data(bytes))
-        case .refused:
-            model.nodes[index].gossip = nil
-            hasGossip[index] = false
-        case .failed: model.nodes[index].gossip = nil
-        }
-    }
-
-    private mutating func update(_ index: Int, _ status: NodeStatus, at now: Instant) {
-        let name = model.nodes[index].name
-        if model.nodes[index].status == nil, tellsFirstSight || isAsked[index] { note(.nodeUp, "up", at: name) }
-        isAsked[index] = true
-        var sample = Sample(at: now, status: status)
-        var isSameLife = true
-        if let before = previous[index] {
-            isSameLife = before.isSameLife(as: sample)
-            if !isSameLife {
-                counts[index] = []
-                // The new life counts its events from 1 again: the next round asks for all of them. And it may gossip.
-                hasGossip[index] = true
-                sample.status.events = []
-                sample.status.lastEventSequence = 0
-            }
-        }
+    private mutating func update(_ index: Int, _ reading: NodeReading, at now: Instant) {
+        let (name, wasUp) = (reading.name, model.nodes[index].reading.isUp)
+        if let error = reading.error, wasUp { note(.nodeDown, "down: \(error)", at: name) }
+        if reading.isUp, !wasUp, reportsReturns { note(.nodeUp, "up", at: name) }
+        model.nodes[index] = ClusterModel.Node(reading: reading)
+        guard let status = reading.status else { return }
+        let sample = Sample(at: now, status: status)
+        // A new process counts its events and requests from the start again.
+        let before = exchange(&previous[index], with: sample).flatMap { $0.isSameLife(as: sample) ? $0.status : nil }
+        if before == nil { counts[index] = [] }
         updateRates(index, status, at: now)
-        for event in sample.status.events {
+        for event in status.events where event.sequence ?? 0 > before?.lastEventSequence ?? 0 {
             let record = ClusterHistory.Event(
                 wallMillis: event.wallMillis, nodes: [name], kind: event.kind, broker: event.broker, id: event.id,
                 text: event.text)
             fresh.append(
                 .init(seenAt: WallTime(milliseconds: event.wallMillis), "\(name) \(event.text)", records: [record]))
         }
-        // The node tells each event once; why a broker is missing is asked for later.
-        let remembered = isSameLife ? model.nodes[index].status?.events ?? [] : []
-        previous[index] = sample
-        model.nodes[index].answeredAt = now
-        model.nodes[index].status = status
-        model.nodes[index].status?.events = (remembered + sample.status.events).suffix(Self.eventsRemembered)
-        model.nodes[index].error = nil
     }
 
     /// Until a node has been polled for a whole window, its rates are those since its start.
@@ -175,15 +116,5 @@ struct ClusterAccount: Sendable {
         (model.nodes[index].registrationsPerSecond, model.nodes[index].lookupsPerSecond) = (
             rate(\.registrations), rate(\.lookups)
         )
-    }
-
-    private mutating func down(_ index: Int, _ reason: String) {
-        isAsked[index] = true
-        if model.nodes[index].status != nil { note(.nodeDown, "down: \(reason)", at: model.nodes[index].name) }
-        model.nodes[index].status = nil
-        model.nodes[index].gossip = nil
-        model.nodes[index].error = reason
-        (model.nodes[index].registrationsPerSecond, model.nodes[index].lookupsPerSecond) = (0, 0)
-        hasGossip[index] = true
     }
 }

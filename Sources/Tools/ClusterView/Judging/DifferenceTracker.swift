@@ -33,8 +33,10 @@ struct DifferenceTracker: Sendable {
         var healed: [ClusterDifference] = []
         var next: [ClusterDifference.Key: Entry] = [:]
         standing = []
+        let continued = Set(ClusterComparison.lasting(entries.values.map(\.difference), found).map(\.key))
         for difference in found.sorted(by: { $0.key < $1.key }) {
-            var entry = entries[difference.key] ?? Entry(difference: difference, firstSeen: now)
+            let earlier = continued.contains(difference.key) ? entries[difference.key] : nil
+            var entry = earlier ?? Entry(difference: difference, firstSeen: now)
             let hasWorsened = entries[difference.key] == nil && isStanding(difference.key.sibling)
             entry.difference = difference
             let seen = now - entry.firstSeen

@@ -11,7 +11,7 @@ package final class ClusterClient {
     package let timeout: Duration
     /// By node: whether it has accepted the connection of the last request.
     private(set) var hasAccepted: [Bool]
-    private var isClosed = false
+    private(set) var isClosed = false
     private let connections: [RemotingConnection]
 
     /// The default timeout is that of RocketMQ's clients. Requests to the addresses in `unsigned` are never signed.

@@ -81,20 +81,20 @@ package final class NodeReader {
     private func read(
         _ node: Int, _ more: [RemotingCommand], listsGroups: Bool, _ done: @escaping (NodeReading) -> Void
     ) {
-        let blank = NodeReading(name: last[node].name, address: last[node].address)
+        var blank = NodeReading(name: last[node].name, address: last[node].address)
         // While a connection stays open, the same process answers.
         let known = client.isOpen(node) && last[node].isUp && last[node].software != nil ? last[node] : nil
         func send(_ requests: [RemotingCommand], after first: Answers) {
             client.call(requests, at: node) { [client] results in
                 let answers = first + zip(requests, results).map { ($0.code, $1) }
-                let hasAccepted = client.hasAccepted[node]
+                blank.answeredAt = client.platform.now
+                let (dated, hasAccepted) = (blank, client.hasAccepted[node])
                 client.platform.offload(
-                    { blank.taking(answers, hasAccepted: hasAccepted, after: known) }, completion: done)
+                    { dated.taking(answers, hasAccepted: hasAccepted, after: known) }, completion: done)
             }
         }
-        let own = [
-            statusRequest(since: known?.status?.lastEventSequence ?? 0), .init(request: RequestCode.getGossipStatus),
-        ]
+        var own = [statusRequest(since: known?.status?.lastEventSequence ?? 0)]
+        if known == nil || known?.gossip != nil { own.append(RemotingCommand(request: RequestCode.getGossipStatus)) }
         if known?.status != nil, !listsGroups { return send(own + more, after: []) }
         listGroups(at: node, attempts: Self.attempts) { result in
             let isApache = known?.isApache == true || !result.answersAnyRequest

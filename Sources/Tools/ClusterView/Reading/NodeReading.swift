@@ -27,6 +27,8 @@ public struct NodeReading: Sendable {
     public var name: String
     /// Where it was asked.
     public var address: Address
+    /// When its answers arrived; nil before the first reading.
+    package var answeredAt: Instant?
     /// Why it said nothing; nil when it answered.
     public var error: String?
     /// Whether it took the connection and then did not answer in time.

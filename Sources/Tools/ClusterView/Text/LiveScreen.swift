@@ -2,7 +2,7 @@ import Basics
 import NodeReport
 import TerminalText
 
-/// Draws a `ClusterModel` as lines of text: nodes, brokers × nodes, what is wrong, what differs, the latest events.
+/// Draws a `ClusterModel` as lines of text: the verdict, nodes, brokers × nodes, what is wrong, what differs, the latest events.
 ///
 /// A pure function of the model, so that tests see exactly what an operator sees.
 public struct LiveScreen: Sendable {
@@ -39,7 +39,9 @@ public struct LiveScreen: Sendable {
     public func lines(_ model: ClusterModel) -> [String] {
         let verdict = Verdict(model)
         let place = page.map { ["Cut links and kill processes in a browser: \($0)"] } ?? []
-        var lines = [header(model)] + place + [""] + nodeTable(model, limit: max(Self.nodeRows, height / 6)) + [""]
+        var lines =
+            [header(model)] + place + [GroupText(palette: palette, width: width).line(verdict)]
+            + nodeTable(model, limit: max(Self.nodeRows, height / 6)) + [""]
         // Two blank lines and a title stand between the table and the events.
         let room = height - lines.count - 3 - Self.eventLines
         let alarms = alarms(verdict, within: room - Self.brokerRows - 2)
@@ -55,13 +57,14 @@ public struct LiveScreen: Sendable {
     public func summary(_ model: ClusterModel) -> [String] {
         let verdict = Verdict(model)
         return
-            ([header(model)] + nodeTable(model) + BrokerTable(palette: palette).lines(model)
+            ([header(model), verdict.sentence(within: width)] + nodeTable(model)
+            + BrokerTable(palette: palette).lines(model)
             + alarms(verdict, limit: Self.alarmLimit, hasAdvice: true))
             .map { cut(printable($0)) }
     }
 
     private func header(_ model: ClusterModel) -> String {
-        let up = model.nodes.count { $0.status != nil }
+        let up = model.nodes.count { $0.reading.isUp }
         return "Hearsay  \(model.cluster)   \(up) of \(model.nodes.count) nodes up   "
             + "\(model.brokers.count) brokers   \(hint)"
     }
@@ -74,22 +77,23 @@ public struct LiveScreen: Sendable {
             .right("TOPICS"), .right("REGISTRATIONS/S"), .right("LOOKUPS/S"),
         ])
         // Those that do not answer are seen first where not all can be.
-        let broken = model.nodes.indices.filter { model.nodes[$0].status == nil }
-        let order = broken + model.nodes.indices.filter { model.nodes[$0].status != nil }
+        let broken = model.nodes.indices.filter { !model.nodes[$0].reading.isUp }
+        let order = broken + model.nodes.indices.filter { model.nodes[$0].reading.isUp }
         for node in order.prefix(limit).sorted().map({ model.nodes[$0] }) {
-            guard node.reading.isUp, let status = node.status else {
+            guard node.reading.isUp else {
                 let word = node.reading.isHung ? "hung" : "down"
                 table.add([
                     node.name, node.address.description, palette.paint("\(word): \(node.error ?? "")", .red),
                 ])
                 continue
             }
-            table.add([
-                node.name, node.address.description, state(of: node.reading), node.gossip?.modeName ?? "-",
-                DurationText.short(status.uptimeMillis), "\(node.reading.replicas.count)",
-                "\(node.reading.topicCount ?? 0)",
-                rate(node.registrationsPerSecond), rate(node.lookupsPerSecond),
-            ])
+            let rates = [node.registrationsPerSecond, node.lookupsPerSecond].map { node.status == nil ? nil : rate($0) }
+            let cells: [String?] = [
+                node.name, node.address.description, state(of: node.reading), node.gossip?.modeName,
+                node.status.map { DurationText.short($0.uptimeMillis) }, "\(node.reading.replicas.count)",
+                node.reading.topicCount?.description,
+            ]
+            table.add((cells + rates).map { $0 ?? "-" })
         }
         let lines = table.fitted(to: width, dropping: ["ADDRESS", "GOSSIP", "TOPICS"]).lines
         let rest = model.nodes.count - limit
