@@ -301,8 +301,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
             Entry(
                 kind: .missing, alert: "HearsayLinkCut", metricLabel: "cut",
                 sentence: Text(
-                    "{nodes*} {nodes|receives|receive} no heartbeats from {subject}[, so {brokers*} is read-only there]",
-                    "{nodes*} 收不到 {subject} 的心跳[，因此 {brokers*} 在该节点上只读]"),
+                    "{nodes*} {nodes|receives|receive} no heartbeats from {subject}[{brokers?} (read-only there)]",
+                    "{nodes*} 收不到 {subject} 的心跳[{brokers?}（在该节点上只读）]"),
                 advice: Text(
                     "check the network from {subject} to {nodes*}, and that its namesrvAddr lists {nodes*}",
                     "请检查 {subject} 到 {nodes*} 的网络，并确认其 namesrvAddr 包含 {nodes*}。"),

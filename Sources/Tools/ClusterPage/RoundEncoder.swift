@@ -263,8 +263,10 @@ struct RoundEncoder: Sendable {
                 // In thousandths: a table of numbers needs no fractions.
                 json.member("registrations", Int64((polled.registrationsPerSecond * 1000).rounded()))
                 json.member("lookups", Int64((polled.lookupsPerSecond * 1000).rounded()))
-                let drained = (status.drained ?? []).map(\.name) + (status.autoDrained ?? [])
-                if !drained.isEmpty { json.member("drained", drained) }
+                let obstacles = polled.reading.obstacles
+                let silent = obstacles.filter { $0.obstacle == .autoDrained }.map(\.broker)
+                json.member("drained", unlessEmpty: (status.drained ?? []).map(\.name) + silent)
+                json.member("obstacles", unlessEmpty: obstacles)
                 if let views = status.views { json.member("views", views.map(\.name)) }
             }
             json.member("differs", node.differsFrom ?? [])

@@ -56,9 +56,8 @@ import Testing
     }
 
     @Test func everyObstacleHasAText() throws {
-        let kinds = try source("Node/NameServerCore/Status/TopicExplanation.swift").matches(of: /\(name, "(\w+)",/)
-        #expect(
-            Set(kinds.map { "obstacle.\($0.1)" }) == Set(try texts("zh-CN").keys.filter { $0.hasPrefix("obstacle.") }))
+        let keys = Set(try texts("zh-CN").keys.filter { $0.hasPrefix("obstacle.") })
+        #expect(Set(SendObstacle.allCases.map { "obstacle.\($0.rawValue)" }) == keys)
     }
 
     @Test func factsBecomeNamedParameters() {

@@ -53,10 +53,11 @@ private func queues(_ brokers: KeyValuePairs<String, (Int32, Int32, Int32)>) -> 
                 UInt64(ago), "writePermission\(verb)",
                 text: "write permission \(verb.lowercased()) on 1 topics of \(broker) by request", ago: ago)
         }
-        let nodes = [
+        var nodes = [
             ours(1, both, events: [told("Added", "a", ago: 9_000), told("Added", "aa", ago: 1)]),
             ours(2, both, events: [told("Wiped", "a", ago: 7_000), told("Wiped", "b", ago: 3)]),
         ]
+        nodes[1].status?.wiped = ["a"]
         let found = rows(nodes, ["T": [queues(["a": (8, 8, 6)]), queues(["a": (8, 8, 4)])]])
         #expect(found.map(\.row) == ["permission a ns-1|ns-2 7000"])
     }
@@ -99,7 +100,8 @@ private func queues(_ brokers: KeyValuePairs<String, (Int32, Int32, Int32)>) -> 
     }
 
     @Test func aWipedBrokerIsOneRowWhateverItsTopicsLookLike() {
-        let nodes = [ours(1, both), ours(2, both), ours(3, both)]
+        var nodes = [ours(1, both), ours(2, both), ours(3, both)]
+        nodes[1].status?.obstacles = [GroupObstacle("a", .wiped)]
         let found = rows(
             nodes,
             [
@@ -111,7 +113,7 @@ private func queues(_ brokers: KeyValuePairs<String, (Int32, Int32, Int32)>) -> 
         #expect(
             found[0].advice
                 == "to wipe it everywhere, hearsay admin perm wipe a -n '10.0.1.1:9876;10.0.1.3:9876'; "
-                + "to undo it, hearsay admin perm add a -n 10.0.1.2:9876")
+                + "to undo it, hearsay admin perm add a -n '10.0.1.2:9876;10.0.1.1:9876;10.0.1.3:9876'")
     }
 
     @Test(arguments: [

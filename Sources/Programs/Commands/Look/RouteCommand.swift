@@ -1,6 +1,7 @@
 import Arguments
 import Basics
 import ClusterView
+import NodeReport
 import Remoting
 import RemotingTransport
 import RouteClient
@@ -12,7 +13,7 @@ struct RouteCommand: ParsableCommand {
         commandName: "route",
         abstract: "Show the route of a topic: its brokers and queues.",
         discussion: """
-            If the topic has no route or no writable queue, Hearsay's nodes report the cause. Standard error names \
+            Hearsay's nodes report why a topic has no route, or a broker takes no sends. Standard error names \
             each NameServer that answers differently; --all-nodes shows all answers in a table.
 
             Exits with 0 if there is a route. Exits with 1 if there is none, or with --all-nodes if the NameServers disagree. \
@@ -32,18 +33,24 @@ struct RouteCommand: ParsableCommand {
     func run() throws {
         try checkTopic(topic)
         let target = try ClusterTarget(nodes, timeout: timeout)
-        let survey = try survey(target)
+        let (survey, explaining) = try survey(target)
         var printer = RoutePrinter(topic: topic, listsQueues: queues, isJSON: json)
-        if survey.rows.contains(where: { lacksQueues($0.route) }) {
-            printer.causes = try target.causes(ofTopic: topic, inView: view)
+        let causes = try target.causes(ofTopic: topic, inView: view, at: explaining)
+        if survey.rows.contains(where: { lacksQueues($0.route) })
+            || causes.contains(where: { $0.cause == .notWritable })
+        {
+            printer.causes = causes
         }
+        let hindered = causes.filter { $0.obstacles != nil }
+        if !hindered.isEmpty { printer.obstacles = Dictionary(hindered.map { ($0.node, $0.obstacles ?? []) }) { $1 } }
         let status = nodes.allNodes ? printer.print(survey) : printer.printOne(of: survey)
-        if !json { for line in printer.causes?.lines ?? [] { printError("hearsay: at \(line)") } }
+        if !json { for line in (printer.causes ?? hindered).lines { printError("hearsay: at \(line)") } }
         if status != 0 { throw ExitCode(status) }
     }
 
-    /// Asks every node. A view is asked for at the main port, so its gateway need not be reachable.
-    private func survey(_ target: ClusterTarget) throws -> RouteSurvey {
+    /// Asks every node. A view is asked for at the main port, so its gateway need not be reachable. Also returns
+    /// the positions of the nodes that would answer a request for the causes.
+    private func survey(_ target: ClusterTarget) throws -> (RouteSurvey, explaining: [Int]) {
         let inView = view.map {
             RemotingCommand(request: RequestCode.getRouteInView, fields: ["topic": topic, "view": $0])
         }
@@ -64,7 +71,7 @@ struct RouteCommand: ParsableCommand {
                 RouteClient.route(in: $0, from: address, topic: topic)
             }
         }
-        return RouteSurvey(addresses, routes)
+        return (RouteSurvey(addresses, routes), answers.indices.filter { answers[$0].answersAnyRequest })
     }
 
     /// Whether a NameServer has answered with nothing that a producer could send to.

@@ -1,5 +1,6 @@
 import Basics
 import ClusterView
+import NodeReport
 import Remoting
 import RouteClient
 import TerminalText
@@ -11,6 +12,8 @@ struct RoutePrinter {
     var isJSON: Bool
     /// Why there is no route or no writable queue; nil if there is one.
     var causes: [TopicCause]?
+    /// By node, the groups that take no sends; nil for none.
+    var obstacles: [String: [GroupObstacle]]?
 
     private struct Report: Encodable {
         var topic: String
@@ -24,6 +27,7 @@ struct RoutePrinter {
         var nameServers: [Opinion]?
         var agrees: Bool?
         var causes: [TopicCause]?
+        var obstacles: [String: [GroupObstacle]]?
     }
 
     private struct Broker: Encodable {
@@ -176,7 +180,7 @@ struct RoutePrinter {
     }
 
     private func report(_ route: TopicRouteData, from nameServer: Address) -> Report {
-        var report = Report(topic: topic, nameServer: "\(nameServer)", causes: causes)
+        var report = Report(topic: topic, nameServer: "\(nameServer)", causes: causes, obstacles: obstacles)
         report.orderTopicConf = route.orderTopicConf
         report.brokers = route.brokerDatas.sorted { $0.brokerName < $1.brokerName }.map { broker in
             let queues = route.queueDatas.first { $0.brokerName == broker.brokerName }

@@ -47,14 +47,17 @@ extension ClusterTarget {
         return (report, answers.contains { $0.content != nil })
     }
 
-    /// Why the topic has no route or no writable queue, at each node that can report it. Without a view, for the main port.
-    func causes(ofTopic topic: String, inView view: String? = nil) throws -> [TopicCause] {
-        var request = RemotingCommand(request: RequestCode.explainTopic, fields: ["topic": topic])
+    /// Why the topic has no route, or groups that take no sends, at each node that can report it. Without a view, for the main port.
+    ///
+    /// - Parameter positions: only the nodes at these positions.
+    func causes(ofTopic topic: String, inView view: String? = nil, at positions: [Int]? = nil) throws -> [TopicCause] {
+        var request = TopicState.request(topic)
         request["view"] = view
-        let states: [NodeAnswer<TopicState>] = try ask(request)
-        guard let first = states.firstIndex(where: { $0.content != nil }) else { return [] }
-        let list = try answers([RemotingCommand(request: RequestCode.getAllTopicListFromNameServer)], at: [first])[0][0]
-        let topics = (try? TopicList.decode(list.get().body))?.topicList ?? []
+        let asked = positions ?? Array(nodes.indices)
+        let states = zip(asked, try answers([request], at: asked)).map { NodeAnswer<TopicState>(nodes[$0].name, $1[0]) }
+        let lacking = zip(asked, states).filter { $1.content?.hasRoute == false }.prefix(1).map(\.0)
+        let lists = try answers([RemotingCommand(request: RequestCode.getAllTopicListFromNameServer)], at: lacking)
+        let topics = lists.first?[0].decoded(TopicList.self)?.topicList ?? []
         return TopicCause.all(states, view: view, nearest: nearestName(to: topic, among: topics), time: localTime)
     }
 

@@ -1,6 +1,6 @@
 // Brokers × nodes. Only the rows that can be seen have elements, so that ten thousand brokers cost what forty cost.
 
-import { listed, number, short, t } from "./language.js";
+import { hasText, number, short, t } from "./language.js";
 import { clock, find, keep, make, mark, say } from "./words.js";
 
 const rowHeight = 34;
@@ -62,8 +62,8 @@ const isTroubled = (row) => troubled.has(JSON.stringify([row.cluster, row.name])
 
 const isLost = (row) => row.cells.some(([kind]) => kind === "lost");
 
-/// The nodes at which each broker group is drained.
-let drained = new Map();
+/// The broker groups that are drained at some node.
+let drained = new Set();
 
 /// What is broken comes first, then clusters and names.
 const inOrder = (one, other) =>
@@ -81,8 +81,7 @@ export const take = (round, findings) => {
   const names = round.nodes.map((node) => node.name);
   if (names.join("\n") !== nodes.map((node) => node.name).join("\n")) makeHeads(names);
   nodes = round.nodes;
-  drained = new Map();
-  for (const node of nodes) for (const name of new Set(node.drained)) drained.set(name, [...drained.get(name) ?? [], node.name]);
+  drained = new Set(nodes.flatMap((node) => node.drained ?? []));
   for (const [number, cluster, name, id, address, topics, cells] of round.rows ?? [])
     rows.set(number, { number, cluster, name, id, address, topics, cells });
   for (const [number, column, cell] of round.cells ?? []) if (rows.has(number)) rows.get(number).cells[column] = cell;
@@ -248,8 +247,10 @@ const drawRow = (element, index, now) => {
   mark(element, "aria-rowindex", index + 2);
   const [head, clusterName, role, address, topics] = element.children;
   const [name, id, tag] = head.children;
-  say(tag, drained.has(row.name) ? t("cell.drained") : "");
-  mark(tag, "title", drained.has(row.name) && t("brokers.drainedAt", { nodes: listed(drained.get(row.name)) }));
+  const reasons = nodes.flatMap((node) => (node.obstacles ?? []).filter(({ broker, kind }) => broker === row.name && hasText(`obstacle.${kind}`))
+    .map(({ broker, kind }) => `${node.name}: ${t(`obstacle.${kind}`, { broker })}`)).join("\n");
+  say(tag, drained.has(row.name) ? t("cell.drained") : reasons && t("cell.noSends"));
+  mark(tag, "title", reasons);
   say(name, row.name);
   say(id, `:${row.id}`);
   mark(element, "class", row.goneAt !== undefined || isLost(row) ? "ghost" : isTroubled(row) ? "troubled" : false);

@@ -216,10 +216,23 @@ public enum ClusterComparison {
             row.isReportedByNodes = true
             rows[difference.key] = row
         }
+        // A group that takes no sends because of another difference is not a second problem.
+        let troubled = Set(rows.values.filter { $0.cause != nil }.map(\.broker))
+        rows = rows.filter { _, row in
+            guard let obstacle = row.obstacle, let broker = row.broker, !row.isReportedByNodes else { return true }
+            if obstacle != .drained { return obstacle == .readOnly || !troubled.contains(broker) }
+            return rows[.init(kind: .keyValue, subject: "\(DrainMark.namespace)/\(broker)")] == nil
+        }
         let order = readings.map(\.name)
         func place(_ name: String) -> (Int, String) { (order.firstIndex(of: name) ?? order.count, name) }
         return MissedElection.explain(rows.values.sorted { $0.key < $1.key }, readings).map { row in
             var row = row
+            if row.cause == .noHeartbeats, let broker = row.broker, row.subject == "\(broker):0",
+                readings.count(where: { row.there.contains($0.name) && $0.obstacle(of: broker) == .cutOff })
+                    == row.there.count
+            {
+                (row.obstacle, row.text) = (.cutOff, "\(row.text); \(SendObstacle.cutOff.sentence(about: broker))")
+            }
             row.here.sort { place($0) < place($1) }
             row.there.sort { place($0) < place($1) }
             return row

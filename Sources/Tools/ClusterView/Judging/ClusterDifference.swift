@@ -1,3 +1,4 @@
+import NodeReport
 import ProblemCatalogue
 
 /// One thing in which nodes of a cluster differ, with what to do about it.
@@ -99,6 +100,8 @@ public struct ClusterDifference: Hashable, Sendable, Encodable {
     public var cause: Cause?
     /// Its entry in the catalogue; nil if `kind` or `cause` selects that.
     var statement: Statement?
+    /// Why `broker` takes no sends at the nodes where it is read-only or omitted, if they all give one reason.
+    var obstacle: SendObstacle?
 
     private enum CodingKeys: CodingKey {
         case kind, subject, broker, here, there, sinceMillis, text, advice, topics, isReportedByNodes, cause

@@ -7,41 +7,27 @@ import TerminalText
 
 extension ClusterJudgement {
     static func routing(_ readings: [NodeReading]) -> [ClusterFinding] {
-        let statuses = readings.compactMap { reading in reading.status.map { (node: reading.name, status: $0) } }
-        return drained(statuses) + autoDrained(statuses) + wiped(statuses) + views(statuses.map(\.status))
-            + brokenOrders(readings) + missingTopics(statuses.map(\.status))
+        let (nodes, statuses) = (readings.filter { $0.status != nil }, readings.compactMap(\.status))
+        let drained = findings(.drained, at: nodes) { $0.status?.drained?.map(\.name) }
+        let silent = findings(.autoDrained, at: nodes) {
+            $0.obstacles.filter { $0.obstacle == .autoDrained }.map(\.broker)
+        }
+        return drained + silent + findings(.wiped, at: nodes) { $0.status?.wiped } + views(statuses)
+            + brokenOrders(readings) + missingTopics(statuses)
     }
 
-    private typealias Statuses = [(node: String, status: NodeStatus)]
-
-    /// A problem of a broker group. It names the nodes that report it, unless all do.
-    private static func statement(_ problem: Problem, _ group: String, at some: Statuses, of all: Statuses) -> Statement
+    /// One finding for each broker group that a node lists. It names the nodes that do, unless all do.
+    private static func findings(_ problem: Problem, at nodes: [NodeReading], groups: (NodeReading) -> [String]?)
+        -> [ClusterFinding]
     {
-        let nodes = some.count == all.count ? nil : some.map(\.node).listed
-        return Statement(problem, group, [.nodes: nodes, .argument: shellArguments([group], options: [])])
-    }
-
-    private static func drained(_ statuses: Statuses) -> [ClusterFinding] {
-        let marks = Dictionary(grouping: statuses.flatMap { $0.status.drained ?? [] }, by: \.name)
-        return marks.map { name, marks in
-            let nodes = statuses.filter { $0.status.drain(of: name) != nil }
-            var statement = statement(.drained, name, at: nodes, of: statuses)
+        let lists = nodes.map { Set(groups($0) ?? []) }
+        return Set(lists.joined()).map { name in
+            let some = zip(nodes, lists).filter { $1.contains(name) }.map(\.0.name)
+            let marks = problem == .drained ? nodes.compactMap { $0.status?.drain(of: name) } : []
+            var statement = Statement(problem, name, [.argument: shellArguments([name], options: [])])
+            if some.count < nodes.count { statement.values[.nodes] = some.listed }
             if !marks.allSatisfy(\.isForced) { statement.values[.unforced] = "true" }
             return ClusterFinding(statement, since: marks.compactMap(\.sinceMillis).max())
-        }
-    }
-
-    private static func autoDrained(_ statuses: Statuses) -> [ClusterFinding] {
-        Set(statuses.flatMap { $0.status.autoDrained ?? [] }).map { name in
-            let nodes = statuses.filter { $0.status.autoDrained?.contains(name) == true }
-            return ClusterFinding(statement(.autoDrained, name, at: nodes, of: statuses))
-        }
-    }
-
-    private static func wiped(_ statuses: Statuses) -> [ClusterFinding] {
-        Set(statuses.flatMap { $0.status.wiped ?? [] }).map { name in
-            let nodes = statuses.filter { $0.status.wiped?.contains(name) == true }
-            return ClusterFinding(statement(.wiped, name, at: nodes, of: statuses))
         }
     }
 

@@ -11,7 +11,6 @@ struct TopicWords {
         var nodes: [NodeReading]
 
         var names: String { enumeration(nodes.map(\.name)) }
-        var addresses: String { nodes.map(\.address.description).joined(separator: ";") }
     }
 
     var broker: String
@@ -26,9 +25,10 @@ struct TopicWords {
     var difference: ClusterDifference {
         var difference: ClusterDifference
         if let lacking {
-            difference = absent(lacking)
+            let isAwaited = lacking.nodes.allSatisfy { $0.obstacle(of: broker) == .awaited }
+            difference = isAwaited ? withoutSends(at: lacking.nodes, besides: having.flatMap(\.nodes)) : absent(lacking)
         } else if let first = sides[0].shape, sides.allSatisfy({ $0.shape?.isSameSize(as: first) ?? false }) {
-            difference = sides.contains { $0.shape?.writability(besides: first) == nil } ? permission : wiped
+            difference = sides.contains { $0.shape?.writability(besides: first) == nil } ? permission : writeBit
         } else {
             difference = content
         }
@@ -90,8 +90,7 @@ struct TopicWords {
     }
 
     private func repair(_ holders: [String]) -> String {
-        "a restart of \(enumeration(holders)) clears what is left over, and so does \(deletion(at: having.flatMap(\.nodes))), "
-            + "after which the topic has no route there until its other brokers register (30 s)"
+        "a restart of \(enumeration(holders)) clears what is left over"
     }
 
     /// The verb for one or for many.
@@ -114,20 +113,38 @@ struct TopicWords {
 
     // MARK: Topics that all sides have
 
-    private var wiped: ClusterDifference {
+    private var writeBit: ClusterDifference {
         let wiped = sides.filter { $0.shape?.isWritable == false }.flatMap(\.nodes)
         let open = sides.filter { $0.shape?.isWritable == true }.flatMap(\.nodes)
+        guard wiped.allSatisfy({ $0.obstacle(of: broker) == .wiped }) else {
+            return withoutSends(at: wiped, besides: open)
+        }
         // They differ since the last of them was told.
         let told =
             wiped.compactMap { $0.lastChange(.writePermissionWiped, isAboutGroup) }
             + open.compactMap { $0.lastChange(.writePermissionAdded, isAboutGroup) }
+        // `perm add` sets every topic to rw-, whatever the broker has registered. At some nodes only, it would leave a difference.
         return difference(
             .permission, broker,
             "the write permission of \(broker) is wiped at \(enumeration(wiped.map(\.name))) and not at \(enumeration(open.map(\.name))), "
                 + "for \(counted(topics.count, "topic"))",
             "to wipe it everywhere, hearsay admin perm wipe \(arguments(broker, at: open)); "
-                + "to undo it, hearsay admin perm add \(arguments(broker, at: wiped))",
+                + "to undo it, hearsay admin perm add \(arguments(broker, at: wiped + open))",
             since: told.min())
+    }
+
+    /// Repeats the reasons that the nodes give. Nobody has ordered a wipe, so it advises no change of permissions.
+    private func withoutSends(at closed: [NodeReading], besides open: [NodeReading]) -> ClusterDifference {
+        let reasons = ClusterComparison.sides(closed) {
+            $0.obstacle(of: broker)?.sentence(about: broker) ?? "no reason is given"
+        }
+        var difference = difference(
+            lacking == nil ? .permission : .topic, broker,
+            "\(broker) takes sends for \(counted(topics.count, "topic")) only at \(enumeration(open.map(\.name)))"
+                + reasons.map { "; at \(enumeration($0.members.map(\.name))), \($0.value)" }.joined(),
+            "hearsay explain \(shellArguments([broker], options: [])) shows what each node knows of it")
+        if reasons.count == 1 { difference.obstacle = closed[0].obstacle(of: broker) }
+        return difference
     }
 
     private func arguments(_ name: String, at nodes: [NodeReading]) -> String {

@@ -37,8 +37,10 @@ public struct BrokerExplanation: Sendable, Encodable {
         public var evidence: [Evidence] = []
         /// Where the brokers are that claim this name and id, when the node hears several.
         public var claimants: [String]?
-        /// `drained` or `wiped` if the node sends no producers to it; otherwise nil.
+        /// `drained` or `wiped` if that has taken its write permission; otherwise nil.
         public var readOnly: String?
+        /// The `SendObstacle` of its group; nil if that takes sends, or the node gives no reason.
+        public var obstacle: String?
         /// All of it in words.
         public var why: String
     }
@@ -165,16 +167,11 @@ public struct BrokerExplanation: Sendable, Encodable {
                 "learned from \(origin ?? "a peer")\(time ?? ""); not registered here"
                 + (isProvisional ? "; provisional until it registers here or a peer receives another heartbeat" : "")
         }
-        if let drain = node.status?.drain(of: key.name) {
-            opinion.readOnly = "drained"
-            opinion.why += "; drained" + (drain.sinceMillis.map { " \(DurationText.short($0)) ago" } ?? "")
-        } else if node.status?.autoDrained?.contains(key.name) == true {
-            opinion.readOnly = "drained"
-            opinion.why += "; drained automatically until its master answers"
-        } else if node.status?.wiped?.contains(key.name) == true {
-            opinion.readOnly = "wiped"
-            opinion.why += "; its write permission is wiped"
-        }
+        let (obstacle, drain) = (node.obstacle(of: key.name), node.status?.drain(of: key.name))
+        opinion.obstacle = obstacle?.rawValue
+        opinion.readOnly = drain != nil || obstacle == .autoDrained ? "drained" : obstacle == .wiped ? "wiped" : nil
+        if let obstacle, obstacle != .drained { opinion.why += "; \(obstacle.sentence(about: key.name))" }
+        if let drain { opinion.why += "; drained" + (drain.sinceMillis.map { " \(DurationText.short($0)) ago" } ?? "") }
         if let contest = node.contest(over: key) {
             opinion.claimants = contest.addresses
             opinion.why +=

@@ -40,6 +40,8 @@ public struct TopicCause: Encodable, Hashable, Sendable {
     public var text: String
     /// The views and zones without a writable queue, although the main port has one; nil if the node reports none.
     var notWritableIn: [TopicState.Scope]?
+    /// The groups that take no sends; nil if the node reports none.
+    package var obstacles: [GroupObstacle]?
 
     /// The causes at all nodes that tell one.
     ///
@@ -64,7 +66,9 @@ public struct TopicCause: Encodable, Hashable, Sendable {
             } else if !state.hasRoute, state.wallMillis == nil, let nearest {
                 text += "; did you mean '\(nearest)'?"
             }
-            return TopicCause(node: answer.node, cause: state.state, text: text, notWritableIn: state.notWritableIn)
+            return TopicCause(
+                node: answer.node, cause: state.state, text: text, notWritableIn: state.notWritableIn,
+                obstacles: state.obstacleKinds == [] ? nil : state.obstacleKinds)
         }
     }
 
@@ -75,8 +79,9 @@ public struct TopicCause: Encodable, Hashable, Sendable {
         let exceptions = (state.notWritableIn ?? []).map {
             "; \(clientsText(view: $0.view, zone: $0.zone)) have none: \(list($0.obstacles))"
         }
+        let others = state.obstacles ?? [] == [] ? "" : ", but \(list(state.obstacles ?? []))"
         return switch state.state {
-        case .writable: "it has a route with writable queues\(place)\(exceptions.joined())"
+        case .writable: "it has a route with writable queues\(place)\(others)\(exceptions.joined())"
         case .notWritable: "it has no writable queue\(place): \(list(state.obstacles ?? []))"
         case .deleted: "it was deleted\(when)"
         case .dropped: "its last broker, \(broker), no longer registers it"

@@ -24,12 +24,12 @@ package struct TopicTable: Encodable, Sendable {
         package var brokers: [String]?
         package var readQueues: Int?
         package var writeQueues: Int?
-        /// The write queues that producers use: those with the write permission and a master.
+        /// The write queues that producers use: those with the write permission and a master, and without an obstacle.
         package var writableQueues: Int?
         /// The rows of `hearsay clients` that have it. If clients may be missing, this is a minimum, and never 0.
         package var clients: Int?
         package var lastAskedMillis: Int64?
-        /// Why it has no route or no writable queue.
+        /// Why it has no route, or groups that take no sends.
         package var state: TopicState?
         /// `TopicCause.cause` of `state`.
         var cause: TopicCondition?
@@ -178,7 +178,8 @@ package struct TopicTable: Encodable, Sendable {
         var rest = answers[...]
         for index in batch {
             let state = source.explains ? rest.removeFirst().document(TopicState.self) : nil
-            if state?.state != .writable { (topics[index].state, topics[index].cause) = (state, state?.state) }
+            if state?.state != .writable { topics[index].cause = state?.state }
+            if state?.obstacles != [] { topics[index].state = state }
             guard looksUp(topics[index]) else {
                 if state?.hasRoute != true, state?.state != .notReady { topics[index].take(TopicRouteData()) }
                 continue
@@ -221,8 +222,12 @@ package struct TopicTable: Encodable, Sendable {
                 : row.lastAskedMillis.map { "\(DurationText.short($0)) ago" }
             let cells: [String?] = [row.name, brokers] + queues + [clients, asked]
             table.add(cells.map { printable($0 ?? "?") })
-            if let state = row.state { causes.append("topic \(row.name): \(TopicCause.text(of: state, time: time))") }
+            if let state = row.state, row.cause != nil {
+                causes.append("topic \(row.name): \(TopicCause.text(of: state, time: time))")
+            }
         }
+        // Such a group is usually in many topics.
+        causes += distinct(topics.filter { $0.cause == nil }.flatMap { $0.state?.obstacles ?? [] })
         let system = hidden > 0 ? "; --system adds \(counted(hidden, "system topic"))" : ""
         let summary = "\(counted(count, "topic")), with the routes of \(node)\(system)"
         return (topics.isEmpty ? [] : table.lines + [""]) + (causes + [summary]).map(printable)
@@ -232,6 +237,7 @@ package struct TopicTable: Encodable, Sendable {
 extension TopicTable.Row {
     fileprivate mutating func take(_ route: TopicRouteData) {
         let masters = Set(route.brokerDatas.filter { $0.brokerAddrs[0] != nil }.map(\.brokerName))
+            .subtracting(state?.obstacleKinds?.map(\.broker) ?? [])
         let writable = route.queueDatas.filter { QueueShape($0).isWritable && masters.contains($0.brokerName) }
         brokers = route.queueDatas.map(\.brokerName).sorted()
         readQueues = route.queueDatas.reduce(0) { $0 + max(0, Int($1.readQueueNums)) }
