@@ -177,7 +177,7 @@ extension BrokerRegistry {
     }
 
     /// Whether the group has topics, and none with the write bit.
-    func isReadOnly(_ group: ShownGroup) -> Bool {
+    private func isReadOnly(_ group: ShownGroup) -> Bool {
         if let id = contributor(to: group) {
             let places = learnedTable[id].places
             return !places.isEmpty

@@ -16,6 +16,7 @@ enum StatusReport {
         let since = UInt64(max(header.integer("sinceEvent") ?? 0, 0))
         // `totals.topics` counts first-hand topics only.
         let servedTopics = node.registry.servedTopicCount()
+        node.scanTopics(now: arrival.now)
         let mark = output.beginAnswer(arrival)
         output.appendObject { json in
             node.encodeSummary(now: arrival.now, wallTime: arrival.wallTime, to: &json)
@@ -68,7 +69,8 @@ enum StatusReport {
         json.member("drained", unlessEmpty: drains)
         let wiped = node.wipedBrokers
         let obstacles = node.responder.obstacles(
-            awaited: node.serving.awaitedGroups, wiped: wiped, node.registry, node.keyValues)
+            awaited: node.serving.awaitedGroups, wiped: wiped, readOnly: node.topicScan.readOnlyGroups, node.registry,
+            node.keyValues)
         json.member("autoDrained", unlessEmpty: obstacles.filter { $0.obstacle == .autoDrained }.map(\.broker))
         json.member("wiped", unlessEmpty: wiped)
         json.member("obstacles", encoding: obstacles)

@@ -66,7 +66,6 @@ extension NameServer {
     /// Adds the member `topics` (`TopicReport`), with the queues of the named groups.
     mutating func encodeTopicReport(groups names: [String], _ arrival: Arrival, to json: inout JSONWriter) {
         let now = arrival.now
-        scanTopics(now: now)
         json.member("topics") { json in
             var count = 0
             json.name("inUse")

@@ -20,8 +20,8 @@ struct TopicScan {
         var position = 0
         var outages: [String: Outage] = [:]
         var unread: [String: [String]] = [:]
-        /// By `ShownGroup.index`.
-        var digests: [UInt64] = []
+        /// By `ShownGroup.index`: the digest of its queues, and the union of their permissions.
+        var groups: [(digest: UInt64, permissions: Int32)] = []
     }
 
     /// The work of one step, in queue entries.
@@ -33,6 +33,8 @@ struct TopicScan {
     private(set) var unreadQueues: [Statement] = []
     /// Of the served groups, sorted by name.
     private(set) var digests: [(broker: String, digest: Int64, since: Instant)] = []
+    /// The served groups that have topics, and none with the write bit.
+    private(set) var readOnlyGroups: Set<String> = []
 
     private var pass: Pass?
     private var scannedRevision: UInt64?
@@ -75,8 +77,9 @@ struct TopicScan {
         var (count, writer, unread): (Int, ShownGroup?, [ShownGroup]) = (0, nil, [])
         node.registry.forEachQueue(of: topic) { queue in
             count += 1
-            while pass.digests.count <= queue.group.index { pass.digests.append(0) }
-            pass.digests[queue.group.index] &+= Self.hash(key, queue.settings)
+            while pass.groups.count <= queue.group.index { pass.groups.append((0, 0)) }
+            pass.groups[queue.group.index].digest &+= Self.hash(key, queue.settings)
+            pass.groups[queue.group.index].permissions |= queue.settings.permission
             if writer == nil, search.takesSends(queue, node) { writer = queue.group }
             if queue.settings.isWritable, queue.settings.writeQueues > queue.settings.readQueues {
                 unread.append(queue.group)
@@ -142,10 +145,13 @@ struct TopicScan {
     private mutating func finish(_ pass: Pass, _ node: borrowing NameServer, now: Instant) {
         var (earlier, next) = (digests[...], digests)
         next.removeAll(keepingCapacity: true)
+        readOnlyGroups = []
         for group in node.registry.sortedShownGroups() {
             let name = node.registry.text(of: group)
+            let (sum, permissions) = group.index < pass.groups.count ? pass.groups[group.index] : (0, 0)
+            if sum != 0, permissions & PermissionBits.write == 0 { readOnlyGroups.insert(name) }
             // 48 bits are a number in every JSON reader.
-            let digest = Int64((group.index < pass.digests.count ? pass.digests[group.index] : 0) >> 16)
+            let digest = Int64(sum >> 16)
             earlier = earlier.drop { $0.broker.precedes(name) }
             let kept = earlier.first.flatMap { $0.broker == name && $0.digest == digest ? $0.since : nil }
             next.append((name, digest, kept ?? now))
