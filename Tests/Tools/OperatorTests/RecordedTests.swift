@@ -58,10 +58,15 @@ import Testing
     /// Runs the real program against the answers. Returns each command's output and exit status, with the ports 10001 to 10003.
     private func runCommands(_ situation: Situation, _ recorded: RecordedAnswers) throws -> [String] {
         let loop = try EventLoop()
-        let nodes = (0..<3).map { ReplayedNode(situation.servers[$0]) }
-        let servers = try nodes.map {
-            try RemotingServer(platform: loop, address: Address(host: "127.0.0.1", port: 0), handler: $0)
-        }
+        // Commands sort nodes by their addresses, so the ports must ascend.
+        let listening = try (0..<3).map { _ in
+            let node = ReplayedNode(nil)
+            return (
+                node, try RemotingServer(platform: loop, address: Address(host: "127.0.0.1", port: 0), handler: node)
+            )
+        }.sorted { $0.1.address.port < $1.1.address.port }
+        let (nodes, servers) = (listening.map(\.0), listening.map(\.1))
+        for (index, kind) in situation.servers { nodes[index].kind = kind }
         defer { for server in servers { server.close() } }
         // The port of a node that is down stays taken, but nothing listens on it at the second loopback address.
         let addresses = servers.indices.map {

@@ -72,7 +72,7 @@ final class ReplayedNode: RemotingServerHandler {
     var elapsedMillis = { 0 }
     /// The code of each request so far.
     private(set) var codes: [Int32] = []
-    private let kind: Kind
+    var kind: Kind
 
     init(_ kind: Kind?) { self.kind = kind ?? .hearsay }
 

@@ -52,6 +52,9 @@ struct Situation: Sendable, CustomTestStringConvertible {
         Situation(name: "killed-master", faults: [.kill(.broker(1), restartAfter: nil)]),
         Situation(name: "silent-master", faults: [.powerLoss(.broker(1), restartAfter: nil)]),
         Situation(
+            name: "handed-over-silent-master", seconds: 70,
+            faults: [.powerLoss(.broker(1), restartAfter: nil), .restart(node: 0, after: 20_000_000_000)]),
+        Situation(
             name: "automatic-drain", traits: [.drainAfter], seconds: 25,
             faults: [.powerLoss(.broker(0), restartAfter: nil)]),
         Situation(name: "read-only-broker", faults: [.readOnly(broker: 0, for: long)]),

@@ -223,6 +223,13 @@ public enum ClusterComparison {
             if obstacle != .drained { return obstacle == .readOnly || !troubled.contains(broker) }
             return rows[.init(kind: .keyValue, subject: "\(DrainMark.namespace)/\(broker)")] == nil
         }
+        // No link is to blame for a master that answers no node.
+        rows = rows.filter { _, row in
+            guard row.cause == .noHeartbeats, let broker = row.broker, row.subject == "\(broker):0" else { return true }
+            return !row.here.allSatisfy { name in readings.first { $0.name == name }?.obstacle(of: broker) == .excluded
+            }
+                || row.here.isEmpty
+        }
         let order = readings.map(\.name)
         func place(_ name: String) -> (Int, String) { (order.firstIndex(of: name) ?? order.count, name) }
         return MissedElection.explain(rows.values.sorted { $0.key < $1.key }, readings).map { row in

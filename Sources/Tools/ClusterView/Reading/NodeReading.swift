@@ -118,11 +118,12 @@ public struct NodeReading: Sendable {
             // One that has been heard since is learned no more.
             if case .heard = before?.sight { return }
             let told = broker.evidence.first { $0.peer == broker.origin }?.ageMillis
+            let age = told ?? broker.evidence.compactMap(\.ageMillis).min() ?? broker.oldestMillis
             replicas[key] = Replica(
                 cluster: broker.cluster, address: broker.address, topics: before?.topics,
-                sight: .learned(
-                    milliseconds: told ?? broker.evidence.compactMap(\.ageMillis).min() ?? broker.oldestMillis,
-                    origin: broker.origin, isProvisional: broker.provisional))
+                sight: broker.id == 0 && obstacle(of: broker.name) == .excluded
+                    ? .aside(milliseconds: age ?? 0, timeout: broker.timeoutMillis ?? 120_000)
+                    : .learned(milliseconds: age, origin: broker.origin, isProvisional: broker.provisional))
         case .protected:
             // One put aside is kept in the tables, and not served.
             guard case .heard? = before?.sight, let heard = before?.sight.firstHand else { return }
