@@ -290,7 +290,7 @@ let package = Package(
             [
                 "Basics", "ProblemCatalogue", "Platform", "Remoting", "RemotingTransport", "EventLoop", "BrokerAgent",
                 "GossipCore", "NameServerNode", "NodeReport", "ClusterView", "ClusterPage", "Simulator", "TestSupport",
-                "hearsay",
+                "RouteClient", "hearsay",
             ], exclude: ["Records"]),
         tests(
             "Tools/MigrationTests",

@@ -1,0 +1,241 @@
+import Basics
+import BrokerAgent
+import Foundation
+import GossipCore
+import Remoting
+import Simulator
+import Testing
+
+/// `status` and the critical alert's metric report an outage exactly if sends fail and no operator has ordered that.
+///
+/// `HEARSAY_STORIES=1-500` selects other seeds. docs/monitoring.md lists what no node can know, and no story draws that.
+@Suite struct RandomStoryTests {
+    private static var seeds: ClosedRange<UInt64> {
+        let ends = (ProcessInfo.processInfo.environment["HEARSAY_STORIES"] ?? "1-12").split(separator: "-").compactMap {
+            UInt64($0)
+        }
+        return (ends.min() ?? 1)...(ends.max() ?? 1)
+    }
+
+    @Test(arguments: seeds) func theVerdictFollowsTheSends(seed: UInt64) {
+        let story = RandomStory(seed: seed)
+        for step in 0...6 {
+            if step > 0 { story.takeStep() }
+            // Longer than a broker's timeout plus a node's wait after its start.
+            story.cluster.pass(seconds: step == 0 ? 60 : 210)
+            let (outages, lines) = (story.unorderedOutages(), story.cluster.reportedOutages())
+            let metrics = story.cluster.running.map(story.cluster.unwritableTopics)
+            #expect(!metrics.contains(nil))
+            // A node's metric cannot know of a deletion that only other nodes have received.
+            let pairs = [
+                ("status", outages.contains { !story.isDeletedAtSomeNode($0) }, !lines.isEmpty),
+                ("metric", !outages.isEmpty, metrics.contains { $0 != 0 }),
+            ]
+            for (source, isOutage, isReported) in pairs where isOutage != isReported {
+                Issue.record(
+                    "seed \(seed), \(source): \(isOutage ? "missed \(outages)" : "false page \(lines)") in \(story.text)"
+                )
+                return
+            }
+        }
+    }
+}
+
+/// Draws faults and operator's jobs, and knows from them and from real sends which outages there are.
+private final class RandomStory {
+    /// What the story has done to one topic at one node.
+    private struct Past {
+        /// The groups that the topic has had since sends last succeeded.
+        var groups: Set<String> = []
+        /// The groups that were wiped or made read-only, and have not been writable since.
+        var closed: Set<String> = []
+        var isDeleted = false
+    }
+
+    private typealias Step = (name: String, isPossible: Bool, take: () -> Void)
+
+    let cluster: StoryCluster
+    private(set) var text: String
+    private var random: SeededGenerator
+    /// By node, and by topic in use.
+    private var pasts: [[String: Past]]
+    /// By group: whether its drain is forced.
+    private var drains: [String: Bool] = [:]
+    /// By group: the node that its master cannot reach.
+    private var cuts: [String: SimulatedNode] = [:]
+
+    init(seed: UInt64) {
+        var random = SeededGenerator(seed: seed)
+        let cluster = StoryCluster(&random)
+        (self.cluster, self.random, pasts) = (cluster, random, cluster.nodes.map { _ in [:] })
+        text =
+            "\(cluster.mode.name), \(cluster.nodes.count) nodes, groups of \(cluster.groups.map(\.count)), \(cluster.topicsInUse)"
+        moveClients()
+    }
+
+    // MARK: The truth
+
+    /// Sends to each topic in use. Returns a topic once for each asked node through which it fails without an order.
+    func unorderedOutages() -> [String] {
+        cluster.running.flatMap { node in
+            cluster.topicsInUse.filter { failsUnordered($0, at: node) && cluster.asked.contains { $0 === node } }
+        }
+    }
+
+    func isDeletedAtSomeNode(_ topic: String) -> Bool {
+        holders(of: topic).isEmpty && cluster.running.contains { pasts[$0.index][topic]?.isDeleted == true }
+    }
+
+    private func holders(of topic: String) -> Set<String> {
+        Set(cluster.masters.filter { $0.topics.contains(topic) }.map(\.identity.name))
+    }
+
+    private func failsUnordered(_ topic: String, at node: SimulatedNode) -> Bool {
+        let (sends, holders) = (cluster.send(to: topic, through: node), holders(of: topic))
+        var past = pasts[node.index][topic] ?? Past()
+        defer { pasts[node.index][topic] = past }
+        past.closed.subtract(sends.writable.intersection(holders))
+        past.groups.formUnion(sends.mastered.intersection(holders))
+        if !sends.stored.isEmpty { past.groups.formIntersection(sends.listed.intersection(holders)) }
+        if !past.groups.isEmpty { past.isDeleted = false }
+        let failing: Set<String> =
+            topic == "keyed" && !past.isDeleted
+            ? Set(cluster.masters.map(\.identity.name)).subtracting(sends.stored)
+            : sends.stored.isEmpty ? past.groups : []
+        return failing.contains { !past.closed.contains($0) && drains[$0] != true }
+    }
+
+    // MARK: The steps
+
+    func takeStep() {
+        let (group, node) = (
+            cluster.groups.randomElement(using: &random)!, cluster.nodes.randomElement(using: &random)!
+        )
+        let steps = faults(of: group, node) + jobs(on: group[0]) + steps(of: node)
+        let step = steps.filter(\.isPossible).randomElement(using: &random)!
+        text += "; \(step.name)"
+        step.take()
+    }
+
+    private func faults(of group: [StoryBroker], _ node: SimulatedNode) -> [Step] {
+        let (master, name) = (group[0], group[0].identity.name)
+        let runs = master.isUp && master.host.pause == nil
+        func restart(isEmpty: Bool) {
+            if master.host.pause != nil { master.host.resume(timersFirst: true, wallCatchesUp: true) }
+            master.kill()
+            if isEmpty { master.topics = [] }
+            cluster.world.run(for: .seconds(5))
+            for broker in group where !broker.isUp {
+                if !broker.host.isOn { broker.host.powerOn() }
+                broker.topics = master.topics
+                broker.start()
+            }
+        }
+        func rebootWithoutBroker() {
+            node.kill()
+            for broker in group { broker.kill() }
+            cluster.world.run(for: .seconds(20))
+            node.start()
+        }
+        func toggleCut() {
+            let (other, isCut) = (cuts[name] ?? node, cuts[name] == nil)
+            cluster.world.cut(from: master.host, to: other.host, isCut)
+            cluster.world.cut(from: other.host, to: master.host, isCut)
+            cuts[name] = isCut ? other : nil
+        }
+        return [
+            ("kill \(name)", runs, master.kill), ("\(name) loses power", runs, master.powerOff),
+            ("\(name) hangs", runs, { master.host.pause(.process) }),
+            ("stop all of \(name)", runs, { for broker in group { broker.stop() } }),
+            ("restart \(name)", true, { restart(isEmpty: false) }),
+            ("\(name) returns empty", true, { restart(isEmpty: true) }),
+            ("\(node.host.name) reboots without \(name)", runs, rebootWithoutBroker),
+            ("toggle the port of \(name)", runs && cluster.mode != .off, { master.isPortClosed.toggle() }),
+            ("toggle the link of \(name) to \((cuts[name] ?? node).host.name)", !isClosed(name), toggleCut),
+        ]
+    }
+
+    /// A drain or a cut link hides the write bit, by which the story sees that a wipe has ended. So a group does not get both.
+    private func isClosed(_ group: String) -> Bool {
+        pasts.contains { $0.values.contains { $0.closed.contains(group) } }
+    }
+
+    private func jobs(on master: StoryBroker) -> [Step] {
+        let (name, allRun) = (master.identity.name, cluster.nodes.allSatisfy(\.isUp))
+        let mayChange = allRun && master.takesRequests && cuts[name] == nil && drains[name] == nil
+        func close() {
+            for node in pasts.indices { for topic in master.topics { pasts[node][topic]?.closed.insert(name) } }
+        }
+        func putTopics(isReadOnly: Bool) {
+            master.isReadOnly = isReadOnly
+            if isReadOnly { close() } else { master.topics = StoryCluster.topics(of: master) }
+            for topic in master.topics.sorted() {
+                let request = RemotingCommand(
+                    request: RequestCode.updateAndCreateTopic,
+                    fields: [
+                        "topic": topic, "readQueueNums": "1", "writeQueueNums": "1", "perm": isReadOnly ? "4" : "6",
+                    ])
+                cluster.call(request, at: master.identity.address)
+            }
+        }
+        func wipe() {
+            cluster.administer(RequestCode.wipeWritePermOfBroker, ["brokerName": name])
+            close()
+        }
+        func grant() { cluster.administer(RequestCode.addWritePermOfBroker, ["brokerName": name]) }
+        func drain(isForced: Bool?) {
+            drains[name] = isForced
+            let mark = DrainMark(since: cluster.nodes[0].host.wallTime, isForced: isForced == true)
+            cluster.administer(
+                isForced == nil ? RequestCode.deleteKVConfig : RequestCode.putKVConfig,
+                ["namespace": DrainMark.namespace, "key": name, "value": mark.value])
+        }
+        return [
+            ("wipe \(name)", mayChange && master.topics.count == 3, wipe),
+            ("add the permission of \(name)", mayChange && isClosed(name) && !master.isReadOnly, grant),
+            ("make \(name) read-only", mayChange, { putTopics(isReadOnly: true) }),
+            (
+                "create the topics of \(name)", mayChange && (master.isReadOnly || master.topics.count < 3),
+                { putTopics(isReadOnly: false) }
+            ),
+            ("drain \(name)", allRun && !isClosed(name), { drain(isForced: false) }),
+            ("drain \(name) --force", allRun && !isClosed(name), { drain(isForced: true) }),
+            ("undrain \(name)", allRun && drains[name] != nil, { drain(isForced: nil) }),
+        ]
+    }
+
+    private func steps(of node: SimulatedNode) -> [Step] {
+        let topic = cluster.topicsInUse.randomElement(using: &random)!
+        func delete() {
+            for master in cluster.masters where master.topics.remove(topic) != nil {
+                cluster.call(
+                    .init(request: RequestCode.deleteTopicInBroker, fields: ["topic": topic]),
+                    at: master.identity.address)
+            }
+            cluster.administer(RequestCode.deleteTopicInNameServer, ["topic": topic])
+            for node in cluster.running { pasts[node.index][topic] = Past(isDeleted: true) }
+        }
+        func restartInTurn() {
+            for node in cluster.running {
+                node.stop()
+                cluster.world.run(for: .seconds(5))
+                node.start()
+                cluster.pass(seconds: 90)
+            }
+        }
+        return [
+            ("delete \(topic)", cluster.masters.allSatisfy { $0.takesRequests || !$0.isUp }, delete),
+            ("rolling restart", true, restartInTurn), ("clients move", cluster.nodes.count > 1, moveClients),
+            ("kill \(node.host.name)", node.isUp && cluster.running.count > 1, node.kill),
+            (
+                "start all nodes", cluster.running.count < cluster.nodes.count,
+                { [cluster] in for node in cluster.nodes { node.start() } }
+            ),
+        ]
+    }
+
+    private func moveClients() {
+        cluster.asked = Array(cluster.nodes.shuffled(using: &random).prefix(Int.random(in: 1...3, using: &random)))
+        text += " to \(cluster.asked.map(\.host.name))"
+    }
+}

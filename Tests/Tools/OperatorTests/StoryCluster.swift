@@ -1,0 +1,183 @@
+import Basics
+import BrokerAgent
+import ClusterView
+import GossipCore
+import NameServerCore
+import NameServerNode
+import Platform
+import ProblemCatalogue
+import Remoting
+import RemotingTransport
+import RouteClient
+import Simulator
+
+/// The simulated cluster of a random story, with its applications, a dashboard, and an operator's host.
+///
+/// All groups have the topics `shared` and `keyed`, and the latter has an `orderTopicConf`. Each group also has a topic `only-NAME`.
+final class StoryCluster {
+    /// What a newly started producer achieves through one node.
+    struct Sends {
+        /// The groups in its route, those of them with a master, and those that also have the write bit.
+        var listed: Set<String> = [], mastered: Set<String> = [], writable: Set<String> = []
+        /// The groups that have stored a message.
+        var stored: Set<String> = []
+    }
+
+    /// The master of each group, and its slave if it has one.
+    private(set) var groups: [[StoryBroker]] = []
+    private(set) var topicsInUse: [String] = []
+    /// The nodes that applications ask.
+    var asked: [SimulatedNode] = []
+
+    private let script: ScriptedCluster
+    private let platform: SimulatedPlatform
+    private let applications: [RemotingConnection]
+    private let dashboard: RemotingConnection?
+
+    var world: World { script.cluster.world }
+    var mode: GossipMode { script.cluster.options.mode }
+    var nodes: [SimulatedNode] { script.cluster.nodes }
+    var running: [SimulatedNode] { nodes.filter(\.isUp) }
+    var masters: [StoryBroker] { groups.map { $0[0] } }
+
+    init(_ random: inout SeededGenerator) {
+        var options = ClusterOptions(seed: random.next())
+        (options.nodes, options.brokers, options.clients) = (Int.random(in: 1...3, using: &random), 0, 0)
+        options.mode = [.off, .observe, .protect, .protect, .replicate].randomElement(using: &random)!
+        options.hasShadows = false
+        options.adjustNode = { node, _ in
+            node.properties.orderMessageEnable = true
+            node.http = HTTPOptions(listen: Address(host: node.listen.host, port: 9_878))
+        }
+        script = ScriptedCluster(options)
+        let cluster = script.cluster
+        let platform = SimulatedPlatform(on: cluster.world.makeHost("operator", ip: "10.9.0.1"), seed: 1)
+        self.platform = platform
+        applications = cluster.nodes.map { RemotingConnection(platform: platform, address: $0.address) }
+        dashboard =
+            Bool.random(using: &random)
+            ? RemotingConnection(platform: platform, address: cluster.nodes[0].address) : nil
+        groups = (1...Int.random(in: 1...4, using: &random)).map { group in
+            let kind = Int.random(in: 0..<4, using: &random)
+            return (0...(kind < 2 ? 0 : 1)).map {
+                StoryBroker(group: group, id: $0, actsAsMaster: kind == 3, in: cluster)
+            }
+        }
+        for broker in groups.joined() {
+            broker.topics = Self.topics(of: broker)
+            world.at(Int64.random(in: 0..<30_000_000_000, using: &random)) { [unowned broker] in broker.start() }
+        }
+        // With few topics in use, one outage seldom hides another.
+        topicsInUse = Array(
+            Set(masters.flatMap(\.topics)).sorted().shuffled(using: &random).prefix(
+                Int.random(in: 1...2, using: &random)))
+        world.run(for: .seconds(40))
+        let order = masters.map { "\($0.identity.name):1" }.joined(separator: ";")
+        administer(RequestCode.putKVConfig, ["namespace": "ORDER_TOPIC_CONFIG", "key": "keyed", "value": order])
+    }
+
+    static func topics(of broker: StoryBroker) -> Set<String> { ["shared", "keyed", "only-\(broker.identity.name)"] }
+
+    /// Lets time pass, while the applications and the dashboard ask every 30 s.
+    func pass(seconds: Int) {
+        func lookUp(_ topics: [String], _ connection: RemotingConnection?) {
+            for topic in topics {
+                let request = RemotingCommand(request: RequestCode.getRouteInfoByTopic, fields: ["topic": topic])
+                connection?.call(request, timeout: .seconds(3)) { _ in }
+            }
+        }
+        for _ in 0..<seconds / 30 {
+            for node in asked { lookUp(topicsInUse, applications[node.index]) }
+            dashboard?.call(.init(request: RequestCode.getAllTopicListFromNameServer), timeout: .seconds(3)) {
+                [dashboard] in
+                lookUp($0.decoded(TopicList.self)?.topicList ?? [], dashboard)
+            }
+            world.run(for: .seconds(30))
+        }
+    }
+
+    /// Sends a request to all running nodes.
+    func administer(_ code: Int32, _ fields: KeyValuePairs<String, String>) {
+        for node in running { call(RemotingCommand(request: code, fields: fields), at: node.address) }
+    }
+
+    @discardableResult func call(_ request: RemotingCommand, at address: Address) -> CallResult {
+        let connection = RemotingConnection(platform: platform, address: address)
+        defer { connection.close() }
+        return result { connection.call(request, timeout: .milliseconds(200), completion: $0) }
+    }
+
+    /// Fetches the route, and sends one message to each queue that a producer derives from it. That does not put the topic in use.
+    func send(to topic: String, through node: SimulatedNode) -> Sends {
+        guard let route = call(.init(inspectingRouteOf: topic), at: node.address).decoded(TopicRouteData.self) else {
+            return Sends()
+        }
+        var sends = Sends(listed: Set(route.queueDatas.map(\.brokerName)))
+        sends.mastered = Set(route.brokerDatas.filter { $0.brokerAddrs[0] != nil }.map(\.brokerName))
+        sends.writable = sends.mastered.intersection(
+            route.queueDatas.filter { $0.perm & PermissionBits.write != 0 }.map(\.brokerName))
+        for queue in QueueDerivation.publishQueues(of: topic, in: route) {
+            let master = route.brokerDatas.first { $0.brokerName == queue.brokerName }?.brokerAddrs[0]
+            guard let address = master.flatMap({ Address($0) }) else { continue }
+            let request = BrokerRequests.send(
+                OutgoingMessage(topic: topic, body: [1]), to: queue, producerGroup: "story", properties: "",
+                wallTime: platform.wallTime)
+            if (try? call(request, at: address).get().code) == ResponseCode.success {
+                sends.stored.insert(queue.brokerName)
+            }
+        }
+        return sends
+    }
+
+    /// The critical lines of `hearsay status` about topics that cannot be written.
+    func reportedOutages() -> [String] {
+        let client = ClusterClient(
+            platform: platform, nodes: nodes.map { ($0.host.name, $0.address) }, timeout: .seconds(1))
+        defer { client.close() }
+        let verdict = Verdict(ClusterModel(cluster: "", readings: result { NodeReader(client).read(completion: $0) }))
+        return verdict.problems.filter { $0.level == .critical && [.topicOutage, .orderedTopic].contains($0.kind) }.map(
+            \.headline)
+    }
+
+    /// The value of `hearsay_unwritable_topics` on the node's page /metrics.
+    func unwritableTopics(at node: SimulatedNode) -> Int? {
+        let page: [UInt8] = result {
+            _ = platform.connect(
+                to: Address(host: node.host.ip, port: 9_878), timeout: .seconds(1), options: StreamOptions(),
+                handler: Scrape($0))
+        }
+        let name = "hearsay_unwritable_topics ".utf8
+        return page.split(separator: 10).first { $0.starts(with: name) }.flatMap {
+            Int(String(decoding: $0.dropFirst(name.count), as: UTF8.self))
+        }
+    }
+
+    private func result<Value>(of task: (@escaping (Value) -> Void) -> Void) -> Value {
+        var value: Value?
+        task { value = $0 }
+        while value == nil { world.run(for: .milliseconds(1)) }
+        return value!
+    }
+}
+
+private final class Scrape: StreamHandler {
+    private var page: [UInt8] = []
+    private let completion: ([UInt8]) -> Void
+
+    init(_ completion: @escaping ([UInt8]) -> Void) { self.completion = completion }
+
+    func streamOpened(_ stream: any ByteStream) {
+        Array("GET /metrics HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n".utf8).withUnsafeBytes {
+            stream.write($0)
+        }
+    }
+
+    func stream(_ stream: any ByteStream, received bytes: UnsafeRawBufferPointer, output: inout ByteWriter)
+        -> Consumption
+    {
+        page += bytes
+        return Consumption(consumed: bytes.count)
+    }
+
+    func streamClosed(_ stream: any ByteStream, reason: CloseReason) { completion(page) }
+}
