@@ -248,7 +248,9 @@ let package = Package(
             ["Basics", "Platform", "EventLoop", "SecureTransport", "COpenSSL", "TestSupport"]),
         tests("Node/FailureDetectorTests", ["Basics", "FailureDetector"]),
         tests("Node/ServingTests", ["Basics", "Serving"]),
-        tests("Node/NameServerCoreTests", ["Basics", "Remoting", "FailureDetector", "Serving", "NameServerCore"]),
+        tests(
+            "Node/NameServerCoreTests",
+            ["Basics", "Remoting", "FailureDetector", "Serving", "NameServerCore", "NodeReport"]),
         tests("Node/GossipCoreTests", ["Basics", "Serving", "GossipCore"]),
         // CI runs the program Fuzz of the tests' build.
         tests("Lab/FuzzTests", ["FuzzTargets", "Fuzz"], exclude: ["Corpus"]),
@@ -290,7 +292,7 @@ let package = Package(
             [
                 "Basics", "ProblemCatalogue", "Platform", "Remoting", "RemotingTransport", "EventLoop", "BrokerAgent",
                 "GossipCore", "NameServerNode", "NodeReport", "ClusterView", "ClusterPage", "Simulator", "TestSupport",
-                "RouteClient", "hearsay",
+                "RouteClient", "AccessControl", "NameServerCore", "hearsay",
             ], exclude: ["Records"]),
         tests(
             "Tools/MigrationTests",

@@ -161,7 +161,7 @@ private final class Stage {
         $0.kind == $0 && !differences.contains($0) && !simulated.contains($0)
     }
     /// They need several hosts, or a minute to end, so WorkingDayTests has them.
-    private static let simulated: [Problem] = [.sharedAddress, .connectionLimit]
+    private static let simulated: [Problem] = [.sharedAddress, .connectionLimit, .refusedClient]
     private static let differences: [Problem] = [
         .mostNodesDown, .missing, .duplicateID, .topic, .content, .permission, .keyValue, .other, .clock, .versionOnly,
     ]

@@ -139,7 +139,7 @@ groups:
         annotations:
           summary: "At least {{ $value }} topic(s) in use cannot be written"
           description: >-
-            They have lost their route or their last reachable master, and no operator ordered that. hearsay status names the
+            They have lost a master that they need, and no operator ordered that. hearsay status names the
             topics and the broker.
       - alert: HearsayIsolated
         expr: hearsay_gossip_state{state="isolated"} == 1

@@ -71,6 +71,8 @@ public enum BrokerEvent: Sendable {
     case handedOver(overdueAt: Instant)
     /// Another broker has taken its id 0.
     case displaced
+    /// Probe its port now, and ask the peers for their last answers.
+    case check
     /// It is learned in place of its first-hand entry, which had this last heartbeat and timeout.
     case replaced(heartbeat: Instant, timeout: Duration, isConnected: Bool)
     /// Another broker has begun, or ceased, to have the same probe address.

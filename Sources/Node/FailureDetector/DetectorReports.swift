@@ -103,6 +103,14 @@ extension FailureDetector {
             isDrainedAsNew: broker.isDrainedAsNew)
     }
 
+    /// The broker's state, and the last answer of its port at any node, or `.never`. Nil if nothing is probed regularly. The answer is
+    /// nil if the port's silence shows nothing, because this node does not probe it.
+    package func portEvidence(_ id: BrokerID) -> (state: BrokerState, answer: Instant?)? {
+        guard policy.isWatching, brokers.contains(id) else { return nil }
+        let isProbed = brokers[id].port.mayAnswer && brokers[id].port.status(lastSign: .never) != .accessControl
+        return (brokers[id].state, isProbed ? brokers[id].portAnswer : nil)
+    }
+
     /// For how long the port of a broker that is in the routes has not answered; nil until it is `DetectorTimeouts.suspect`.
     package func portSilence(in report: BrokerReport, now: Instant) -> Duration? {
         guard let lostAt = report.portLostAt, report.probe == .noAnswer, report.excludedAt == nil else { return nil }

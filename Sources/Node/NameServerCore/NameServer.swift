@@ -187,6 +187,9 @@ public struct NameServer: ~Copyable {
             let audience = Audience(view: arrival.caller.view, zone: header.wantedZone)
             let name = name ?? .init(start: nil, count: 0)
             if refusesLookup(of: name, for: audience, on: arrival.connection, now: arrival.now) {
+                if registry.routedTopic(named: name) == nil {
+                    noteMiss(header.string("topic") ?? "", arrival, isRefused: true)
+                }
                 return refuseLookup(arrival, &output)
             }
         }
@@ -222,12 +225,20 @@ public struct NameServer: ~Copyable {
         _ header: borrowing CommandHeader, _ arrival: Arrival, _ output: inout ByteWriter
     ) {
         requestCounters.lookupMisses += 1
-        if let name = header.field("topic") { callers.missed(name, by: arrival.caller.slot, now: arrival.now) }
         let topic = header.string("topic") ?? "null"
+        if header.field("topic") != nil { noteMiss(topic, arrival, isRefused: false) }
         output.answer(
             arrival, code: ResponseCode.topicNotExist,
             remark: "No topic route info in name server for the topic: \(topic)\n"
                 + "See https://rocketmq.apache.org/docs/bestPractice/06FAQ for further details.")
+    }
+
+    private mutating func noteMiss(_ topic: String, _ arrival: Arrival, isRefused: Bool) {
+        let isRemembered = topicScan.memory.topics[topic] != nil
+        topic.withBytes {
+            callers.missed(
+                $0, by: arrival.caller.slot, isRemembered: isRemembered, isRefused: isRefused, now: arrival.now)
+        }
     }
 
     private mutating func refuseLookup(_ arrival: Arrival, _ output: inout ByteWriter) {

@@ -48,6 +48,8 @@ final class ClientConnection: StreamHandler {
     private var isClientsOnly = false
     /// Whether its first lookup will make it a caller. Hearsay's own tools, which ask for every topic, are none.
     private var awaitsFirstLookup = true
+    /// Whether it has listed all topics.
+    private var hasListed = false
     /// The port of its address view; 0 for the main port.
     private let viewPort: UInt16
     private var caller = Caller()
@@ -130,8 +132,21 @@ final class ClientConnection: StreamHandler {
     ) -> Consumption {
         let foreign = header.flatMap { ConnectionRefusal(foreignBytes: UnsafeRawBufferPointer(rebasing: bytes[$0...])) }
         node.logRefusal(foreign ?? reason, of: proxied?.address ?? stream.remoteAddress)
+        // A health check or a port scanner sends no request of RocketMQ.
+        if case .plainText = reason,
+            case .frame(let frame)? = try? Frame.first(in: .init(rebasing: bytes[(header ?? 0)...])),
+            (try? hot.pointee.header.decode(frame)) != nil,
+            isClientLookup || hot.pointee.header.code == RequestCode.registerBroker
+        {
+            node.findings.refused(client: (proxied?.address ?? remoteAddress).host, because: reason.text(node.options))
+        }
         stream.closeAfterWriting()
         return Consumption(consumed: bytes.count)
+    }
+
+    /// Whether the request in `hot.header` is a lookup, and not one of Hearsay's own tools.
+    private var isClientLookup: Bool {
+        hot.pointee.header.code == RequestCode.getRouteInfoByTopic && hot.pointee.header.field("hearsayInspects") == nil
     }
 
     /// Puts TLS between the accepted stream and this connection; its first record begins behind a PROXY header.
@@ -210,6 +225,8 @@ final class ClientConnection: StreamHandler {
             {
                 node.findings.refused(
                     name, id: hot.pointee.header.integer("brokerId") ?? 0, host: remoteAddress.host, because: reason)
+            } else if isClientLookup {
+                node.findings.refused(client: (proxied?.address ?? remoteAddress).host, because: reason)
             }
             return hasTime(&turn)
         }
@@ -257,6 +274,7 @@ final class ClientConnection: StreamHandler {
             at: proxied?.address ?? stream.remoteAddress, language: hot.pointee.header.language,
             version: hot.pointee.header.version, view: caller.view, now: now)
         if secured != nil { hot.pointee.core.noteTLS(of: caller) }
+        if hasListed { hot.pointee.core.noteListing(by: caller, now: now) }
         awaitsFirstLookup = caller.slot == 0
     }
 
@@ -271,6 +289,9 @@ final class ClientConnection: StreamHandler {
         let code = hot.pointee.header.code
         if code == RequestCode.getRouteInfoByTopic {
             if awaitsFirstLookup { becomeCaller(now: turn.now) }
+        } else if code == RequestCode.getAllTopicListFromNameServer {
+            hasListed = true
+            hot.pointee.core.noteListing(by: caller, now: turn.now)
         } else if code >= RequestCode.getNodeStatus {
             awaitsFirstLookup = false
             if node.refusesWithoutStore(&output) { return true }

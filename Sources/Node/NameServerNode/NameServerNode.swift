@@ -154,6 +154,7 @@ public final class NameServerNode {
         tls?.start()
         access.start()
         scanTimer.start(at: platform.now + options.scanInterval)
+        findings.start()
         pauses.start()
         try gossip?.start()
         if let options = options.http { http = try HTTPShell(node: self, options: options) }

@@ -37,7 +37,7 @@ final class PauseDetector {
         node.advance()
         // After a pause the tick has been put off, because brokers seem silent until the sockets have been read.
         guard nextTick <= node.platform.now else { return }
-        node.findings.scanTopics()
+        node.findings.watchTopics()
         node.history?.check()
         start()
     }

@@ -37,7 +37,7 @@ enum ConnectionRefusal {
         }
     }
 
-    fileprivate func text(_ options: NodeOptions) -> String {
+    func text(_ options: NodeOptions) -> String {
         switch self {
         case .malformed(let error) where error.code == .frameLength:
             "its frame is not within the limit of \(options.frameLimit) bytes (limits.frameBytes): \(error.context)"

@@ -17,6 +17,7 @@ package struct NodeCallers: Decodable, Sendable {
         package var view: String?
         package var isOpen: Bool
         package var isProxy: Bool?
+        package var isMonitor: Bool?
         package var usesTLS: Bool?
         package var topics: [Topic]
     }

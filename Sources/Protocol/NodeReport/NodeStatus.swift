@@ -131,6 +131,8 @@ package struct NodeStatus: Codable, Hashable, Sendable {
         package var clashes: [String]
         /// The groups that the view maps by broker id, and in which an address has changed its id.
         package var changedIDs: [String]?
+        /// Whether applications use it; nil unless it leads to a wrong broker, and from earlier releases.
+        package var isAsked: Bool?
 
         package init(
             name: String, port: UInt16, rules: String, unmapped: [String], clashes: [String],

@@ -11,15 +11,28 @@ package struct TopicReport: Codable, Hashable, Sendable {
     package struct Outage: Codable, Hashable, Sendable {
         /// `topicOutage` or one of its cases.
         package var problem: EventCause
+        /// Empty if the node has no broker, and does not know which one had the topics.
         package var broker: String
         /// Some of `count` topics, sorted.
         package var topics: [String]
         package var count: Int
         package var sinceMillis: Int64?
+        /// The first of them that has no route.
+        package var unrouted: String?
+        /// Since the newest of them became writable. An older deletion does not explain the outage.
+        package var openedMillis: Int64?
 
         package init(_ problem: Problem, broker: String, topics: [String], count: Int, sinceMillis: Int64?) {
             (self.problem, self.broker) = (EventCause(rawValue: problem.rawValue), broker)
             (self.topics, self.count, self.sinceMillis) = (topics, count, sinceMillis)
+        }
+
+        package mutating func add(_ topic: String, hasRoute: Bool, since: Int64, opened: Int64) {
+            topics.append(topic)
+            (count, sinceMillis, openedMillis) = (
+                count + 1, max(since, sinceMillis ?? 0), min(opened, openedMillis ?? .max)
+            )
+            if !hasRoute { unrouted = min(topic, unrouted ?? topic) }
         }
     }
 
@@ -40,12 +53,14 @@ package struct TopicReport: Codable, Hashable, Sendable {
         package var omitted: Int
     }
 
-    /// The `key` of each topic that clients have asked for in the last two minutes, without RocketMQ's own and unknown ones.
+    /// The `key` of each topic that applications have asked for in the last two minutes, without RocketMQ's own and unknown ones.
     package var inUse: [UInt32]
     package var inUseCount: Int
     package var outages: [Outage]?
     /// Some topics that cannot be written for the same reasons, and that no client asks this node for.
     package var idleOutages: [String]?
+    /// The topics that were deleted last and have not returned, each with the milliseconds since; nil only from earlier releases.
+    package var deleted: [String: Int64]?
     package var digests: [Digest]
     package var groups: [Group]?
 

@@ -4,13 +4,12 @@
 /// raw values, so they must not change. `Template` describes the placeholders.
 package enum Problem: String, CaseIterable, Sendable, Encodable {
     // Critical: clients fail now.
-    case allNodesDown, topicOutage, unreachableTopics, lostTopics, routesDiffer, contested, sharedAddress,
-        missedElection
-    case duplicateID, addressClash, changedBrokerID, orderedTopic
+    case allNodesDown, topicOutage, unreachableTopics, lostTopics, unregisteredTopics, routesDiffer, contested
+    case sharedAddress, missedElection, duplicateID, addressClash, changedBrokerID
     // Warnings: brokers are missing, or do not reach a node.
     case mostNodesDown, isolated, masterless, masterLost, masterSilent, masterOutOfReach, silentBroker, silentAtNode
     case excludedBroker, silentPort, autoDrained, lostBroker, replacedMaster, noBrokers, allBrokersCut, noHeartbeats
-    case refusedBroker, refused, missing, unmappedBroker
+    case refusedBroker, refusedClient, refused, missing, unmappedBroker, orderedTopic
     // Warnings: clients must use another node.
     case nodeHung, nodeDown, nodeCloses, nodeDenies, connectionLimit, notReady, awaitsMasters, delaysService
     // Warnings: the answer depends on the node that a client asks.
@@ -39,9 +38,10 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "{number} 个 Topic 无法写入（{topics*}）：{subject} [在 {nodes*} 上]没有 Master"),
                 advice: Text(
                     "bring the master of {subject} back, or create the topics on another broker",
-                    "请恢复 {subject} 的 Master，或在其他 Broker 上创建这些 Topic。"),
+                    "请恢复 {subject} 的 Master，或在其他 Broker 上创建这些 Topic。"
+                ).orDelete,
                 several: Text(
-                    "[{number} ]topics cannot be written[ ({topics*})]: {count} broker groups have no master that answers",
+                    "[{number} ]topics cannot be written[ ({topics*})]: {count} broker groups have no working master for them",
                     "[{number} 个 ]Topic 无法写入[（{topics*}）]：{count} 个 Broker 组没有可用的 Master"),
                 adviceForSeveral: Text(
                     "bring these masters back, or create the topics on other brokers",
@@ -51,7 +51,20 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                 kind: .topicOutage, level: .critical, alert: "HearsayTopicsUnwritable",
                 sentence: Text(
                     "{number} {number|topic|topics} cannot be written ({topics*}): the master of {subject} does not answer[ {nodes*}]",
-                    "{number} 个 Topic 无法写入（{topics*}）：{subject} 的 Master [对 {nodes*} ]无响应"))
+                    "{number} 个 Topic 无法写入（{topics*}）：{subject} 的 Master [对 {nodes*} ]无响应"),
+                advice: Text(
+                    "check the master's host, process and listen port. A new firewall that blocks only the nodes' probes looks the same; hearsay doctor on a client's host shows the difference",
+                    "请检查 Master 的主机、进程和监听端口。只拦截节点探测的新防火墙规则也会造成此现象，在客户端主机上运行 hearsay doctor 可加以区分。"))
+        case .unregisteredTopics:
+            Entry(
+                kind: .topicOutage, level: .critical, alert: "HearsayTopicsUnwritable",
+                sentence: Text(
+                    "{number} {number|topic|topics} cannot be written ({topics*}): no master[ of {subject}] registers {number|it|them} with {nodes*}",
+                    "{number} 个 Topic 无法写入（{topics*}）：没有[ {subject} 的] Master 向 {nodes*} 注册它们"),
+                advice: Text(
+                    "check that the broker runs, lists {nodes*} in its namesrvAddr, and still has its store; if that is lost, create the topics again",
+                    "请确认 Broker 正在运行、其 namesrvAddr 包含 {nodes*}，且存储未丢失。如果存储已丢失，请重新创建这些 Topic。"
+                ).orDelete)
         case .lostTopics:
             Entry(
                 kind: .topicOutage, level: .critical, alert: "HearsayTopicsUnwritable",
@@ -130,6 +143,16 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "if the broker belongs to this cluster, change the access rule or the limit, and reload the nodes; otherwise stop it",
                     "如果该 Broker 属于本集群，请修改访问规则或限制并重新加载各节点的配置；否则请将其停止。"),
                 several: Text("the registrations of {count} brokers are refused", "{count} 个 Broker 的注册被拒绝"),
+                adviceForSeveral: Text("hearsay events shows the reasons", "运行 hearsay events 可查看原因。"))
+        case .refusedClient:
+            Entry(
+                sentence: Text(
+                    "the requests of host {subject} are refused again and again[ by {nodes*}][: {detail}]",
+                    "主机 {subject} 的请求被[ {nodes*} ]反复拒绝[：{detail}]"),
+                advice: Text(
+                    "if it may use this cluster, change the access rule and reload the nodes, or give it credentials or TLS; otherwise stop it",
+                    "如果允许它使用本集群，请修改访问规则并重新加载各节点的配置，或为其配置凭据或 TLS；否则请将其停止。"),
+                several: Text("the requests of {count} hosts are refused again and again", "{count} 台主机的请求被反复拒绝"),
                 adviceForSeveral: Text("hearsay events shows the reasons", "运行 hearsay events 可查看原因。"))
         case .nodeCloses:
             Entry(
@@ -354,7 +377,6 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "请在该视图中补充地址或设置默认规则，然后重新加载各节点的配置。在此之前，该视图的路由不包含这些 Broker。"))
         case .orderedTopic:
             Entry(
-                level: .critical,
                 sentence: Text(
                     "the order of topic {subject} lists {brokers*}, which its route lacks",
                     "顺序 Topic {subject} 的配置包含不在路由中的 {brokers*}"),
@@ -699,18 +721,29 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
             Entry(
                 level: .notice,
                 sentence: Text(
-                    "topic {subject} has no route, but is requested repeatedly[ by {addresses*}]",
-                    "客户端[ {addresses*} ]反复查询没有路由的 Topic {subject}"),
+                    "topic {subject} has no route, but is requested repeatedly[ by {addresses*}][; {nodes*} missed its deletion]",
+                    "客户端[ {addresses*} ]反复查询没有路由的 Topic {subject}[；{nodes*} 未收到其删除请求]"),
                 advice: Text(
-                    "to see the cause, run hearsay route[ {argument}]", "运行 hearsay route[ {argument}] 可查看原因。"),
+                    "to see the cause, run hearsay route[ {argument}][{nodes?}; if it is retired, repeat hearsay admin topic delete {argument} while all nodes run]",
+                    "运行 hearsay route[ {argument}] 可查看原因。[{nodes?}如果它已弃用，请在所有节点都运行时重新执行 hearsay admin topic delete {argument}。]"
+                ),
                 several: Text(
-                    "clients keep requesting {count} topics that have no route", "客户端反复查询 {count} 个没有路由的 Topic"),
-                adviceForSeveral: Text("hearsay route TOPIC shows the cause", "运行 hearsay route 并指定 Topic，可查看原因。"))
+                    "clients keep requesting {count} topics that have no route[; {nodes*} missed their deletion]",
+                    "客户端反复查询 {count} 个没有路由的 Topic[；{nodes*} 未收到其删除请求]"),
+                adviceForSeveral: Text(
+                    "hearsay route TOPIC shows the cause[{nodes?}; if they are retired, repeat the deletions while all nodes run]",
+                    "运行 hearsay route 并指定 Topic，可查看原因。[{nodes?}如果它们已弃用，请在所有节点都运行时重新删除。]"))
         }
     }
 }
 
 extension Problem.Text {
+    /// `argument` is set only for a topic without a route.
+    fileprivate var orDelete: Self {
+        Self(
+            english + "[. {argument} has no route; if it is retired, run hearsay admin topic delete {argument}]",
+            chinese + "[{argument} 已没有路由；如果它已弃用，请运行 hearsay admin topic delete {argument}。]")
+    }
     fileprivate static let runDiff = Self(
         "hearsay diff --all shows each difference and how to fix it", "运行 hearsay diff --all 可查看每项差异及处理方法。")
     fileprivate static let checkBrokers = Self(

@@ -31,6 +31,7 @@ enum ClientListing {
             json.member("address", client.address)
             json.member("view", client.view)
             if client.isProxy { json.member("isProxy", true) }
+            if client.isMonitor { json.member("isMonitor", true) }
             json.member("language", client.language)
             json.member("release", client.release ?? "version \(client.version)")
             json.member("nodes", client.nodes)

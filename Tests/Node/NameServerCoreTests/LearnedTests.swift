@@ -350,7 +350,7 @@ import Testing
             member("broker-a", 1, "y", #""provisional":false,"remainingMillis":58500"#),
             member("broker-b", 0, "x", #""provisional":true,"remainingMillis":0"#),
         ].joined(separator: ",")
-        #expect(status.contains(#""brokers":[],"learned":[\#(list)],"topics":{"#))
+        #expect(status.contains(#""brokers":[],"learned":[\#(list)],"obstacles":[],"topics":{"#))
         #expect(status.contains(#""topics":0,"clusters":0,"learned":3}"#), "the other totals are first-hand")
     }
 

@@ -25,7 +25,8 @@ import Testing
                 "haAddress":"10.0.0.1:10912","ageMillis":400,"registrationAgeMillis":400,"timeoutMillis":120000,\
                 "lateAfterMillis":37500,\
                 "topics":2,"dataVersion":{"counter":1,"stateVersion":0,"timestamp":1700000000000},"connected":true}],\
-                "topics":{"inUse":[],"inUseCount":0,"digests":[{"broker":"broker-a","digest":88107352488101,"sinceMillis":0}]},\
+                "obstacles":[],"topics":{"inUse":[],"inUseCount":0,"deleted":{},\
+                "digests":[{"broker":"broker-a","digest":88107352488101,"sinceMillis":0}]},\
                 "events":[{"sequence":1,"wallMillis":1800000000000,"kind":"registered","broker":"broker-a","id":0,\
                 "cluster":"C","address":"10.0.0.1:10911","text":"broker-a:0 at 10.0.0.1:10911 registered, 2 topics"}],\
                 "lastEventSequence":1}

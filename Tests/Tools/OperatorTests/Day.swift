@@ -1,3 +1,4 @@
+import AccessControl
 import Basics
 import BrokerAgent
 import ClusterView
@@ -83,6 +84,20 @@ final class Day {
             platform: SimulatedPlatform(on: cluster.world.makeHost("twin", ip: "10.9.0.3"), seed: 1),
             options: options)
         twin?.start()
+    }
+
+    /// Reloads all nodes with a rule that refuses the lookups of the clients' host, or without it.
+    func refuseClients(_ refuses: Bool) {
+        for node in cluster.nodes {
+            node.adjust = {
+                if refuses {
+                    $0.access.rules.lookup.networks = Networks([
+                        AddressBlock("10.0.0.0/15")!, AddressBlock("10.9.0.0/16")!,
+                    ])
+                }
+            }
+            now(.reload(node: node.index))
+        }
     }
 
     func leak(connections count: Int) {

@@ -124,6 +124,30 @@ import Testing
             "1 topic cannot be written (only-broker-2): the master of broker-2 does not answer",
             begin: { $0.now(.isolate(.broker(1), for: 60_000_000_000)) }, end: { _ in }),
         outage(
+            "all brokers are silent, so none is excluded", polling: "only-broker-1", "2 topics cannot be written",
+            begin: { for broker in 0..<3 { $0.now(.isolate(.broker(broker), for: 60_000_000_000)) } }, end: { _ in }),
+        Story(
+            testDescription: "a node misses a deletion", topics: ["only-broker-1"],
+            steps: [
+                Step("retire", for: 10, worst: .critical, end: .critical) { $0.cluster.brokers[0].stop() },
+                Step(
+                    "delete", for: 10, worst: .critical, end: .warning,
+                    "topic only-broker-1 has no route, but is requested repeatedly; ns-3 missed its deletion"
+                ) {
+                    $0.now(.command(.deleteTopic("only-broker-1"), nodes: 0b011))
+                },
+                Step("repeat", for: 90, end: .notice) { $0.now(.command(.deleteTopic("only-broker-1"), nodes: 0b100)) },
+            ]),
+        Story(
+            testDescription: "a rule refuses the clients",
+            steps: [
+                Step("one round of lookups", for: 40, worst: nil) { $0.refuseClients(true) },
+                Step("the next", for: 20, end: .warning, "the requests of host 10.3.0.1 are refused repeatedly") {
+                    _ in
+                },
+                Step("repair") { $0.refuseClients(false) },
+            ]),
+        outage(
             "no node answers", polling: "only-broker-1", "no node answers",
             begin: { $0.cluster.nodes.forEach { $0.kill() } }, end: { $0.cluster.nodes.forEach { $0.start() } }),
         outage(
@@ -155,7 +179,8 @@ import Testing
                         day.now(.isolate(machine, for: 60_000_000_000))
                     }
                 },
-                Step("repair") { _ in },
+                // The isolated nodes can be read again before they hear from the brokers, and report what their clients get.
+                Step("repair", worst: .critical) { _ in },
             ]),
     ]
 

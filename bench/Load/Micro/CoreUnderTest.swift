@@ -44,7 +44,17 @@ final class CoreUnderTest {
     }
 
     /// Returns whether more steps are needed.
-    func scanTopics() -> Bool { core.scanTopics(now: now) }
+    func scanTopics() -> Bool { core.scanTopics(now: now, wallTime: wallTime) }
+
+    /// Reads from the tables what the page /metrics does. The rest of that page does not grow with them.
+    @discardableResult func readMetrics() -> Int {
+        let counts = [
+            core.figures(now: now).brokers, core.troubles(at: wallTime).masterless, core.wipedBrokers.count,
+            core.topicOutages(now: now, wallTime: wallTime).count, core.groupsWithLostMaster(at: wallTime).count,
+            core.portProblems(now: now).silent.count, core.excludedBrokers.count,
+        ]
+        return counts.reduce(0, +)
+    }
 
     /// Serves one frame; the answer is the only one in `output`.
     func send(_ frame: [UInt8], from connection: UInt64 = 1) {

@@ -44,6 +44,8 @@ public enum MicroBenchmark: String, CaseIterable, Sendable {
     case topicCheck
     /// The status of such a node while all topics are in use, with one step of that check and the queues of one broker.
     case status
+    /// What /metrics reads from its tables in the worst case: all brokers have expired, and all topics are in use.
+    case metrics
     /// What a drain of one of these brokers would do.
     case drainPreview
     /// The question that `drain --wait` repeats.
@@ -76,7 +78,7 @@ public enum MicroBenchmark: String, CaseIterable, Sendable {
         case .first: first(size, rounds)
         case .expiry: expiry(size, rounds)
         case .symbol: symbol(size, rounds)
-        case .topicCheck, .status, .drainPreview, .drainWait: report(size, rounds)
+        case .topicCheck, .status, .metrics, .drainPreview, .drainWait: report(size, rounds)
         }
     }
 
@@ -225,6 +227,12 @@ public enum MicroBenchmark: String, CaseIterable, Sendable {
         let times: Spread
         switch self {
         case .status: times = time(RequestCode.getNodeStatus, ["topicsOf": broker])
+        case .metrics:
+            while node.scanTopics() {}
+            _ = node.expireAll()
+            node.poll((0..<size).map { fleet.topic($0, of: 0) }, of: fleet)
+            while node.scanTopics() {}
+            times = timed(rounds) { node.readMetrics() }
         case .drainPreview: times = time(RequestCode.getDrain, ["brokerName": broker, "mark": "1"])
         case .drainWait:
             times = time(RequestCode.getDrain, ["brokerName": broker, "sinceUptime": "1000000", "callersOnly": "true"])

@@ -1,7 +1,8 @@
-// The requests that change topics and permissions: 205, 216, 217 and 327 (protocol.md 2.13, 2.15, 2.16).
-
 import Basics
+import NodeReport
 import Remoting
+
+// The requests that change topics and permissions: 205, 216, 217 and 327 (protocol.md 2.13, 2.15, 2.16).
 
 extension NameServer {
     mutating func deleteTopic(
@@ -13,6 +14,10 @@ extension NameServer {
         guard let name = header.field("topic") else { return }
         let cluster = header.field("clusterName").flatMap { $0.isEmpty ? nil : $0 }
         registry.deleteTopic(name, in: cluster, arrival, &directives)
+        guard name.count <= limits.topicNameBytes, !SystemTopicNames.contains(name) else { return }
+        topicScan.noteDeletion(
+            of: String(decoding: name, as: UTF8.self), in: cluster.map { String(decoding: $0, as: UTF8.self) },
+            at: arrival.wallTime)
     }
 
     mutating func registerTopic(
@@ -42,6 +47,7 @@ extension NameServer {
                 directives.append(.firstHand(.wrote(.writePermission(broker: name, grants: grants, basis: basis))))
             }
             count = registry.setWritePermission(of: name, grants: grants, from: nil, arrival, &directives)
+            if !grants, count > 0 { topicScan.noteWipe(of: name) }
         }
         output.answer(arrival, fields: .one(grants ? "addTopicCount" : "wipeTopicCount", "\(count)"))
     }
@@ -55,7 +61,8 @@ extension NameServer {
         directives: inout [Directive]
     ) {
         registrations.completeSteps(of: broker, &registry, &directives)
-        _ = registry.setWritePermission(
+        let count = registry.setWritePermission(
             of: broker, grants: grants, from: origin, Arrival(now: now, wallTime: wallTime), &directives)
+        if !grants, count > 0 { topicScan.noteWipe(of: broker) }
     }
 }

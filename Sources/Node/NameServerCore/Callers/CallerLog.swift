@@ -38,13 +38,30 @@ struct CallerLog: ~Copyable {
         /// Whether it has asked for a topic that only RocketMQ's proxy asks for.
         var isProxy = false
         var usesTLS = false
+        /// Whether it lists all topics and asks for every route, as Apache's dashboard and exporter do.
+        var isMonitor = false
+    }
+
+    /// A connection that has listed all topics within `CallerReport.pollingWindow`. An old Java client does that too.
+    private struct Lister {
+        var listedAt: Instant
+        /// How many topics it asks for, and when that number last grew.
+        var topics = 0
+        var grewAt: Instant
+        /// When it was last seen to ask for every route.
+        var sweptAt = Instant.never
     }
 
     /// Lookups of one topic that got no route.
     struct Misses {
-        var count: Int
+        /// Without those that a starting node has refused.
+        var count = 0
         var first: Instant
         var last: Instant
+        /// The first lookup after a gap of `CallerReport.pollingWindow`.
+        var unbrokenSince: Instant
+        /// Whether `TopicMemory` had the topic at the last lookup.
+        var isRemembered = false
         /// Some of the connections that have asked.
         var slots = SIMD8<UInt32>.zero
     }
@@ -60,10 +77,12 @@ struct CallerLog: ~Copyable {
         var isSystem = false
         /// `TopicReport.key`.
         var key: UInt32 = 0
-        /// The last lookup of any connection.
-        var askedAt = Instant.zero
+        /// Whether `SystemTopicNames` has it. Monitors may skip those.
+        var isReserved = false
+        /// The last lookup of an application.
+        var askedAt = Instant.never
 
-        func isPolled(now: Instant) -> Bool { wasAsked && !isSystem && now - askedAt < CallerReport.pollingWindow }
+        func isPolled(now: Instant) -> Bool { !isSystem && now < askedAt + CallerReport.pollingWindow }
     }
 
     /// How long a lookup is remembered.
@@ -72,8 +91,14 @@ struct CallerLog: ~Copyable {
     private static let nameBytes = 255
     /// The table positions that one call of `sweep` reads.
     private static let sweepStep = 65_536
+    /// A monitor asks for one topic after the other. A lister that has asked for no new one for so long has finished.
+    private static let listerWait = Duration.seconds(10)
 
     var limits = Limits()
+    /// Grows whenever a connection asks for a topic for the first time.
+    private(set) var firstLookups = 0
+    /// By slot.
+    private var listers: [Int: Lister] = [:]
     private(set) var names = NameTable<AskedKind>()
     /// By `AskedID`.
     private var facts: ContiguousArray<Name> = []
@@ -97,7 +122,7 @@ struct CallerLog: ~Copyable {
         names.lookup(name).map { facts[$0.index].wasAsked } ?? false
     }
 
-    /// Whether clients poll this topic, and it is none of RocketMQ's own.
+    /// Whether applications poll this topic, and it is none of RocketMQ's own.
     func isInUse(_ name: UnsafeRawBufferPointer, now: Instant) -> Bool {
         names.lookup(name).map { facts[$0.index].isPolled(now: now) } ?? false
     }
@@ -106,6 +131,48 @@ struct CallerLog: ~Copyable {
     func forEachInUse(now: Instant, _ body: (UInt32) -> Void) {
         for index in facts.indices where facts[index].users > 0 && facts[index].isPolled(now: now) {
             if misses.isEmpty || misses[AskedID(number: UInt32(index))] == nil { body(facts[index].key) }
+        }
+    }
+
+    /// Whether applications poll any topic through this view.
+    func isAsked(view: String, now: Instant) -> Bool {
+        zip(connections, tables).contains { connection, table in
+            connection?.view == view && connection?.isMonitor == false
+                && table.all.contains { now - $0.at < CallerReport.pollingWindow }
+        }
+    }
+
+    // MARK: Monitors
+
+    mutating func listed(by slot: UInt32, now: Instant) {
+        guard slot != 0 else { return }
+        listers[Int(slot), default: Lister(listedAt: now, grewAt: now)].listedAt = now
+        tables[Int(slot)].isLister = true
+    }
+
+    /// Decides which listers are monitors, and lets the lookups of the others count.
+    ///
+    /// - Parameter topics: `TopicScan.ordinaryTopics`.
+    mutating func judgeListers(topics: Int, now: Instant) {
+        let since = now + CallerReport.pollingWindow * -1
+        for (slot, var lister) in listers {
+            let table = tables[slot]
+            let count = table.all.count {
+                $0.at > since && !facts[$0.topic.index].isReserved && (misses.isEmpty || misses[$0.topic] == nil)
+            }
+            if count > lister.topics { lister.grewAt = now }
+            lister.topics = count
+            // Topics are created between two rounds. No application asks for those that are named after brokers.
+            let needed = connections[slot]?.isProxy == true ? topics - topics / 10 : topics
+            if count >= needed, topics > 0 { lister.sweptAt = now }
+            let (isMonitor, isOver) = (lister.sweptAt > since, lister.listedAt <= since)
+            connections[slot]?.isMonitor = isMonitor
+            if !isMonitor, isOver || now - lister.grewAt >= Self.listerWait {
+                for lookup in table.all where lookup.at > lister.sweptAt {
+                    facts[lookup.topic.index].askedAt = max(facts[lookup.topic.index].askedAt, lookup.at)
+                }
+            }
+            (listers[slot], tables[slot].isLister) = (isOver ? nil : lister, !isOver)
         }
     }
 
@@ -144,29 +211,35 @@ struct CallerLog: ~Copyable {
         let id = names.retain(name)
         if id.index == facts.count { facts.append(Name()) }
         let showsProxy = name.elementsEqual("DefaultHeartBeatSyncerTopic".utf8)
+        let isReserved = SystemTopicNames.contains(name)
         facts[id.index] = Name(
-            showsProxy: showsProxy, isSystem: showsProxy || SystemTopicNames.contains(name), key: TopicReport.key(name))
+            showsProxy: showsProxy, isSystem: showsProxy || isReserved, key: TopicReport.key(name),
+            isReserved: isReserved)
         return id
     }
 
     @inline(__always)
     mutating func asked(for topic: AskedID, by slot: UInt32, now: Instant) {
         guard slot != 0 else { return }
-        facts[topic.index].askedAt = now
+        if !tables[Int(slot)].isLister { facts[topic.index].askedAt = now }
         if !tables[Int(slot)].refresh(topic, at: now) { insert(topic, slot, now) }
     }
 
-    /// A lookup got no route.
-    mutating func missed(_ name: UnsafeRawBufferPointer, by slot: UInt32, now: Instant) {
+    /// A lookup got no route. Unknown names cannot take the room of a remembered topic.
+    mutating func missed(
+        _ name: UnsafeRawBufferPointer, by slot: UInt32, isRemembered: Bool, isRefused: Bool, now: Instant
+    ) {
         guard slot != 0, !name.isEmpty, name.count <= Self.nameBytes else { return }
         let known = names.lookup(name)
-        guard misses.count < limits.missingTopics || known.flatMap({ misses[$0] }) != nil else {
+        guard isRemembered || misses.count < limits.missingTopics || known.flatMap({ misses[$0] }) != nil else {
             fullAt = now
             return
         }
         let id = known ?? intern(name)
-        var entry = misses[id] ?? Misses(count: 0, first: now, last: now)
-        (entry.count, entry.last, entry.slots[Int(slot) % 8]) = (entry.count + 1, now, slot)
+        var entry = misses[id] ?? Misses(first: now, last: now, unbrokenSince: now)
+        if now - entry.last >= CallerReport.pollingWindow { entry.unbrokenSince = now }
+        entry.isRemembered = isRemembered
+        (entry.count, entry.last, entry.slots[Int(slot) % 8]) = (entry.count + (isRefused ? 0 : 1), now, slot)
         misses[id] = entry
         asked(for: id, by: slot, now: now)
     }
@@ -174,6 +247,7 @@ struct CallerLog: ~Copyable {
     @inline(never)
     private mutating func insert(_ topic: AskedID, _ slot: UInt32, _ now: Instant) {
         facts[topic.index].wasAsked = true
+        firstLookups &+= 1
         if facts[topic.index].showsProxy { connections[Int(slot)]?.isProxy = true }
         guard count < limits.lookups else {
             fullAt = now
@@ -209,7 +283,7 @@ struct CallerLog: ~Copyable {
                 count -= 1
             }
             guard isClosed, tables[slot].count == 0 else { continue }
-            connections[slot] = nil
+            (connections[slot], listers[slot], tables[slot].isLister) = (nil, nil, false)
             vacantSlots.append(UInt32(slot))
         }
         var unused: [AskedID] = []

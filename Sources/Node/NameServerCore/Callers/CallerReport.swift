@@ -57,7 +57,11 @@ enum CallerReport {
             json.member("view", connection.view)
             json.member("isOpen", connection.isOpen)
             json.member("usesTLS", connection.usesTLS)
-            if connection.isProxy { json.member("isProxy", true) }
+            if connection.isMonitor {
+                json.member("isMonitor", true)
+            } else if connection.isProxy {
+                json.member("isProxy", true)
+            }
             json.member("topics", lookups) { json, lookup in
                 json.object { json in
                     json.member("name", node.callers.names.text(of: lookup.topic))

@@ -13,6 +13,8 @@ struct LookupTable {
     private(set) var count = 0
     /// Changes whenever lookups move to other positions.
     private(set) var generation = 0
+    /// Whether the connection has listed all topics, so that its lookups do not put a topic in use at once.
+    var isLister = false
 
     /// The number of positions.
     var capacity: Int { places.count }

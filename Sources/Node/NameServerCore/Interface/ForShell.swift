@@ -149,12 +149,19 @@ extension NameServer {
     /// The caller's connection uses TLS.
     package mutating func noteTLS(of caller: Caller) { callers.noteTLS(caller.slot) }
 
+    /// The caller has listed all topics (206).
+    package mutating func noteListing(by caller: Caller, now: Instant) { callers.listed(by: caller.slot, now: now) }
+
     /// The caller's connection has closed.
     public mutating func callerClosed(_ caller: Caller) { callers.closed(caller.slot) }
 
     mutating func sweepCallers(now: Instant) {
         for id in callers.sweep(now: now) where registry.routedTopic(named: callers.names.bytes(of: id)) == nil {
-            callers.forget(id)
+            // A full log has no room for the lookups of an outage's clients, but their topic must stay in use.
+            let isNeeded =
+                callers.isInUse(callers.names.bytes(of: id), now: now)
+                && topicScan.memory.topics[callers.names.text(of: id)] != nil
+            if !isNeeded { callers.forget(id) }
         }
     }
 }

@@ -200,6 +200,31 @@ extension BrokerRegistry {
         return queues
     }
 
+    /// How many topics a first-hand broker registers; 0 for a learned one.
+    func registeredTopicCount(of broker: BrokerID) -> Int {
+        broker.isLearned ? 0 : tables.live[Int(broker.entry.number)].topics.count
+    }
+
+    /// By `ShownTopic.index`, whether the group's master registers a topic; nil if it registers all of the group's. A topic stays in
+    /// the tables as long as its group does, also when the master has returned without it.
+    func registeredTopics(of master: BrokerID, in group: ShownGroup) -> [Bool]? {
+        guard let id = group.firstHand else { return nil }
+        let count = tables.groups[id.index].topicCount
+        if master.isLearned {
+            guard let places = contributor(to: group).map({ learnedTable[$0].places }), places.count < count else {
+                return nil
+            }
+            return places.reduce(into: [Bool](repeating: false, count: topicPositions)) {
+                $0[shownTopic($1.topic).index] = true
+            }
+        }
+        let entry = tables.live[Int(master.entry.number)]
+        guard entry.underWay == 0, entry.topics.count < count else { return nil }
+        var isRegistered = [Bool](repeating: false, count: topicPositions)
+        entry.topics.forEach { isRegistered[ShownTopic(firstHand: $0).index] = true }
+        return isRegistered
+    }
+
     /// What static topics map to, by broker name, unless their broker is excluded; nil for none.
     func shownMappings(
         of topic: ShownTopic, showsExcluded: (String) -> Bool
@@ -247,6 +272,7 @@ extension BrokerRegistry {
     /// Whether a cluster or a broker group has this name.
     func isClusterOrGroup(_ name: UnsafeRawBufferPointer) -> Bool {
         tables.clusterNames.lookup(name) != nil || knownGroup(named: name) != nil
+            || !learnedTable.isEmpty && learnedTable.clusters.keys.contains { $0.utf8.elementsEqual(name) }
     }
 
     /// The end of the positions of `routedName`.

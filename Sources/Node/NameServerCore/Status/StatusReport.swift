@@ -16,7 +16,7 @@ enum StatusReport {
         let since = UInt64(max(header.integer("sinceEvent") ?? 0, 0))
         // `totals.topics` counts first-hand topics only.
         let servedTopics = node.registry.servedTopicCount()
-        node.scanTopics(now: arrival.now)
+        node.scanTopics(now: arrival.now, wallTime: arrival.wallTime)
         let mark = output.beginAnswer(arrival)
         output.appendObject { json in
             node.encodeSummary(now: arrival.now, wallTime: arrival.wallTime, to: &json)
@@ -24,7 +24,7 @@ enum StatusReport {
             node.encodeBrokers(now: arrival.now, to: &json)
             encodeTroubles(at: arrival.wallTime, node, to: &json)
             encodeDrains(at: arrival.wallTime, node, to: &json)
-            json.member("views", unlessEmpty: views(node))
+            json.member("views", unlessEmpty: views(node, now: arrival.now))
             json.member("brokenOrders", unlessEmpty: node.brokenOrders.map(NodeStatus.BrokenOrder.init))
             CallerReport.encodeMissingTopics(now: arrival.now, node, to: &json)
             json.member("findings", unlessEmpty: node.findings)
@@ -76,12 +76,16 @@ enum StatusReport {
         json.member("obstacles", encoding: obstacles)
     }
 
-    private static func views(_ node: borrowing NameServer) -> [NodeStatus.View] {
+    private static func views(_ node: borrowing NameServer, now: Instant) -> [NodeStatus.View] {
         let changed = node.viewsWithChangedIDs
         return node.viewFaults.map { view, unmapped, clashes in
-            NodeStatus.View(
+            var report = NodeStatus.View(
                 name: view.name, port: view.port, rules: view.rules, unmapped: unmapped, clashes: clashes,
                 changedIDs: changed.first { $0.view == view.name }?.groups)
+            if !clashes.isEmpty || report.changedIDs != nil {
+                report.isAsked = node.callers.isAsked(view: view.name, now: now)
+            }
+            return report
         }
     }
 }

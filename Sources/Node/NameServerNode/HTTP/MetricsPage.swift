@@ -141,7 +141,7 @@ extension HTTPShell {
         text.single(
             "hearsay_unwritable_topics", .gauge,
             node.inspectTables { $0.topicOutages(now: now, wallTime: wallTime) }.reduce(0) { $0 + $1.count },
-            "Topics that clients ask this node for, and that have lost their route or their last reachable master although no operator ordered that."
+            "Topics that applications ask this node for, and that have no working master although no operator ordered that."
         )
         text.single(
             "hearsay_lost_brokers", .gauge, troubles.lost,

@@ -1,4 +1,5 @@
 import Basics
+import FailureDetector
 import NameServerCore
 import NodeReport
 import Platform
@@ -15,27 +16,52 @@ final class NodeFindings {
 
     /// How long a refusal or a closed connection is reported. Brokers register at least once a minute.
     private static let memory = Duration.seconds(62)
-    /// Anybody can send registrations, so only so many refused brokers are kept.
+    /// A client is reported once it has been refused for so long. One failed start makes several lookups within seconds.
+    private static let clientPersistence = Duration.seconds(15)
+    /// Anybody can send requests, so only so many refused brokers are kept, and as many clients.
     private static let refusalLimit = 100
     /// How many days before its expiry a certificate is reported.
     private static let certificateDays: Int64 = 14
     /// The pause between two steps of the topic scan.
-    private static let scanPause = Duration.milliseconds(50)
+    private static let scanPause = Duration.milliseconds(20)
 
     private unowned let node: NameServerNode
     /// By `name:id`.
     private var refusals: [String: Refusal] = [:]
+    /// By host.
+    private var refusedClients: [String: Refusal] = [:]
+    private var topicFile: TopicFile?
     private var displacement: (statement: Statement, first: Instant, last: Instant)?
     private lazy var scanTimer = node.platform.makeTimer { [unowned self] in scanTopics() }
 
     init(node: NameServerNode) { self.node = node }
 
-    func stop() { scanTimer.cancel() }
+    func start() {
+        if node.options.remembersBrokers, !node.options.properties.kvConfigPath.isEmpty {
+            topicFile = TopicFile(of: node)
+        }
+    }
 
-    /// Called once a second. It continues by itself until the scan is complete.
-    func scanTopics() {
-        if node.hot.pointee.core.scanTopics(now: node.platform.now) {
+    func stop() {
+        node.hot.pointee.core.scanTopics(now: node.platform.now, wallTime: node.platform.wallTime)
+        topicFile?.update(isLast: true)
+        scanTimer.cancel()
+    }
+
+    /// Called once a second.
+    func watchTopics() {
+        for id in node.hot.pointee.core.watchTopics(now: node.platform.now) {
+            node.advance { node.detect(.broker(id, .check)) }
+        }
+        scanTopics()
+    }
+
+    /// Continues by itself until the scan is complete.
+    private func scanTopics() {
+        if node.hot.pointee.core.scanTopics(now: node.platform.now, wallTime: node.platform.wallTime) {
             scanTimer.start(at: node.platform.now + Self.scanPause)
+        } else {
+            topicFile?.update()
         }
     }
 
@@ -43,9 +69,11 @@ final class NodeFindings {
         let now = node.platform.now
         var found: [(statement: Statement, since: Duration?)] = []
         // A broker that is refused only once has not kept trying.
-        for (_, refusal) in refusals.sorted(by: { $0.key < $1.key })
-        where refusal.first < refusal.last && now - refusal.last < Self.memory {
-            found.append((refusal.statement, now - refusal.first))
+        for (list, persistence) in [(refusals, Duration.zero), (refusedClients, Self.clientPersistence)] {
+            for (_, refusal) in list.sorted(by: { $0.key < $1.key })
+            where refusal.last - refusal.first > persistence && now - refusal.last < Self.memory {
+                found.append((refusal.statement, now - refusal.first))
+            }
         }
         if let (statement, first, last) = displacement, now - last < Self.memory {
             found.append((statement, now - first))
@@ -54,19 +82,29 @@ final class NodeFindings {
             + (sharedAddresses + expiringCertificates + node.inspectTables { $0.unreadQueues }).map { ($0, nil) }
     }
 
-    // MARK: Refused brokers
+    // MARK: Refused brokers and clients
 
     /// An access rule or a limit has refused a registration.
     func refused(_ name: String, id: Int64, host: String, because reason: String) {
-        let (now, label) = (node.platform.now, "\(String(decoding: name.utf8.prefix(200), as: UTF8.self)):\(id)")
-        if refusals[label] == nil, refusals.count >= Self.refusalLimit {
-            refusals = refusals.filter { now - $0.value.last < Self.memory }
-            guard refusals.count < Self.refusalLimit else { return }
-        }
-        let first = refusals[label].flatMap { now - $0.last < Self.memory ? $0.first : nil }
+        let label = "\(String(decoding: name.utf8.prefix(200), as: UTF8.self)):\(id)"
         let statement = Statement(
             .refusedBroker, label, [.host: String(host.prefix(200)), .detail: String(reason.prefix(300))])
-        refusals[label] = Refusal(statement: statement, first: first ?? now, last: now)
+        Self.note(statement, as: label, in: &refusals, now: node.platform.now)
+    }
+
+    /// An access rule has refused a lookup, or a connection was closed for lack of TLS.
+    func refused(client host: String, because reason: String) {
+        let statement = Statement(.refusedClient, host, [.detail: String(reason.prefix(300))])
+        Self.note(statement, as: host, in: &refusedClients, now: node.platform.now)
+    }
+
+    private static func note(_ statement: Statement, as key: String, in list: inout [String: Refusal], now: Instant) {
+        if list[key] == nil, list.count >= refusalLimit {
+            list = list.filter { now - $0.value.last < memory }
+            guard list.count < refusalLimit else { return }
+        }
+        let first = list[key].flatMap { now - $0.last < memory ? $0.first : nil }
+        list[key] = Refusal(statement: statement, first: first ?? now, last: now)
     }
 
     func take(_ event: TableEvent) {

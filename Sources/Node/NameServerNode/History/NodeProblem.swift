@@ -4,6 +4,7 @@ import NameServerCore
 import NodeReport
 import Platform
 import ProblemCatalogue
+import Serving
 
 /// Finds the problems that one node can observe, as events for its history.
 ///
@@ -66,10 +67,14 @@ enum NodeProblem {
         }.map {
             Found($0.why == .lost ? .masterless : .actingMaster, $0.name, broker: $0.name)
         }
+        let node = tables.name
         found += tables.topicOutages(now: now, wallTime: wallTime).map {
             Found(
                 $0.problem.problem ?? .topicOutage, $0.broker,
-                [.number: "\($0.count)", .topics: $0.topics.listed(of: $0.count)], broker: $0.broker)
+                [
+                    .number: "\($0.count)", .topics: $0.topics.listed(of: $0.count),
+                    .nodes: $0.problem.problem == .unregisteredTopics ? node : nil,
+                ], broker: $0.broker)
         }
         found += tables.silentBrokers(now: now).map {
             Found(.silentAtNode, $0.label, [.seconds: $1.inSeconds], broker: $0.name, id: $0.id)
@@ -126,11 +131,15 @@ enum NodeProblem {
         case .masterless, .actingMaster:
             if tables.serves(name, id: 0) { return ended("broker group \(name) has a master again") }
             return closed("broker group \(name) was removed or has changed its role, and its master has not returned")
+        case .topicOutage where name.isEmpty:
+            if tables.content != .empty { return ended("this node has a broker now") }
+            return closed("clients no longer ask this node, which still has no broker")
         case .topicOutage:
-            if tables.serves(name, id: 0) { return ended("the topics of \(name) can be written again") }
+            if tables.serves(name, id: 0) { return ended("no topic in use fails because of \(name) any more") }
             return closed("no topic in use depends on \(name) any more, and its master has not returned")
         case .sharedAddress: return ended("\(subject) is no longer advertised by several brokers")
         case .refusedBroker: return ended("the registrations of \(subject) are no longer refused")
+        case .refusedClient: return ended("no request of \(subject) has been refused for a minute")
         case .connectionLimit: return ended("this node no longer closes connections at its limit")
         case .certificate: return ended("this node has a new certificate")
         case .unreadQueues: return ended("topic \(subject) no longer has more write queues than read queues")

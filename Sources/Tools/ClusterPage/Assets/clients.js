@@ -18,7 +18,8 @@ export const clientTable = (clients, hasTopics) => table(
     ...hasTopics ? [t("column.topics")] : [], [t("column.lastLookup"), "number"]],
   clients.map((client) => [
     client.view ? t("clients.inView", { address: client.address, view: client.view }) : client.address,
-    `${client.language} ${client.release}${client.isProxy ? " (Proxy)" : ""}${client.usesTLS ? ", TLS" : ""}`,
+    `${client.language} ${client.release}${client.isProxy ? " (Proxy)" : ""}${client.isMonitor ? t("clients.monitor") : ""}`
+      + (client.usesTLS ? ", TLS" : ""),
     client.connections, names(client.nodes, client.nodes.length), names(client.groups.slice(0, groupLimit), client.groups.length),
     ...hasTopics ? [names(client.topics.map((name) => linkTo("topic", name)), client.topicCount)] : [],
     t("time.ago", { time: short(client.ageMillis) }),

@@ -28,7 +28,7 @@ struct ClusterJudgement {
         // A topic that has lost its route is more than a name that clients ask for in vain.
         let lost = Set(topics.flatMap { $0.members ?? [] })
         return (majority + nodes + topics + groups).filter {
-            $0.kind != .missingTopic || !lost.contains($0.statement.values[.subject] ?? "")
+            $0.kind != .missingTopic || $0.level != .notice || !lost.contains($0.statement.values[.subject] ?? "")
         }.sorted {
             ($0.rank, $0.subject, $0.cluster ?? "") < ($1.rank, $1.subject, $1.cluster ?? "")
         }

@@ -80,12 +80,18 @@ struct RouteComparison {
         return comparison.differences(serving.map(\.reading))
     }
 
-    /// One finding for each group whose readable queues of topics in use have differed for long.
+    /// One finding for each group whose readable queues of topics in use have differed for long, between nodes that clients
+    /// ask for them. A node that clients ask in vain differs from every node that has the topic.
     ///
     /// - Parameter differences: all that have lasted; they say since when.
     func findings(_ differences: [ClusterDifference]) -> [ClusterFinding] {
         if suspects.isEmpty { return [] }
-        let inUse = Set(nodes.flatMap { $0.reading.status?.topics?.inUse ?? [] })
+        let inUse = nodes.map { Set($0.reading.status?.topics?.inUse ?? []) }
+        let statuses = nodes.compactMap(\.reading.status)
+        let explained = statuses.flatMap {
+            ($0.topics?.outages ?? []).flatMap(\.topics) + ($0.topics?.deleted ?? [:]).keys
+        }
+        let inVain = Set(statuses.flatMap { $0.missingTopics ?? [] }.map(\.name)).subtracting(explained)
         return suspects.compactMap { name in
             let causes = differences.filter { $0.broker == name && ($0.kind == .missing || !$0.topics.isEmpty) }
             // The time of a lost broker includes its silence, during which the routes still had it.
@@ -95,12 +101,13 @@ struct RouteComparison {
             guard let oldest = causes.compactMap(\.sinceMillis).max() else { return nil }
             let since = removals.map(\.sinceMillis).reduce(oldest, min)
             guard since >= Waits.settlingMillis else { return nil }
-            let lists = nodes.compactMap { node in
+            let lists: [[String: [Int32]]?] = nodes.map { node in
                 node.digests[name] == nil ? [:] : node.lists[name].flatMap { $0.omitted == 0 ? $0.queues : nil }
             }
-            let topics = Set(lists.flatMap(\.keys)).filter { topic in
-                inUse.contains(TopicReport.key(topic.utf8))
-                    && Set(lists.map { $0[topic].flatMap(QueueShape.init)?.readable ?? 0 }).count > 1
+            let topics = Set(lists.flatMap { ($0 ?? [:]).keys }).filter { topic in
+                let key = TopicReport.key(topic.utf8)
+                let asked = zip(lists, inUse).compactMap { $1.contains(key) || inVain.contains(topic) ? $0 : nil }
+                return Set(asked.map { $0[topic].flatMap(QueueShape.init)?.readable ?? 0 }).count > 1
             }.sorted()
             if topics.isEmpty { return nil }
             return ClusterFinding(

@@ -42,7 +42,13 @@ extension ClusterJudgement {
             let groups = Set(views.flatMap { $0.changedIDs ?? [] }).sorted()
             let changed = ClusterFinding(
                 Statement(.changedBrokerID, name, [.brokers: groups.listed]), noun: "view", members: groups)
-            return [(omitted, unmapped), (clash, clashes), (changed, groups)].filter { !$0.1.isEmpty }.map(\.0)
+            return [(omitted, unmapped), (clash, clashes), (changed, groups)].filter { !$0.1.isEmpty }.map {
+                finding, _ in
+                var finding = finding
+                let wrong = views.filter { !$0.clashes.isEmpty || $0.changedIDs != nil }
+                if wrong.allSatisfy({ $0.isAsked == false }) { finding.level = .warning }
+                return finding
+            }
         }
     }
 
@@ -53,9 +59,10 @@ extension ClusterJudgement {
             let missing = Set(orders.flatMap(\.missing)).sorted()
             var finding = ClusterFinding(
                 Statement(.orderedTopic, topic, [.brokers: missing.listed]), noun: "topic", members: missing)
-            let key = TopicReport.key(topic.utf8)
-            if readings.allSatisfy({ !$0.isUp || $0.status?.topics?.inUse.contains(key) == false }) {
-                finding.level = .warning
+            // Nodes of earlier releases do not report this as an outage.
+            let earlier = readings.compactMap(\.status).filter { $0.topics?.deleted == nil }
+            if earlier.contains(where: { $0.topics?.inUse.contains(TopicReport.key(topic.utf8)) != false }) {
+                finding.level = .critical
             }
             return finding
         }

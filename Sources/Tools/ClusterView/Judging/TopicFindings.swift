@@ -1,31 +1,59 @@
-// What `status` says about the topics that clients cannot write, and about the problems that nodes word themselves.
-
 import NodeReport
 import ProblemCatalogue
+import TerminalText
+
+// What `status` says about the topics that clients cannot write, and about the problems that nodes word themselves.
 
 extension ClusterJudgement {
     /// One finding for each broker group. It names the nodes if others still reach the master.
     static func outages(_ readings: [NodeReading], _ rows: [ClusterModel.BrokerRow]) -> [ClusterFinding] {
-        let reports = readings.flatMap { reading in
-            (reading.status?.topics?.outages ?? []).map { (node: reading.name, outage: $0) }
-        }
-        return Dictionary(grouping: reports, by: \.outage.broker).map { broker, reports in
-            let topics = Set(reports.flatMap(\.outage.topics)).sorted()
-            let count = reports.map(\.outage.count).reduce(topics.count, max)
-            let isServed = rows.contains {
-                $0.name == broker && $0.id == 0 && $0.sights.contains { $0.isServed == true }
+        // A deletion is an order, whichever node has received it.
+        let deleted = Dictionary(
+            readings.flatMap { $0.status?.topics?.deleted ?? [:] }.map { ($0, $1) }, uniquingKeysWith: min)
+        var reports: [(node: String, outage: TopicReport.Outage)] = []
+        var missed: [String: [String]] = [:]
+        for reading in readings {
+            for var outage in reading.status?.topics?.outages ?? [] {
+                let ordered = Set(outage.topics.filter { deleted[$0] ?? .max < outage.openedMillis ?? .max })
+                for topic in ordered { missed[topic, default: []].append(reading.name) }
+                outage.topics.removeAll(where: ordered.contains)
+                outage.count -= ordered.count
+                if outage.count > 0 { reports.append((reading.name, outage)) }
             }
-            let statement = Statement(
-                reports.compactMap(\.outage.problem.problem).min() ?? .topicOutage, broker,
-                [
-                    .number: "\(count)", .topics: topics.listed(of: count),
-                    .nodes: isServed ? reports.map(\.node).listed : nil,
-                ])
+        }
+        let deletions = missed.map { topic, nodes in
             var finding = ClusterFinding(
-                statement, since: reports.compactMap(\.outage.sinceMillis).max(), members: topics)
-            finding.unnamedMembers = count - topics.count
+                Statement(
+                    .missingTopic, topic, [.nodes: nodes.listed, .argument: shellArguments([topic], options: [])]),
+                noun: "topic", since: deleted[topic], members: [topic])
+            finding.level = .warning
             return finding
         }
+        return deletions
+            + Dictionary(grouping: reports, by: \.outage.broker).map { broker, reports in
+                let topics = Set(reports.flatMap(\.outage.topics)).sorted()
+                let count = reports.map(\.outage.count).reduce(topics.count, max)
+                let isServed = rows.contains {
+                    $0.name == broker && $0.id == 0 && $0.sights.contains { $0.isServed == true }
+                }
+                let problem = reports.compactMap(\.outage.problem.problem).min() ?? .topicOutage
+                // Deletion is no advice for a topic that other nodes may still serve.
+                let isGone =
+                    problem == .unregisteredTopics && !broker.isEmpty
+                    || !rows.contains { $0.name == broker || broker.isEmpty }
+                let unrouted = isGone ? reports.compactMap(\.outage.unrouted).filter(topics.contains).min() : nil
+                let statement = Statement(
+                    problem, broker,
+                    [
+                        .number: "\(count)", .topics: topics.listed(of: count),
+                        .nodes: isServed || problem == .unregisteredTopics ? reports.map(\.node).listed : nil,
+                        .argument: unrouted.map { shellArguments([$0], options: []) },
+                    ])
+                var finding = ClusterFinding(
+                    statement, since: reports.compactMap(\.outage.sinceMillis).max(), members: topics)
+                finding.unnamedMembers = count - topics.count
+                return finding
+            }
     }
 
     /// One finding for each problem and subject. It names the nodes that report it, unless all do.

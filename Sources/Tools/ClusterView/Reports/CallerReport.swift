@@ -18,6 +18,8 @@ public struct CallerReport: Encodable, Sendable {
         public var view: String?
         /// Whether its lookups are those of RocketMQ's proxy, which hides its own clients.
         package var isProxy = false
+        /// Whether it asks for all topics, as a dashboard or an exporter does. That puts no topic in use.
+        package var isMonitor = false
         /// nil if its nodes are of an earlier release.
         package var usesTLS: Bool?
         /// The nodes that it has an open connection to, or else those that it has used.
@@ -30,6 +32,8 @@ public struct CallerReport: Encodable, Sendable {
         package var topics: [NodeCallers.Topic] = []
         /// Since its last lookup.
         public var ageMillis: Int64 = 0
+
+        fileprivate var role: String { isMonitor ? " (monitor)" : isProxy ? " (proxy)" : "" }
     }
 
     /// By address.
@@ -66,12 +70,13 @@ public struct CallerReport: Encodable, Sendable {
                 address: host(of: connection.address),
                 language: "\((LanguageCode(rawValue: connection.language) ?? .other).name)",
                 version: connection.version, release: releaseName(version: connection.version), view: connection.view,
-                isProxy: connection.isProxy == true, usesTLS: connection.usesTLS)
+                isProxy: connection.isProxy == true, isMonitor: connection.isMonitor == true,
+                usesTLS: connection.usesTLS)
         }
         clients = connections.map(Self.client).sorted {
-            ($0.address, $0.language, $0.version, $0.view ?? "", $0.isProxy ? 1 : 0, $0.usesTLS.map { $0 ? 2 : 1 } ?? 0)
+            ($0.address, $0.language, $0.version, $0.view ?? "", $0.role, $0.usesTLS.map { $0 ? 2 : 1 } ?? 0)
                 < (
-                    $1.address, $1.language, $1.version, $1.view ?? "", $1.isProxy ? 1 : 0,
+                    $1.address, $1.language, $1.version, $1.view ?? "", $1.role,
                     $1.usesTLS.map { $0 ? 2 : 1 } ?? 0
                 )
         }
@@ -123,7 +128,7 @@ public struct CallerReport: Encodable, Sendable {
         for client in clients {
             table.add(
                 [
-                    client.address + (client.isProxy ? " (proxy)" : "") + (client.view.map { " (view \($0))" } ?? ""),
+                    client.address + client.role + (client.view.map { " (view \($0))" } ?? ""),
                     client.language,
                     client.release ?? "version \(client.version)", "\(client.connections)",
                     "\(DurationText.short(client.ageMillis)) ago", list(client.nodes),

@@ -1,0 +1,158 @@
+import Basics
+import ProblemCatalogue
+import Serving
+
+/// The one rule for outages: a topic that has had a working master, and has none, is an outage unless an operator has ordered that.
+/// A topic with an `orderTopicConf` needs a working master in each of those groups. The cause only words the message.
+///
+/// It caches facts about each group, so the tables must not change while it is in use.
+struct OutageRule {
+    /// The group that an outage is reported under, and why that takes no sends.
+    struct Cause {
+        var problem: Problem
+        var broker: String
+    }
+
+    /// What the tables show about one topic.
+    private struct Observation {
+        /// The groups whose master registers it as writable, and as read-only.
+        var writable: [Int] = [], readOnly: [Int] = []
+        /// The groups that have only slaves, and those of them with the write bit.
+        var masterless: [Int] = [], writableAtSlave: [Int] = []
+        /// Whether a working master certainly gets its sends.
+        var isOpen = false
+    }
+
+    private struct Facts {
+        var hasMaster: Bool
+        var works: Bool
+        /// Whether it works, and no drain can take its write bit.
+        var isOpen: Bool
+        var isForced: Bool
+        /// Whether the tables have topics of the group that its master does not register.
+        var hasLeftovers: Bool
+    }
+
+    /// What it has done so far, in the unit of `TopicScan`'s steps.
+    private(set) var work = 0
+    /// The groups that were wiped since the last pass. The tables do not show that for a group without a master.
+    private let wiped: Set<String>
+    private let failed: Set<String>
+    /// These three are by `ShownGroup.index`, which also stands for a group in an `Observation`.
+    private var facts: [Facts?] = []
+    private var names: [TopicMemory.Group] = []
+    private var registered: [[Bool]] = []
+
+    /// - Parameter failed: `MasterWatch.failed`.
+    init(wiped: Set<String>, failed: Set<String>) { (self.wiped, self.failed) = (wiped, failed) }
+
+    /// Returns what to remember about the topic, and the cause if it is an outage.
+    ///
+    /// - Parameter topic: nil if it has no route.
+    mutating func judge(
+        _ name: String, _ topic: ShownTopic?, remembered old: TopicMemory.Record?, _ node: borrowing NameServer,
+        at wallTime: WallTime
+    ) -> (record: TopicMemory.Record, cause: Cause?) {
+        let needed = node.orderedGroups(of: name)
+        let seen = topic.map { observe($0, needsAll: !needed.isEmpty, node) } ?? Observation()
+        let takesSends = seen.isOpen || topic.map { isRouted($0, toOneOf: seen.writable, node) } == true
+        work +=
+            (seen.isOpen ? 2 : 20) * (seen.writable.count + seen.readOnly.count + seen.masterless.count) + 40
+            * needed.count
+
+        var record = old ?? .init(groups: seen.writableAtSlave.map { names[$0] })
+        record.groups = groups(after: record.groups, seen, takesSends: takesSends, node)
+        record.openedAt = record.groups.isEmpty ? nil : record.openedAt ?? wallTime.milliseconds
+        if !record.groups.isEmpty { record.isDeleted = nil }
+
+        var failing: [String] = []
+        if !needed.isEmpty, record.isDeleted != true {
+            let closed = wiped.union(record.closed ?? []).union(named(seen.readOnly)).subtracting(named(seen.writable))
+            record.closed = closed.intersection(needed).sorted()
+            let working = named(seen.writable.filter { facts[$0]?.works == true })
+            failing = needed.subtracting(working).subtracting(closed).subtracting(node.serving.missingGroups).sorted()
+        } else if !takesSends, !record.groups.contains(where: { node.serving.missingGroups.contains($0.name) }) {
+            failing = record.groups.map(\.name)
+        }
+        record.stoppedAt = takesSends && failing.isEmpty ? nil : record.stoppedAt ?? wallTime.milliseconds
+        failing.removeAll { node.isDrainForced($0) }
+        // A working group among them is drained in favour of one that has failed.
+        let blamed = failing.first(where: failed.contains) ?? failing.first
+        return (record, blamed.map { Cause(problem: problem(of: $0, seen, node), broker: $0) })
+    }
+
+    /// The groups that should take the topic's sends from now on.
+    private func groups(
+        after old: [TopicMemory.Group], _ seen: Observation, takesSends: Bool, _ node: borrowing NameServer
+    ) -> [TopicMemory.Group] {
+        var groups = seen.writable.map { names[$0] }
+        if groups == old { return old }
+        groups += old.filter { group in
+            func isAmong(_ indices: [Int]) -> Bool { indices.contains { names[$0].name == group.name } }
+            if isAmong(seen.writable) || isAmong(seen.readOnly) || wiped.contains(group.name) { return false }
+            return !takesSends || isAmong(seen.masterless)
+        }
+        guard groups.count > TopicMemory.groupLimit else { return groups }
+        let sorted = groups.filter { !node.isDrainForced($0.name) } + groups.filter { node.isDrainForced($0.name) }
+        return Array(sorted.prefix(TopicMemory.groupLimit))
+    }
+
+    private func problem(of group: String, _ seen: Observation, _ node: borrowing NameServer) -> Problem {
+        if seen.writable.contains(where: { names[$0].name == group }) { return .unreachableTopics }
+        guard let known = group.withBytes({ node.registry.knownGroup(named: $0) }) else { return .lostTopics }
+        return node.registry.hasMaster(known) ? .unregisteredTopics : .topicOutage
+    }
+
+    private func named(_ indices: [Int]) -> [String] { indices.map { names[$0].name } }
+
+    /// Whether the route sends producers to a working master of these groups, although they are drained.
+    private func isRouted(_ topic: ShownTopic, toOneOf groups: [Int], _ node: borrowing NameServer) -> Bool {
+        let working = Set(named(groups.filter { facts[$0]?.works == true && facts[$0]?.isForced == false }))
+        return !working.isEmpty
+            && node.route(of: topic, for: Audience()).entries.contains {
+                $0.takesSends && working.contains($0.group.served.name)
+            }
+    }
+
+    /// - Parameter needsAll: false skips the other groups once the topic works and its record is full.
+    private mutating func observe(_ topic: ShownTopic, needsAll: Bool, _ node: borrowing NameServer) -> Observation {
+        var seen = Observation()
+        node.registry.forEachQueue(of: topic) { queue in
+            guard needsAll || !seen.isOpen || seen.writable.count < TopicMemory.groupLimit else { return }
+            let (index, group) = (queue.group.index, facts(of: queue.group, node))
+            if !group.hasMaster {
+                seen.masterless.append(index)
+                if queue.settings.isWritable { seen.writableAtSlave.append(index) }
+            } else if group.hasLeftovers, !registered[index][topic.index] {
+                return
+            } else if queue.settings.isWritable {
+                seen.writable.append(index)
+                seen.isOpen = seen.isOpen || group.isOpen
+            } else {
+                seen.readOnly.append(index)
+            }
+        }
+        return seen
+    }
+
+    private mutating func facts(of shown: ShownGroup, _ node: borrowing NameServer) -> Facts {
+        let index = shown.index
+        while facts.count <= index {
+            facts.append(nil)
+            names.append(.init(name: "", cluster: ""))
+            registered.append([])
+        }
+        if let known = facts[index] { return known }
+        let group = node.responder.group(shown, in: .mainPort, node.registry)
+        let (name, mark) = (group.served.name, node.keyValues.drains[group.served.name])
+        let works = group.hasMaster && !group.isMasterExcluded && !failed.contains(name)
+        names[index] = .init(name: name, cluster: group.served.cluster)
+        registered[index] =
+            group.served.master?.broker.flatMap { node.registry.registeredTopics(of: $0, in: shown) } ?? []
+        let found = Facts(
+            hasMaster: group.hasMaster, works: works, isOpen: works && mark == nil && !group.isMasterSilent,
+            isForced: mark?.isForced == true, hasLeftovers: !registered[index].isEmpty)
+        facts[index] = found
+        return found
+    }
+}

@@ -1,0 +1,162 @@
+import Basics
+import FailureDetector
+import NodeReport
+import ProblemCatalogue
+import Remoting
+import Serving
+
+// What the clients of each topic get, from the last `TopicScan` and from their lookups.
+
+extension NameServer {
+    /// The names that one outage lists, and those that `idleOutages` lists.
+    private static let nameLimit = 200
+    /// A registration in pieces lacks topics for a moment, so a topic with a route must stay unregistered for so many milliseconds.
+    private static let registrationMillis: Int64 = 3_000
+    /// Lookups that span so long come from a client that polls. The proxy has the shortest period.
+    private static let shortestPollPeriod = Duration.seconds(19)
+
+    /// The shell stores it, and sets it before the start.
+    package var topicMemory: TopicMemory {
+        get { topicScan.memory }
+        set { topicScan.memory = newValue }
+    }
+
+    /// Call it once a second. It updates which masters work and which callers are monitors, and returns the brokers that need
+    /// `BrokerEvent.check`.
+    package mutating func watchTopics(now: Instant) -> [BrokerID] {
+        callers.judgeListers(topics: topicScan.ordinaryTopics, now: now)
+        return topicScan.watchMasters(registry, now: now)
+    }
+
+    /// Does one step of the scan if the tables have changed, and returns whether more steps are needed.
+    @discardableResult package mutating func scanTopics(now: Instant, wallTime: WallTime) -> Bool {
+        var scan = TopicScan()
+        swap(&scan, &topicScan)
+        defer { topicScan = scan }
+        return scan.advance(self, Arrival(now: now, wallTime: wallTime))
+    }
+
+    /// The outages of topics in use, by broker group.
+    package func topicOutages(now: Instant, wallTime: WallTime) -> [TopicReport.Outage] {
+        var found: [TopicReport.Outage] = []
+        var places: [String: Int] = [:]
+        for outage in [topicScan.outages, unrememberedOutages(now: now, wallTime: wallTime)].joined()
+        where outage.topic.withBytes({ callers.isInUse($0, now: now) }) {
+            let (cause, since) = (outage.cause, wallTime.age(of: outage.stoppedAt ?? .max))
+            if cause.problem == .unregisteredTopics, outage.hasRoute, since < Self.registrationMillis { continue }
+            let index = places[cause.broker] ?? found.count
+            if index == found.count {
+                places[cause.broker] = index
+                found.append(.init(cause.problem, broker: cause.broker, topics: [], count: 0, sinceMillis: 0))
+            }
+            found[index].add(
+                outage.topic, hasRoute: outage.hasRoute, since: since, opened: wallTime.age(of: outage.openedAt ?? 0))
+        }
+        for index in found.indices { found[index].topics = Self.first(found[index].topics) }
+        return found.sorted { $0.broker < $1.broker }
+    }
+
+    /// The topics without a route and without a record: those whose broker left before a scan saw them, and those that clients keep
+    /// requesting from a node that has no broker and waits for none.
+    private func unrememberedOutages(now: Instant, wallTime: WallTime) -> [TopicScan.Outage] {
+        let isDeserted = content == .empty && serving.missingGroups.isEmpty
+        return callers.misses.compactMap { id, misses in
+            if misses.isRemembered { return nil }
+            let topic = callers.names.text(of: id)
+            guard topicScan.memory.topics[topic] == nil, !hasRoute(topic) else { return nil }
+            if let removal = registry.removals[topic] {
+                guard removal.cause == .brokerLeft, let broker = removal.broker, topic != broker,
+                    !isDrainForced(broker),
+                    !topic.hasSuffix("_REPLY_TOPIC")
+                else { return nil }
+                return .init(
+                    topic: topic, cause: .init(problem: .lostTopics, broker: broker), hasRoute: false,
+                    stoppedAt: removal.at?.milliseconds)
+            }
+            let age = now.milliseconds(since: misses.unbrokenSince)
+            guard isDeserted, age >= Waits.settlingMillis, misses.last - misses.unbrokenSince >= Self.shortestPollPeriod
+            else { return nil }
+            return .init(
+                topic: topic, cause: .init(problem: .unregisteredTopics, broker: ""), hasRoute: false,
+                stoppedAt: wallTime.milliseconds - age)
+        }
+    }
+
+    /// The first `nameLimit` names in byte order, without sorting them all.
+    private static func first(_ names: some Sequence<String>) -> [String] {
+        var kept: [String] = []
+        for name in names where kept.count < nameLimit || name < kept[nameLimit - 1] {
+            kept.insert(name, at: kept.partitioningIndex { name < $0 })
+            if kept.count > nameLimit { kept.removeLast() }
+        }
+        return kept
+    }
+
+    /// The topics with more write queues than read queues.
+    package var unreadQueues: [Statement] { topicScan.unreadQueues }
+
+    /// Adds the member `topics` (`TopicReport`), with the queues of the named groups.
+    mutating func encodeTopicReport(groups names: [String], _ arrival: Arrival, to json: inout JSONWriter) {
+        let now = arrival.now
+        json.member("topics") { json in
+            var count = 0
+            json.name("inUse")
+            json.array { json in
+                callers.forEachInUse(now: now) { key in
+                    count += 1
+                    if count <= TopicReport.listLimit { json.add(key) }
+                }
+            }
+            json.member("inUseCount", count)
+            json.member("outages", unlessEmpty: topicOutages(now: now, wallTime: arrival.wallTime))
+            let idle = topicScan.outages.filter { $0.hasRoute && !$0.topic.withBytes { callers.isInUse($0, now: now) } }
+            json.member("idleOutages", unlessEmpty: Self.first(idle.map(\.topic)))
+            json.member("deleted") { json in
+                for deletion in topicScan.memory.deletions {
+                    json.key(deletion.topic)
+                    json.add(arrival.wallTime.age(of: deletion.at))
+                }
+            }
+            json.member("digests", topicScan.digests) { json, entry in
+                json.object { json in
+                    json.member("broker", entry.broker)
+                    json.member("digest", entry.digest)
+                    json.member("sinceMillis", now.milliseconds(since: entry.since))
+                }
+            }
+            var room = TopicReport.listLimit
+            if !names.isEmpty { json.member("groups", names) { encodeQueues(of: $1, room: &room, to: &$0) } }
+        }
+    }
+
+    /// Adds a `TopicReport.Group`, unless the group is unknown or there is no room.
+    private mutating func encodeQueues(of name: String, room: inout Int, to json: inout JSONWriter) {
+        let group = name.withBytes { registry.knownGroup(named: $0) }
+        let departed = group == nil ? registry.removals.departed.last { $0.broker == name } : nil
+        guard room > 0, group != nil || departed != nil else { return }
+        let queues = group.map { registry.queues(of: $0) } ?? []
+        func add(_ settings: QueueSettings, to json: inout JSONWriter) {
+            json.array { json in
+                json.add(settings.readQueues)
+                json.add(settings.writeQueues)
+                json.add(settings.permission)
+                json.add(settings.systemFlag)
+            }
+        }
+        json.object { json in
+            json.member("broker", name)
+            json.member("queues") { json in
+                for (topic, settings) in queues.prefix(room) {
+                    json.key(utf8: registry.name(of: topic))
+                    add(settings, to: &json)
+                }
+                for (topic, settings) in departed?.queues ?? [] {
+                    json.key(topic)
+                    add(settings, to: &json)
+                }
+            }
+            json.member("omitted", departed.map { max(0, $0.count - $0.queues.count) } ?? max(0, queues.count - room))
+        }
+        room -= queues.count
+    }
+}

@@ -1,0 +1,59 @@
+import Basics
+import NameServerCore
+import Platform
+import Remoting
+
+/// Stores the node's `TopicMemory` as JSON in kvConfig.json.topics. Without the file, a node only does not know of earlier outages.
+final class TopicFile {
+    /// Room for the most topics with long names.
+    private static let fileLimit = 128 << 20
+    /// More topics are encoded on a worker.
+    private static let inlineLimit = 200
+    private static let retryInterval = Duration.seconds(10)
+
+    private unowned let node: NameServerNode
+    private let path: String
+    /// `TopicMemory.revision` of the last write that began; nil if it has failed.
+    private var revision: Int? = 0
+    private var nextWrite = Instant.never
+
+    /// Reads the file into the node.
+    init(of node: NameServerNode) {
+        (self.node, path) = (node, node.options.properties.kvConfigPath + ".topics")
+        do {
+            guard let content = try node.platform.files.read(path, limit: Self.fileLimit) else { return }
+            node.hot.pointee.core.topicMemory = try content.withUnsafeBytes {
+                try JSONReader.decode(TopicMemory.self, from: $0)
+            }
+        } catch {
+            revision = nil
+            node.log.logger.warning(
+                "the list of this node's topics cannot be read, so an outage that began before this start may go unreported",
+                metadata: ["file": path, "error": "\(error)"])
+        }
+    }
+
+    /// Writes the file if the memory has changed. Between two writes it waits 1 s for each 2,000 topics, unless this is the last one.
+    func update(isLast: Bool = false) {
+        let memory = node.hot.pointee.core.topicMemory
+        guard memory.revision != revision, isLast || node.platform.now >= nextWrite else { return }
+        (revision, nextWrite) = (memory.revision, node.platform.now + .milliseconds(memory.count / 2))
+        if isLast || memory.count <= Self.inlineLimit { return write(memory.encoded()) }
+        node.platform.offload {
+            memory.encoded()
+        } completion: { [weak self] in
+            if self?.revision == memory.revision { self?.write($0) }
+        }
+    }
+
+    private func write(_ content: [UInt8]) {
+        node.platform.files.replace(path, with: content, backup: false) { [weak self] error in
+            guard let self, let error else { return }
+            (revision, nextWrite) = (nil, node.platform.now + Self.retryInterval)
+            node.log.write(
+                .warning, "storage",
+                "the list of this node's topics cannot be written, so a restart will use the old one",
+                ["event": "storage", "error": "\(error)"], node.platform.now, about: path)
+        }
+    }
+}
