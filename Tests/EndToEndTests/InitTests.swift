@@ -24,6 +24,26 @@ import Testing
         #expect(text(of: key) == digits && digits?.count == 65)
     }
 
+    @Test(arguments: ["help", "hosts.txt", "old.yaml", "missing.conf", "conf/namesrv"])
+    func neitherHelpNorAFileBecomesAHost(_ word: String) throws {
+        try directory.write("host2\nhost3\n", to: "hosts.txt")
+        try directory.write("nodes: []\n", to: "old.yaml")
+        let made = try run("init", "host1", word)
+        #expect(
+            made.status == .exit(2) && made.errors.contains(word) && text(of: directory.file("cluster.yaml")) == nil,
+            "\(made)")
+    }
+
+    @Test func oneHostWithItsOldFile() throws {
+        try directory.write("listenPort=9876\norderMessageEnable=true\n", to: "namesrv.conf")
+        let made = try run("init", "LOCALHOST", "namesrv.conf")
+        #expect(
+            made.status == .exit(0) && !made.output.contains("every host") && !made.output.contains("all nodes"),
+            "\(made)")
+        let checked = try run("check", "--node", "LOCALHOST")
+        #expect(checked.setting("nameserver.orderMessageEnable")?.last == "true", "\(checked)")
+    }
+
     @Test func theKeyValuesOfAPlainNodeStayInUse() throws {
         mkdir(directory.file("namesrv"), 0o755)
         try directory.write(#"{"configTable":{}}"#, to: "namesrv/kvConfig.json")

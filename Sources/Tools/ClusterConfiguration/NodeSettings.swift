@@ -19,7 +19,14 @@ package struct NodeSettings {
             throw ConfigurationErrors(
                 peers.source, "a list of peers cannot be combined with \(path), which lists the nodes")
         }
-        try self.init(bytes: try ConfigurationFile.read(path), fileName: path, node: name, overrides) { _, _ in }
+        let bytes = try ConfigurationFile.read(path)
+        var names: [String] = []
+        if name != name.lowercased() {
+            // `hearsay init` names each node after its host, in lower case.
+            names = (try? ClusterConfiguration.load(path: path, overrides: overrides))?.nodes.map(\.name) ?? []
+        }
+        let found = !names.contains(name) && names.contains(name.lowercased()) ? name.lowercased() : name
+        try self.init(bytes: bytes, fileName: path, node: found, overrides) { _, _ in }
     }
 
     /// One of the listed nodes, without a file.

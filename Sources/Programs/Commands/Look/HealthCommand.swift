@@ -7,7 +7,8 @@ struct HealthCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "health", abstract: "Check that the node on this host is alive; for container health checks.",
         discussion: """
-            Finds the nodes that the current user runs on this host. Connects to each, closes its own side, and waits for the \
+            Finds the nodes that run on this host; those of another user by their configuration, or at port 9876. \
+            Connects to each, closes its own side, and waits for the \
             node to close the other. No request is sent, so this works with any port, TLS mode and access rule. For \
             readiness, use /readyz.
 
@@ -22,7 +23,7 @@ struct HealthCommand: ParsableCommand {
         guard timeout.duration >= .milliseconds(1) else { throw failUsage("--timeout must be above 0") }
         let nodes = try namesrv.map { try nameServersListed(in: $0, "--namesrv") } ?? LocalNodes.addresses()
         var isHealthy = !nodes.isEmpty
-        if nodes.isEmpty { printError("hearsay: no node of this user listens on this host; name one with --namesrv") }
+        if nodes.isEmpty { printError("hearsay: no node was found on this host; name one with --namesrv") }
         for node in nodes {
             let fault = fault(of: node)
             printLine("\(node): \(fault ?? "alive")")

@@ -1,16 +1,35 @@
 import Basics
+import ClusterConfiguration
 import Glibc
 
-/// Finds the nodes that run on this host, through /proc. Only processes of this user and this network namespace are seen.
+/// Finds the nodes that run on this host, through /proc. Only this network namespace is seen.
 enum LocalNodes {
     /// Where each of them can be dialled from here.
     static func addresses() -> [Address] {
         let listening = listeningSockets()
-        return numbers(in: "/proc").filter(isNode).compactMap { process in
+        let processes = numbers(in: "/proc").filter(isNode)
+        let own = processes.compactMap { process in
             // A node opens the port of brokers and clients before its others.
             numbers(in: "/proc/\(process)/fd").lazy.compactMap { listening[target(of: "/proc/\(process)/fd/\($0)")] }
-                .first
+                .first?.address
         }
+        guard own.isEmpty else { return own }
+        // The descriptors of another user cannot be read. So its nodes are at the ports that their arguments or the usual file name.
+        let words = processes.flatMap { process in
+            text(of: "/proc/\(process)/cmdline").split { $0 == "\0" || $0 == "=" }.dropFirst(2).map(String.init)
+        }
+        let named = Set((words + [usualClusterFile() ?? ""]).flatMap(ports) + [9876])
+        let others = listening.values.filter { $0.user != getuid() && named.contains($0.address.port) }
+        return Set(others.map(\.address)).sorted { $0.description < $1.description }
+    }
+
+    /// The ports that an address, a cluster.yaml or a properties file names.
+    private static func ports(in word: String) -> [UInt16] {
+        if let address = Address(word) { return [address.port] }
+        var status = stat()
+        guard stat(word, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return [] }
+        if let cluster = try? ClusterConfiguration.loadForAsking(path: word) { return cluster.nodes.map(\.listen.port) }
+        return (try? PropertiesFile(named: word))?["listenPort"].flatMap { UInt16($0.value.trimmed) }.map { [$0] } ?? []
     }
 
     private static func isNode(_ process: Int) -> Bool {
@@ -20,8 +39,8 @@ enum LocalNodes {
     }
 
     /// By what a descriptor links to: `socket:[1234]`.
-    private static func listeningSockets() -> [String: Address] {
-        var sockets: [String: Address] = [:]
+    private static func listeningSockets() -> [String: (address: Address, user: uid_t?)] {
+        var sockets: [String: (address: Address, user: uid_t?)] = [:]
         for table in ["/proc/net/tcp", "/proc/net/tcp6"] {
             guard let file = fopen(table, "r") else { continue }
             defer { fclose(file) }
@@ -30,7 +49,7 @@ enum LocalNodes {
                 let fields = line.withUnsafeBytes { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) }
                     .split(separator: " ")
                 guard fields.count > 9, fields[3] == "0A", let address = address(fields[1]) else { continue }
-                sockets["socket:[\(fields[9])]"] = address
+                sockets["socket:[\(fields[9])]"] = (address, uid_t(fields[7]))
             }
         }
         return sockets

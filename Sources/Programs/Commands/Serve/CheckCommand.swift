@@ -23,7 +23,9 @@ struct CheckCommand: ParsableCommand {
             """)
 
     @Argument(
-        help: "The file. Default: cluster.yaml, or none if variables or flags describe the node.", completion: .file)
+        help:
+            "The file. Default: cluster.yaml in the current directory, then in /etc/hearsay, or none if variables or flags describe the node.",
+        completion: .file)
     var file: String?
     @Option(
         name: .customLong("node"),
@@ -37,9 +39,10 @@ struct CheckCommand: ParsableCommand {
         if dumpSettings { return printLine(try SettingReference.lines().joined(separator: "\n")) }
         do {
             let overrides = try settings.overrides()
-            let hasOnlyOverrides = !overrides.values.isEmpty && access("cluster.yaml", F_OK) != 0
+            let usual = access("cluster.yaml", F_OK) == 0 ? "cluster.yaml" : usualClusterFile() ?? "cluster.yaml"
+            let hasOnlyOverrides = !overrides.values.isEmpty && access(usual, F_OK) != 0
             if file == nil, overrides["peers"] != nil || hasOnlyOverrides { return try checkProperties(nil, overrides) }
-            let file = file ?? "cluster.yaml"
+            let file = file ?? usual
             try isProperties(file) ? checkProperties(file, overrides) : checkCluster(file, overrides)
         } catch let errors as ConfigurationErrors {
             printError("\(errors)")

@@ -40,7 +40,17 @@ struct InitCommand: ParsableCommand {
 
     func run() throws {
         do {
-            let named = hosts.filter { $0.hasSuffix(".properties") }
+            if hosts.contains(where: { $0.lowercased() == "help" }) {
+                throw ConfigurationFailure("'help' is not taken for a host; run hearsay init --help")
+            }
+            let named = hosts.filter(Self.isFile)
+            if let extra = named.dropFirst(configFile == nil ? 1 : 0).first
+                ?? named.first(where: { !Self.mayBeProperties($0) })
+            {
+                throw ConfigurationFailure(
+                    "\(quoted(extra)) names a file, but init reads only one namesrv.properties. If it is a host, add its port"
+                )
+            }
             var variables = SettingOverrides()
             try variables.add(environment: allVariables())
             let file = configFile ?? named.first
@@ -51,12 +61,35 @@ struct InitCommand: ParsableCommand {
             let cluster = try draft.validated(as: prefix + "cluster.yaml")
             try write(draft)
             for line in draft.notices + (old.controller?.write(into: prefix) ?? []) { printLine(line) }
-            printNextSteps(cluster, replacing: file != nil)
+            if old.controller != nil, cluster.nodes.count > 1 {
+                printLine(
+                    "Do not copy controller.conf: each host needs its own controller id. On the other hosts, hearsay check FILE writes it from their old files."
+                )
+            }
+            let files =
+                ["cluster.yaml"] + (draft.needsKey ? [ClusterDraft.keyFile] : [])
+                + (draft.password == nil ? [] : [ClusterDraft.passwordFile])
+            printNextSteps(cluster, files: enumeration(files), replacing: file != nil)
         } catch let status as ExitCode {
             throw status
         } catch {
             throw failUsage("\(error)")
         }
+    }
+
+    /// Whether an argument is a path, an existing file, or the name of a configuration file.
+    private static func isFile(_ word: String) -> Bool {
+        var status = stat()
+        return word.contains("/") && !word.contains("://")
+            || stat(word, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
+            || [".properties", ".conf", ".cfg", ".yaml", ".yml", ".json", ".txt"].contains(
+                where: word.lowercased().hasSuffix)
+    }
+
+    /// A file that cannot be read gets its message from the code that reads it.
+    private static func mayBeProperties(_ path: String) -> Bool {
+        path.hasSuffix(".properties")
+            || (try? readFile(path, limit: 1 << 20)).map(ConfigurationFile.isProperties) ?? true
     }
 
     private func peers(_ hosts: [String], _ old: NamesrvSettings) throws -> PeerList {
@@ -103,14 +136,24 @@ struct InitCommand: ParsableCommand {
         printLine("wrote \(path)")
     }
 
-    private func printNextSteps(_ cluster: ClusterConfiguration, replacing: Bool) {
+    private func printNextSteps(_ cluster: ClusterConfiguration, files: String, replacing: Bool) {
         let file = shellWord(prefix + "cluster.yaml")
         let ports = Set(cluster.nodes.map(\.gossip.port)).sorted().map(String.init).joined(separator: ", ")
-        let place = usesService ? "/etc/hearsay on every host" : "every host"
-        printLine("\n1. Copy these files to \(place), and let the hosts reach each other at TCP port \(ports).")
-        printLine(
-            "2. \(replacing ? "One host at a time, stop Apache's NameServer and start" : "On each host, start") its node:"
-        )
+        if Set(cluster.nodes.map(\.listen.host)).count > 1 {
+            printLine(
+                "\n1. Copy \(files) to \(usesService ? "/etc/hearsay on " : "")every host, and let the hosts reach each other at TCP port \(ports)."
+            )
+            printLine(
+                "2. \(replacing ? "One host at a time, stop Apache's NameServer and start" : "On each host, start") its node:"
+            )
+        } else {
+            printLine(
+                "\n1. Put \(files) \(usesService ? "into /etc/hearsay " : "")on \(cluster.nodes[0].listen.host), unless they are there."
+            )
+            printLine(
+                "2. \(replacing ? "Stop Apache's NameServer, and start" : "Start") the node\(cluster.nodes.count > 1 ? "s" : ""):"
+            )
+        }
         for node in cluster.nodes where usesService {
             printLine("     systemctl enable --now \(shellWord("hearsay@" + node.name))")
         }
@@ -127,12 +170,14 @@ struct InitCommand: ParsableCommand {
         for node in cluster.nodes {
             printLine("     hearsay serve --config \(file) --node \(node.name)")
         }
-        printLine("3. Give every broker and client all nodes:")
+        printLine("3. Give every broker and client \(cluster.nodes.count > 1 ? "all nodes" : "its address"):")
         printLine("     namesrvAddr=\(cluster.nodes.map(\.listen.description).joined(separator: ";"))")
         printLine("4. Check the cluster:\n     hearsay status\(usesService ? "" : " --config \(file)")")
         if let node = cluster.nodes.first, let http = node.http {
             let address = Address(host: http.isEveryAddress ? node.listen.host : http.host, port: http.port)
-            printLine("   Each node has a console, /metrics and /readyz, as at http://\(address)/")
+            printLine(
+                "   \(cluster.nodes.count > 1 ? "Each" : "The") node has a console, /metrics and /readyz, as at http://\(address)/"
+            )
         }
     }
 }
