@@ -55,6 +55,8 @@ public struct NameServer: ~Copyable {
     /// The shell's warnings, for the node's status.
     public var warnings: [NodeWarning] = []
     package var findings: [NodeStatus.Finding] = []
+    /// For the first-hand brokers that do not register from the IP address that they advertise: the one that they do.
+    package var otherSources: [BrokerID: String] = [:]
 
     /// Grows with every change of what is served, and with every event.
     public var revision: UInt64 { registry.tables.now + registry.events.lastSequence }

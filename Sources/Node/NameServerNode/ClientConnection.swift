@@ -138,7 +138,7 @@ final class ClientConnection: StreamHandler {
             (try? hot.pointee.header.decode(frame)) != nil,
             isClientLookup || hot.pointee.header.code == RequestCode.registerBroker
         {
-            node.findings.refused(client: (proxied?.address ?? remoteAddress).host, because: reason.text(node.options))
+            node.findings.refused(client: clientHost, because: reason.text(node.options))
         }
         stream.closeAfterWriting()
         return Consumption(consumed: bytes.count)
@@ -226,7 +226,7 @@ final class ClientConnection: StreamHandler {
                 node.findings.refused(
                     name, id: hot.pointee.header.integer("brokerId") ?? 0, host: remoteAddress.host, because: reason)
             } else if isClientLookup {
-                node.findings.refused(client: (proxied?.address ?? remoteAddress).host, because: reason)
+                node.findings.refused(client: clientHost, because: reason)
             }
             return hasTime(&turn)
         }
@@ -361,6 +361,8 @@ final class ClientConnection: StreamHandler {
     }
 
     var remoteAddress: Address { stream.remoteAddress }
+    /// The host that a PROXY header names, or else the peer's. It is only for messages.
+    var clientHost: String { (proxied?.address ?? remoteAddress).host }
     var isSecure: Bool { secured != nil }
 
     /// The large registration that this connection waited for is over.

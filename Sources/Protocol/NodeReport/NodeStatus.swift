@@ -50,6 +50,21 @@ package struct NodeStatus: Codable, Hashable, Sendable {
         package var isProbingEnabled: Bool { probe != nil && probe != .disabled }
     }
 
+    /// A broker that registers from another host than the one that it advertises.
+    package struct OtherSource: Codable, Hashable, Sendable {
+        package var name: String
+        package var id: Int64
+        package var host: String
+        package var address: String
+
+        package init(name: String, id: Int64, host: String, address: String) {
+            (self.name, self.id, self.host, self.address) = (name, id, host, address)
+        }
+
+        package var text: String { "registers from \(host), advertises \(address)" }
+        package static let advice = "if clients cannot send, run hearsay doctor on their host"
+    }
+
     /// A broker name and id that several brokers use. Clients are sent to the last address.
     package struct Contest: Codable, Hashable, Sendable {
         package var name: String
@@ -183,6 +198,8 @@ package struct NodeStatus: Codable, Hashable, Sendable {
     package var counters: Counters
     /// Sorted by cluster, name and id.
     package var brokers: [Broker]
+    /// Up to 100, without those that a view or `probes.advertisedNetworks` covers.
+    package var otherSources: [OtherSource]?
     package var contested: [Contest]?
     package var masterless: [Masterless]?
     package var lost: [Lost]?

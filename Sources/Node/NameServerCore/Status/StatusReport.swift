@@ -22,6 +22,7 @@ enum StatusReport {
             node.encodeSummary(now: arrival.now, wallTime: arrival.wallTime, to: &json)
             json.member("servedTopics", servedTopics)
             node.encodeBrokers(now: arrival.now, to: &json)
+            json.member("otherSources", unlessEmpty: otherSources(node))
             encodeTroubles(at: arrival.wallTime, node, to: &json)
             encodeDrains(at: arrival.wallTime, node, to: &json)
             json.member("views", unlessEmpty: views(node, now: arrival.now))
@@ -74,6 +75,19 @@ enum StatusReport {
         json.member("autoDrained", unlessEmpty: obstacles.filter { $0.obstacle == .autoDrained }.map(\.broker))
         json.member("wiped", unlessEmpty: wiped)
         json.member("obstacles", encoding: obstacles)
+    }
+
+    /// Behind a NAT every broker has another source, so only the first 100 are looked at.
+    private static func otherSources(_ node: borrowing NameServer) -> [NodeStatus.OtherSource] {
+        node.otherSources.keys.sorted { $0.number < $1.number }.prefix(100).compactMap { id in
+            let broker = node.registry.identity(of: id)
+            let isMapped = node.views.contains {
+                $0.outerAddress(name: broker.name, id: broker.id, advertised: broker.address) != nil
+            }
+            return isMapped
+                ? nil
+                : .init(name: broker.name, id: broker.id, host: node.otherSources[id] ?? "", address: broker.address)
+        }
     }
 
     private static func views(_ node: borrowing NameServer, now: Instant) -> [NodeStatus.View] {

@@ -30,6 +30,12 @@ final class ProbeTargets {
 
     /// A broker registers over a new connection.
     func connected(_ broker: BrokerID, advertised: String, over connection: ClientConnection) {
+        // A DNS name always differs from the source, so it shows nothing.
+        let host = Address(advertised).flatMap {
+            node.options.probes.isInAdvertisedNetworks($0) ? nil : IPAddress(host: $0.host)
+        }
+        let isOther = host != nil && host != IPAddress(host: connection.clientHost)
+        node.hot.pointee.core.otherSources[broker] = isOther ? connection.clientHost : nil
         // This is never an address from a PROXY header, which anybody can write.
         let source = ProbeTarget(connection.remoteAddress, isSecure: connection.isSecure)
         node.detect(.broker(broker, .connected(choose(for: broker, advertised: advertised, source: source))))
@@ -44,6 +50,7 @@ final class ProbeTargets {
 
     /// A broker has left the registry.
     func forget(_ broker: BrokerID) {
+        node.hot.pointee.core.otherSources[broker] = nil
         if names.removeValue(forKey: broker) != nil { waiting.removeAll { $0 == broker } }
         setAddress(nil, of: broker)
     }

@@ -82,6 +82,10 @@ export const take = (round, findings) => {
   if (names.join("\n") !== nodes.map((node) => node.name).join("\n")) makeHeads(names);
   nodes = round.nodes;
   drained = new Set(nodes.flatMap((node) => node.drained ?? []));
+  const sources = new Set(nodes.flatMap((node) => node.otherSources ?? [])
+    .map(({ name, id, host, address }) => t("brokers.otherSource", { broker: `${name}:${id}`, host, address })));
+  find("sources").hidden = !sources.size;
+  say(find("sources"), [...[...sources].slice(0, 3), t("brokers.runDoctor")].join(" "));
   for (const [number, cluster, name, id, address, topics, cells] of round.rows ?? [])
     rows.set(number, { number, cluster, name, id, address, topics, cells });
   for (const [number, column, cell] of round.cells ?? []) if (rows.has(number)) rows.get(number).cells[column] = cell;

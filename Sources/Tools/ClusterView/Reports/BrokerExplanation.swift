@@ -172,6 +172,9 @@ public struct BrokerExplanation: Sendable, Encodable {
         opinion.readOnly = drain != nil || obstacle == .autoDrained ? "drained" : obstacle == .wiped ? "wiped" : nil
         if let obstacle, obstacle != .drained { opinion.why += "; \(obstacle.sentence(about: key.name))" }
         if let drain { opinion.why += "; drained" + (drain.sinceMillis.map { " \(DurationText.short($0)) ago" } ?? "") }
+        if let source = node.status?.otherSources?.first(where: { $0.name == key.name && $0.id == key.id }) {
+            opinion.why += "; \(source.text): \(NodeStatus.OtherSource.advice)"
+        }
         if let contest = node.contest(over: key) {
             opinion.claimants = contest.addresses
             opinion.why +=

@@ -1,3 +1,4 @@
+import NodeReport
 import TerminalText
 
 /// Broker × node: how long ago each node heard each broker, or what else it knows.
@@ -30,7 +31,10 @@ struct BrokerTable {
         let table = table(rows, model)
         var lines = splitsColumns ? table.blocks(width: width, repeating: 2) : table.lines
         if all.count > rows.count { lines.append("  and \(counted(all.count - rows.count, "more broker"))") }
-        return lines + (legend + ProbeWords.lines(model)).flatMap { wrapped("  " + $0, to: width, indent: 4) }
+        return lines
+            + (legend + ProbeWords.lines(model) + otherSources(model)).flatMap {
+                wrapped("  " + $0, to: width, indent: 4)
+            }
     }
 
     /// As many rows as fit into so many lines, but at least `rows`.
@@ -38,6 +42,13 @@ struct BrokerTable {
         let lines = lines(model, limit: max(rows, height - 1))
         guard lines.count > height else { return lines }
         return self.lines(model, limit: max(rows, height - 1 - (lines.count - height)))
+    }
+
+    private func otherSources(_ model: ClusterModel) -> [String] {
+        let all = Set(model.nodes.flatMap { $0.status?.otherSources ?? [] }.map { "\($0.name):\($0.id) \($0.text)" })
+            .sorted()
+        if all.isEmpty { return [] }
+        return all.prefix(3) + [(all.count > 3 ? "more brokers do that; " : "") + NodeStatus.OtherSource.advice]
     }
 
     private func table(_ rows: [ClusterModel.BrokerRow], _ model: ClusterModel) -> TextTable {
