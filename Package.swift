@@ -144,6 +144,12 @@ let package = Package(
             "Tools/ClusterView",
             ["Basics", "ProblemCatalogue", "Platform", "Remoting", "RemotingTransport", "TerminalText", "NodeReport"]),
         module(
+            "Tools/Doctor",
+            [
+                "Basics", "Platform", "Remoting", "RemotingTransport", "TerminalText", "NodeReport", "RouteClient",
+                "ClusterView",
+            ]),
+        module(
             "Tools/ClusterPage",
             [
                 "Basics", "ProblemCatalogue", "Platform", "Remoting", "RemotingTransport", "HTTPServer",
@@ -195,7 +201,7 @@ let package = Package(
                 "Basics", "Platform", "Remoting", "RemotingTransport", "EventLoop", "NameServerCore",
                 "NameServerNode", "HTTPServer", "ClusterPage", "GossipCore", "AccessControl", "SecureTransport",
                 "BrokerAgent", "RouteClient", "ClusterConfiguration", "TerminalText", "ClusterView", "Migration",
-                "Supervisor", "LocalCluster", "Arguments", "NodeReport", "ProblemCatalogue",
+                "Supervisor", "LocalCluster", "Arguments", "NodeReport", "ProblemCatalogue", "Doctor",
             ]),
         program("hearsay", ["Arguments", "Commands"]),
         program(
@@ -281,6 +287,9 @@ let package = Package(
             "Peers/RouteClientTests",
             ["Basics", "Platform", "Remoting", "RemotingTransport", "EventLoop", "RouteClient"]),
         tests("Machine/RemotingTransportTests", ["Basics", "Platform", "Remoting", "RemotingTransport", "EventLoop"]),
+        tests(
+            "Tools/DoctorTests",
+            ["Basics", "Platform", "Remoting", "RemotingTransport", "ClusterView", "Doctor", "Simulator"]),
         tests(
             "Tools/ClusterViewTests",
             [

@@ -26,6 +26,8 @@ struct HTTPRequestParser {
     /// Looks at the unconsumed bytes, which begin with the same ones as at the last call unless that gave a request.
     mutating func next(in bytes: UnsafeRawBufferPointer) -> Outcome {
         do throws(HTTPRefusal) {
+            // A frame of RocketMQ begins so, and has no line end to wait for.
+            if bytes.first == 0 { throw HTTPRefusal(.badRequest, "this port speaks HTTP") }
             let start = skippedLines(bytes)
             guard let end = try headEnd(bytes, from: start) else { return .incomplete }
             let line = bytes[start..<lineEnd]

@@ -22,7 +22,8 @@ package func commandList(
             CommandGroup(
                 name: "Inspect",
                 subcommands: [
-                    StatusCommand.self, HealthCommand.self, RouteCommand.self, DiffCommand.self, ExplainCommand.self,
+                    StatusCommand.self, DoctorCommand.self, HealthCommand.self, RouteCommand.self, DiffCommand.self,
+                    ExplainCommand.self,
                     EventsCommand.self, TopicsCommand.self, ClientsCommand.self, VersionCommand.self,
                 ]),
             CommandGroup(name: "Administer", subcommands: [DrainCommand.self, UndrainCommand.self, AdminCommand.self]),

@@ -69,6 +69,10 @@ extension ClusterTarget {
                 // Nothing goes to a reported address that has not shown which node it is.
                 if nodes[index].isReported, let failure = nodes[index].failure { return done([.failure(failure)]) }
                 let requests = requests(nodes[index])
+                // A silent port may be a broker's replication port, at which a body does harm.
+                if nodes[index].failure == .timeout, requests.first?.body.isEmpty == false {
+                    return done([.failure(.timeout)])
+                }
                 var answers: [Answer] = []
                 func next() {
                     if case .failure = answers.last { return done(answers) }

@@ -174,7 +174,7 @@ public enum ClusterComparison {
     }
 
     /// Splits by value those that have one; the largest side first, of equal ones the first in order.
-    static func sides<Member, Value: Hashable>(
+    package static func sides<Member, Value: Hashable>(
         _ members: [Member], by value: (Member) -> Value?
     ) -> [(value: Value, members: [Member])] {
         var sides: [(value: Value, members: [Member])] = []

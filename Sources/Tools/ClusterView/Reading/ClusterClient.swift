@@ -12,6 +12,8 @@ package final class ClusterClient {
     /// By node: whether it has accepted the connection of the last request.
     private(set) var hasAccepted: [Bool]
     private(set) var isClosed = false
+    /// The nodes that have answered on their open connections.
+    private var answering: Set<Int> = []
     private let connections: [RemotingConnection]
 
     /// The default timeout is that of RocketMQ's clients. Requests to the addresses in `unsigned` are never signed.
@@ -39,7 +41,12 @@ package final class ClusterClient {
     package func call(_ request: RemotingCommand, at node: Int, completion: @escaping (CallResult) -> Void) {
         if isClosed { return completion(.failure(.closed(.local))) }
         hasAccepted[node] = isOpen(node)
-        connections[node].call(request, timeout: timeout, completion: completion)
+        if !isOpen(node) { answering.remove(node) }
+        connections[node].call(answering.contains(node) ? request : request.harmlessAtAnyPort, timeout: timeout) {
+            [weak self] result in
+            if result.code != nil { self?.answering.insert(node) }
+            completion(result)
+        }
     }
 
     /// Sends the requests at once, and calls back with the results in their order.
@@ -54,6 +61,17 @@ package final class ClusterClient {
         gather(nodes.indices, completion) { node, done in
             call(request, at: node) { [name = nodes[node].name] in done((name, $0)) }
         }
+    }
+}
+
+extension RemotingCommand {
+    /// The request for a port that has not answered yet. A broker's replication port takes the last aligned 8 bytes of anything for
+    /// the offset that a slave has stored, and its master then confirms messages that no slave has. This body reads as -1 there, and
+    /// other servers ignore it. A request with its own body cannot be made harmless.
+    package var harmlessAtAnyPort: RemotingCommand {
+        var request = self
+        if body.isEmpty { request.body = [UInt8](repeating: 0xFF, count: 16) }
+        return request
     }
 }
 

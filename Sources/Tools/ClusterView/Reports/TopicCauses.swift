@@ -72,7 +72,7 @@ public struct TopicCause: Encodable, Hashable, Sendable {
         }
     }
 
-    static func text(of state: TopicState, time: (Int64) -> String) -> String {
+    package static func text(of state: TopicState, time: (Int64) -> String) -> String {
         let (when, broker) = (state.wallMillis.map { " at \(time($0))" } ?? "", state.broker ?? "?")
         func list(_ obstacles: [String]) -> String { shortened(obstacles).joined(separator: ", ") }
         let place = state.view.map { " in view \($0)" } ?? ""

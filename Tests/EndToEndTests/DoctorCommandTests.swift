@@ -1,0 +1,92 @@
+import TestSupport
+import Testing
+
+/// `hearsay doctor` against real processes. DoctorTests has the ports of Apache's programs.
+@Suite(.ownThread) struct DoctorCommandTests {
+    enum Situation: CaseIterable {
+        case healthy, misspeltTopic, readOnlyTopic, wrongAdvertisedAddress, oneOfTwoBrokersRefuses
+        case brokerAsNameServer, refusingNameServer
+    }
+
+    private struct List: NameServers { var nameServers: String }
+
+    private let ports: [PortReservation]
+
+    init() throws { ports = try (0..<5).map { _ in try PortReservation() } }
+
+    private func startNode(_ options: String...) throws -> ClusterMember {
+        let node = ClusterMember(
+            name: "ns", reservation: ports[0], arguments: ["serve", "--listen", ports[0].address] + options,
+            greeting: "boot success")
+        try node.start()
+        return node
+    }
+
+    /// Nothing listens at the address of a broker that `isMisconfigured`.
+    private func startBroker(_ number: Int, isMisconfigured: Bool = false, at node: ClusterMember) throws -> NodeProcess
+    {
+        let advertised = "127.0.0.\(isMisconfigured ? 2 : 1):\(ports[number].port)"
+        let broker = try NodeProcess(
+            ProductsDirectory.executable("hearsay"),
+            arguments: [
+                "broker", "--name", "b\(number)", "--listen", ports[number].address, "--advertise", advertised, "-n",
+                node.address,
+                "--topic", "orders", "--no-auto-create",
+            ])
+        try #require(try poll(within: .seconds(60)) { try node.view().brokers["b\(number):0"] != nil })
+        return broker
+    }
+
+    /// Java and C++ behave alike in these situations.
+    @Test(.cppClient, arguments: Situation.allCases) func apachesClientGetsWhatTheSummarySays(_ situation: Situation)
+        throws
+    {
+        let node = try startNode()
+        var brokers = [try startBroker(1, isMisconfigured: situation == .wrongAdvertisedAddress, at: node)]
+        defer { withExtendedLifetime((node, brokers)) {} }
+        var (list, topic) = (node.address, "orders")
+        switch situation {
+        case .healthy, .wrongAdvertisedAddress: break
+        case .misspeltTopic: topic = "ordres"
+        case .readOnlyTopic: try node.connect().call(205, ["brokerName": "b1"]).expectOK()
+        case .oneOfTwoBrokersRefuses: brokers.append(try startBroker(2, isMisconfigured: true, at: node))
+        case .brokerAsNameServer: list = ports[1].address
+        case .refusingNameServer: list = ports[3].address
+        }
+        let doctor = try Command(["doctor", topic, "-n", list])
+        #expect(doctor.status == .exit(situation == .healthy ? 0 : 1), "\(doctor)")
+        #expect(try Command(["clients", "-n", node.address]).output.hasPrefix("no client"))
+
+        let producer = try CppClient.producer(List(nameServers: list), topics: [topic], count: 16, pause: 0)
+        try #require(
+            poll(within: .seconds(90)) { producer.numbers("sent").count == 16 || producer.numbers("retry").count >= 2 })
+        let seen =
+            producer.numbers("retry").isEmpty
+            ? "all sends succeed" : producer.numbers("sent").isEmpty ? "all sends fail" : "some"
+        #expect(doctor.lines.contains("A Java producer of \(topic): \(seen)"), "\(doctor)")
+    }
+
+    @Test func itKnowsTheConsoleAndEnforcedTLS() throws {
+        let node = try startNode("--http", ports[4].address, "--set", "tls.mode=enforcing")
+        for (words, text) in [
+            ([ports[4].address], "HTTP port"), ([node.address], "requires TLS"),
+            ([node.address, "--tls"], "has no broker"),
+        ] {
+            let doctor = try Command(["doctor", "--timeout", "50s", "-n"] + words)
+            #expect(doctor.status == .exit(1) && doctor.output.contains(text), "\(doctor)")
+        }
+        try node.terminate()
+    }
+
+    @Test(arguments: [("127.0.0.3/32", true), ("127.0.0.2/32", false)])
+    func anotherAdvertisedHostIsShownUnlessItIsIntended(networks: String, isShown: Bool) throws {
+        let node = try startNode("--set", "probes.advertisedNetworks=\(networks)")
+        let broker = try startBroker(1, isMisconfigured: true, at: node)
+        defer { withExtendedLifetime((node, broker)) {} }
+        for words in [["status", "--strict"], ["explain", "b1"]] {
+            let command = try Command(words + ["-n", node.address])
+            #expect(command.status == .exit(0), "\(command)")
+            #expect(command.output.contains("registers from 127.0.0.1, advertises 127.0.0.2:") == isShown, "\(command)")
+        }
+    }
+}
