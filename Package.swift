@@ -183,7 +183,7 @@ let package = Package(
                 "Basics", "Platform", "Remoting", "RemotingTransport", "EventLoop", "NameServerCore", "NameServerNode",
                 "Serving", "BrokerAgent", "RouteClient", "ClusterConfiguration", "TerminalText", "ClusterView",
                 "ClusterPage", "Supervisor", "LocalCluster", "Simulator", "AccessControl", "NodeReport",
-            ]),
+            ], resources: ["report.css", "report.js"].map { .embedInCode("Report/Assets/\($0)") }),
         // Everything that a socket or a file brings in, under fire; with libFuzzer, or in small with the tests.
         module(
             "Lab/FuzzTargets",

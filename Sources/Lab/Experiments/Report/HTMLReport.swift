@@ -57,13 +57,13 @@ public enum HTMLReport {
         <link rel="icon" href="data:,">
         <title>\(title)</title>
         <style>
-        \(HTML(trusted: ReportStyle.sheet))
+        \(HTML(trusted: String(decoding: PackageResources.report_css, as: UTF8.self)))
         </style>
         </head>
         <body>
         \(body)
         <script>
-        \(HTML(trusted: ReportScript.text))
+        \(HTML(trusted: String(decoding: PackageResources.report_js, as: UTF8.self)))
         </script>
         </body>
         </html>

@@ -45,6 +45,7 @@ struct LaneDrawing {
     func height(_ lane: Lane) -> Int {
         switch lane.content {
         case .states: Self.stateHeight
+        case .steps where lane.subject.group == .queues: Self.stateHeight
         case .steps: lane.subject.group == .topics ? 24 : 40
         case .columns: lane.subject.title.hasSuffix(": messages") ? 52 : 28
         case .rates: 28
@@ -73,6 +74,7 @@ struct LaneDrawing {
     private func marks(_ lane: Lane) -> HTML {
         switch lane.content {
         case .states(let spans, let shadow): states(spans, shadow, isProcess: lane.subject.group == .processes)
+        case .steps(let steps, _) where lane.subject.group == .queues: owners(steps)
         case .steps(let steps, _): self.steps(steps, lane)
         case .columns(let categories): columns(categories, lane)
         case .rates(let rates, _): self.rates(rates, lane)
@@ -96,6 +98,18 @@ struct LaneDrawing {
                 one.state.rawValue, one.from, one.to, y: isThin ? 7 : Self.margin, height: isThin ? 2 : 12)
         }
         for one in shadow { html += rectangle("gone", one.from, one.to, y: 12, height: 3) }
+        return html
+    }
+
+    /// One owner is a thin line, and each fault a full bar. A queue without a running broker is blank.
+    private func owners(_ steps: [Lane.Step]) -> HTML {
+        var html: HTML = ""
+        for (step, end) in zip(steps, steps.dropFirst().map(\.from) + [span.end]) where !step.values.isEmpty {
+            html +=
+                step.total == 1
+                ? rectangle("good", step.from, end, y: 6, height: 4)
+                : rectangle(step.total == 0 ? "bad" : "odd", step.from, end, y: Self.margin, height: 12)
+        }
         return html
     }
 
@@ -190,7 +204,7 @@ struct LaneDrawing {
     func scale(_ lane: Lane) -> [(text: String, y: Int)] {
         switch lane.content {
         case .states, .marks: return []
-        case .steps: return top(lane) > 0 ? [(ReportText.number(top(lane)), 2)] : []
+        case .steps: return top(lane) > 0 && lane.subject.group != .queues ? [(ReportText.number(top(lane)), 2)] : []
         case .columns: return top(lane) > 0 ? [(ReportText.number(top(lane)) + "/s", 2)] : []
         case .rates(_, let unit): return top(lane) > 0 ? [(ReportText.rate(top(lane), unit), 2)] : []
         case .latencies:

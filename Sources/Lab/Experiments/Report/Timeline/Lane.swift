@@ -24,7 +24,7 @@ struct Lane {
             case .topics: "Topics with routes"
             case .gossip: "Gossip"
             case .clients: "Clients"
-            case .queues: "Owners of each queue"
+            case .queues: "Owners of each queue: one (thin line), none (orange crosses), several (pink stripes)"
             case .reports: "Reports"
             }
         }
