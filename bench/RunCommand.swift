@@ -48,6 +48,9 @@ struct RunCommand: ParsableCommand {
             var report = Report(server: server.label, command: programWords)
             printLine("server \(server.label) at \(server.address); load average \(report.machine.loadAverage)")
             if let start = server.startMilliseconds { printLine("start to first answer: \(tenths(start)) ms") }
+            printLine(
+                "these brokers answer no probes, which take about half of a node's CPU time at rest in protect"
+            )
             let session = try pace.session(server, target.programs)
             var table = MeasurementTable()
             for step in steps {

@@ -40,7 +40,7 @@ import Testing
     private static let group = """
         duration: 60s
         brokers: [{group: a}]
-        clients: {producers: {client: java, keyed: true, rate: 5}, consumers: {client: java, group: g, count: 2}}
+        clients: {producers: {client: java, keyed: true, rate: 5}, consumers: {client: java, group: GID_order-svc, count: 2}}
 
         """
 
@@ -60,11 +60,23 @@ import Testing
         #expect(try #require(figures[.longestWait]) < 30)
     }
 
-    @Test func keysMoveWhenABrokerLeavesAndTheirSendsAreNotRetried() throws {
+    @Test func aDLedgerGroupTakesSendsOnlyWithAMajority() throws {
+        let text = """
+            duration: 30s
+            nodes: 1
+            brokers: [{group: a, replicas: 3, elections: dledger}]
+            clients: {producers: {client: java}}
+            faults: [{at: 5s, for: 10s, kill: slaves}]
+            """
+        let run = try Simulated(read(text), .off)
+        #expect(Set(run.sends(from: 6, to: 15).map(\.broker)) == [nil] && Set(run.sends(from: 16).map(\.broker)) == [0])
+    }
+
+    @Test(arguments: ["0.5", "5"]) func keysMoveWhenABrokerLeavesAndTheirSendsAreNotRetried(rate: String) throws {
         let text =
             Self.group.replacing("[{group: a}]", with: "[{group: a}, {group: b}]") + "faults: [{at: 21s, kill: b}]"
-        let figures = try figures(read(text.replacing("60s", with: "90s")), .off)
-        #expect(figures[.keysMoved] == 48 && figures[.sendsRetried] == 0 && figures[.sendsFailed] != 0)
+        let figures = try figures(read(text.replacing("rate: 5", with: "rate: \(rate)")), .off)
+        #expect(figures[.keysMoved] == 48 && figures[.sendsRetried] == 0 && (rate != "5" || figures[.sendsFailed] != 0))
     }
 
     @Test(arguments: [

@@ -97,4 +97,7 @@ public struct Measurement: Codable, Sendable {
         guard let index = Self.percentiles.firstIndex(of: percentile) else { return Spread([]) }
         return Spread(repetitions.map { $0.latencies[index] })
     }
+
+    /// The p99 of all repetitions together, in microseconds. The median of their own p99 would hide a pause in one of them.
+    package var overallP99: Double { distribution.first { $0.percentile >= 99 }?.value ?? latency(99).median }
 }

@@ -16,8 +16,10 @@ struct ClientFigures {
     private var outages: [Double]
     /// By client: messages taken or read, those before everybody agreed included.
     private var totals: [Int]
-    /// By topic and key: the queues that took its messages.
+    /// By topic and key: the queues that took its messages. Histories of earlier releases have only these.
     private var queuesOfKeys: [String: [Int: Set<HistoryEvent.Queue>]] = [:]
+    /// By keyed producer: the lists of queues that its routes have had since time 0.
+    private var keyedLists: [Int: Set<[HistoryEvent.Queue]>] = [:]
 
     init(_ scenario: Scenario) {
         self.scenario = scenario
@@ -33,6 +35,9 @@ struct ClientFigures {
             judge(outcome, for: client, at: event.time, truth)
         case .send(let client, let outcome): take(outcome, of: client, at: event.time)
         case .received(let client, let total): totals[client] = total
+        case .owns(let client, let queues) where scenario.clients[client].isKeyed && !queues.isEmpty:
+            if event.time < 0 { keyedLists[client] = [] }
+            keyedLists[client, default: []].insert(queues)
         default: break
         }
     }
@@ -90,6 +95,14 @@ struct ClientFigures {
         for client in producers { endOutage(of: client, at: end) }
         values[.sendsFailed] = Double(failed)
         if producers.contains(where: { scenario.clients[$0].isKeyed }) {
+            for client in producers {
+                for queues in keyedLists[client] ?? [] {
+                    for key in 0..<JavaProducer.keyCount {
+                        queuesOfKeys[scenario.clients[client].topic, default: [:]][key, default: []].insert(
+                            queues[key % queues.count])
+                    }
+                }
+            }
             values[.keysMoved] = Double(queuesOfKeys.values.map { $0.values.count { $0.count > 1 } }.max() ?? 0)
         }
         values[.sendsRetried] = Double(retried)

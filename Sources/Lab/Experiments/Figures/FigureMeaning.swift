@@ -215,7 +215,7 @@ extension Figure {
         case .keysMoved:
             Meaning(
                 "Keys moved", .count, "The number of keys that changed their queue",
-                "Of the 100 keys of keyed producers, those whose messages went to more than one queue, and so may be consumed out of order."
+                "Of the 100 keys of keyed producers, those that their routes led to more than one queue, so that their messages may be consumed out of order."
             )
         case .brokerMissing:
             Meaning(

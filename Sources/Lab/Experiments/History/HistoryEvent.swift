@@ -41,7 +41,7 @@ public struct HistoryEvent: Hashable, Sendable {
         case send(client: Int, SendOutcome)
         /// How many messages a consumer has read since the beginning, duplicates not counted.
         case received(client: Int, total: Int)
-        /// The queues that a member of a consumer group reads from now on.
+        /// The queues that a member of a consumer group reads from now on, or among which a keyed producer chooses.
         case owns(client: Int, [Queue])
         /// A member has consumed the message with this number of a producer.
         case consumed(client: Int, producer: Int, message: Int)

@@ -55,8 +55,10 @@ final class JavaProducer {
         for broker in brokers { broker.close() }
     }
 
-    /// A keyed producer goes through 100 keys in turn.
-    static func key(of message: Int) -> Int { message % 100 }
+    /// A keyed producer goes through so many keys in turn.
+    static let keyCount = 100
+
+    static func key(of message: Int) -> Int { message % keyCount }
 
     /// Looks the route up first only if it has no writable queue.
     func send(_ message: OutgoingMessage, key: Int? = nil, completion: @escaping Completion) {

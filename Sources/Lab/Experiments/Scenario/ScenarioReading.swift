@@ -245,7 +245,7 @@ private struct ScenarioReader {
             let role = Scenario.Client.Role.consumer(readsFromSlaves: reader.boolean(.readFromSlaves, default: !isJava))
             let client = Scenario.Client(
                 name: "consumer", role: role, topic: topic(reader, .topic, topics), nodes: asked(reader, .asks, nodes),
-                isJava: isJava, group: isJava ? reader.requiredName(.group, .word)?.value : nil)
+                isJava: isJava, group: isJava ? reader.requiredName(.group, .topic)?.value : nil)
             if let group = client.group,
                 groupTopics.updateValue(client.topic, forKey: group) ?? client.topic != client.topic
             {

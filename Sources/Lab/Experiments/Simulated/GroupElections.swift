@@ -49,8 +49,11 @@ final class GroupElections {
 
     private func electIfDue() {
         let now = testbed.world.time
+        let (old, wasLost) = (testbed.brokers[master], lostSince != nil)
         lostSince = isInTouch(master) ? nil : lostSince ?? now
-        let old = testbed.brokers[master]
+        // DLedger stores a message only on a majority.
+        if kind == .dledger, lostSince != nil { old.stepDown() }
+        if kind == .dledger, wasLost, lostSince == nil { old.changeRole(to: 0, term: nil) }
         guard let lostSince, now - lostSince >= kind.delay(isSilent: old.isUp || !old.host.isOn).wholeNanoseconds,
             let winner = members.first(where: { deposed[$0] == nil && isInTouch($0) })
         else { return }

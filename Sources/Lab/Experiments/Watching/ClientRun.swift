@@ -17,6 +17,9 @@ public final class ClientRun {
     /// Different messages read since it was made, all lives together.
     public var received: Int { reading.total }
 
+    /// The share of a member, or the queues among which a keyed producer chooses.
+    private(set) var queues: [MessageQueue]?
+
     private let scenario: Scenario
     private let client: Int
     private let nameServers: [Address]
@@ -72,7 +75,7 @@ public final class ClientRun {
     public func start(on platform: (any Platform)? = nil) {
         if let platform { self.platform = FastPlatform(platform, rate: clockRate) }
         abandon()
-        hasRoute = false
+        (hasRoute, queues) = (false, nil)
         let listed = plan.nodes?.map { nameServers[$0] } ?? nameServers
         if plan.isJava, case .producer(let rate, let avoidsFaults) = plan.role {
             return startJavaProducer(asking: listed, rate: rate, avoidsFaults: avoidsFaults)
@@ -136,11 +139,19 @@ public final class ClientRun {
         let outcome = replicas.outcome(isDrainable ? answer.map { $0.withoutDrainedGroups(of: scenario) } : answer)
         if case .brokers(let brokers) = outcome, !brokers.isEmpty, plan.group == nil { hasRoute = true }
         switch answer {
-        case .success: producer?.refusal = nil
+        case .success(let route):
+            producer?.refusal = nil
+            if plan.isKeyed { take(QueueDerivation.publishQueues(of: plan.topic, in: route)) }
         case .failure(let error) where plan.isProxy && outcome == .noRoute: producer?.refusal = error
         case .failure: break
         }
         onEvent(.route(client: client, outcome))
+    }
+
+    private func take(_ new: [MessageQueue]) {
+        guard new != queues else { return }
+        queues = new
+        onEvent(.owns(client: client, new.map(HistoryEvent.Queue.init)))
     }
 
     // MARK: Producing
@@ -223,7 +234,7 @@ public final class ClientRun {
         ) { [clockRate, timeScale] in $0 * clockRate / timeScale }
         member.onQueues = { [unowned self] queues in
             hasRoute = true
-            onEvent(.owns(client: client, queues.map(HistoryEvent.Queue.init)))
+            take(queues)
         }
         member.onMessage = { [unowned self] message in
             let numbers = String(decoding: message.body, as: UTF8.self).split(separator: ":").compactMap { Int($0) }

@@ -50,11 +50,16 @@ struct NodeAccount {
 
     private mutating func updateSights(_ reading: NodeReading, _ events: inout [HistoryEvent.Kind]) {
         let (known, names) = (reading.replicas, ReplicaNames(replicas))
+        var elected: [Int?: ReplicaKey] = [:]
+        if replicas.contains(where: { $0.elections != nil }) {
+            elected = Dictionary(
+                known.map { (names.index(group: $0.name, id: $0.id, address: $1.address), $0) }, uniquingKeysWith: min)
+        }
         for (index, replica) in replicas.enumerated() {
             let key =
                 replica.elections == nil
                 ? ReplicaKey(name: replica.group, id: replica.id)
-                : known.filter { names.index(group: $0.name, id: $0.id, address: $1.address) == index }.keys.min()
+                : elected[index]
             let entry = key.flatMap { known[$0] }
             var sight = entry.map { HistoryEvent.Sight($0.sight) } ?? .absent
             if case .aside? = entry?.sight, key?.id == 0,
