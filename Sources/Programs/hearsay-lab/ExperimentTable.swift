@@ -7,7 +7,8 @@ struct ExperimentTable {
 
     init(_ result: ExperimentResult) {
         let table = result.runs.isEmpty ? ExperimentTable.figures(result) : ExperimentTable.distributions(result)
-        var lines = [result.scenario.title, ""] + ExperimentAnswer(result).sentences + [""] + table.lines
+        let answer = ExperimentAnswer(result)
+        var lines = [result.scenario.title, ""] + answer.sentences + answer.evidence + [""] + table.lines
         if !result.verdicts.isEmpty { lines.append("") }
         for verdict in result.verdicts {
             let check = result.scenario.checks[verdict.check]
@@ -87,6 +88,8 @@ struct ExperimentSummary: Encodable {
     /// The answer to the scenario's question, and the figures that it uses.
     private var answer: [String]
     private var answerFigures: [Figure]
+    /// Whether the differences are more than chance.
+    private var evidence: [String]
     private var figures: [String: [String: Double]]
     private var verdicts: [Outcome]
     /// What the driver shows otherwise than real machines do it.
@@ -103,7 +106,7 @@ struct ExperimentSummary: Encodable {
         held = result.held
         self.folder = folder
         let answer = ExperimentAnswer(result)
-        (self.answer, answerFigures) = (answer.sentences, answer.figures)
+        (self.answer, answerFigures, evidence) = (answer.sentences, answer.figures, answer.evidence)
         figures = [:]
         for arm in result.arms {
             figures[arm.arm.rawValue] = Dictionary(

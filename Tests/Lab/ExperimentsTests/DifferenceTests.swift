@@ -6,6 +6,16 @@ import Testing
 
 /// The size of a difference, and the sentences and tables that report results.
 @Suite struct DifferenceTests {
+    @Test(arguments: [
+        (0, 0, false), (5, 0, false), (0, 6, true), (9, 1, true), (8, 2, false), (5_050, 4_950, false),
+        (5_200, 4_800, true),
+    ])
+    func theSignTest(less: Int, more: Int, isMoreThanChance: Bool) {
+        let seconds: [Double?] = Array(repeating: 1, count: less) + Array(repeating: nil, count: more) + [2]
+        let paired = PairedRuns(.sendsFailed, seconds.map { (2, $0) })
+        #expect((paired.less, paired.more, paired.isMoreThanChance) == (less, more, isMoreThanChance))
+    }
+
     @Test(arguments: 1...20) func theSizeIsTheMedianOfAllPairs(seed: Int) throws {
         var random = SeededGenerator(seed: UInt64(seed))
         func draw() -> [Double] {

@@ -27,6 +27,31 @@ public struct ExperimentAnswer {
         }
     }
 
+    /// Whether the differences are more than chance: for each figure, every arm against the first one.
+    package var evidence: [String] {
+        let count = result.runs.count
+        guard count > 1 else {
+            return ["This is one run, so a difference may be chance; --runs 10 shows whether it is."]
+        }
+        return figures.compactMap { figure in
+            let arms = Self.groups(of: figure, in: result).flatMap(\.arms)
+            let clauses = arms.dropFirst().map { arm in
+                let paired = PairedRuns(
+                    figure, result.runs.map { ($0.figures[arms[0]]?[figure], $0.figures[arm]?[figure]) })
+                let parts = [(figure.unit == .count ? "fewer" : "less", paired.less), ("more", paired.more)].filter {
+                    $0.1 > 0
+                }
+                if parts.isEmpty { return "\(arm.rawValue) had the same in all \(count) runs" }
+                return
+                    "\(arm.rawValue) had \(parts.map { "\($0) in \($1)" }.joined(separator: " and ")) of \(count) runs, which "
+                    + (paired.isMoreThanChance ? "is more than chance" : "may be chance")
+            }
+            return clauses.isEmpty
+                ? nil
+                : "\(figure.title), against \(arms[0].rawValue) with the same seed: \(clauses.joined(separator: "; "))."
+        }
+    }
+
     /// Arms with the same displayed median, in the order of the arms. Arms to which the figure does not apply are left out.
     private static func groups(of figure: Figure, in result: ExperimentResult) -> [(text: String, arms: [Arm])] {
         guard result.scenario.reasonNotMeasured(figure) == nil else { return [] }
@@ -68,6 +93,7 @@ public struct ExperimentAnswer {
         let key = result.runs.count > 1 ? " Bars are medians, and each tick is a run." : ""
         return """
             <p id="findings">\(sentences.joined(separator: " "))</p>
+            <p id="chance">\(evidence.joined(separator: " "))</p>
             <figure id="answer-chart"><div>\(rows)</div>
             <figcaption class="note">\(figure.title); less is better.\(key)</figcaption></figure>
             """
