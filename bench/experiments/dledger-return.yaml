@@ -6,7 +6,7 @@ question: >
 answer: [sendsFailed, routeLacking]
 duration: 3m
 
-# Elections need --driver simulated.
+# Elections run only in the simulator.
 brokers:
   - {group: broker-a, replicas: 3, elections: dledger}
 topics:

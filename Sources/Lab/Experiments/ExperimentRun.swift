@@ -55,6 +55,14 @@ extension ExperimentResult {
             run.figures = Dictionary(uniqueKeysWithValues: result.arms.map { ($0.arm, $0.figures) })
             return run
         }
+        // Only the first run's histories are kept, so they also get the stalls of the others.
+        for (run, result) in zip(runs, results).dropFirst() {
+            for index in arms.indices where result.overloadedArms.contains(arms[index].arm) {
+                let time = arms[index].history.first?.time ?? 0
+                arms[index].history.insert(
+                    HistoryEvent(time: time, .note("\(StallWatch.note) in run \(run.number)")), at: 0)
+            }
+        }
         verdicts = Verdicts.judge(self.runs.map(\.figures), by: scenario)
     }
 

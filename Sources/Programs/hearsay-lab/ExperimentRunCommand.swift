@@ -26,7 +26,8 @@ struct ExperimentRunCommand: ParsableCommand {
         completion: .file)
     var scenarios: [String]
     @OptionGroup var directory: ScenarioDirectory
-    @Option(help: "How the cluster is run.") var driver = DriverKind.live
+    @Option(help: "How the cluster is run. Default: live, and simulated for a scenario with elections.") var driver:
+        DriverKind?
     @OptionGroup var changes: ScenarioChanges
     @Option(help: "Run each scenario this many times, with random fault times.") var runs: Int?
     @Option(name: .customLong("run"), help: "Repeat only the run with this number.") var number: Int?
@@ -112,7 +113,7 @@ struct ExperimentRunCommand: ParsableCommand {
         } catch {
             throw ExperimentError("\(error)")
         }
-        let parts = ExperimentParts(kind: driver, folder: folder, apacheCommand: apacheCommand)
+        let parts = ExperimentParts(kind: driver ?? scenario.usualDriver, folder: folder, apacheCommand: apacheCommand)
         let shortcomings = parts.driver(seed: 0).shortcomings(of: scenario) + scenario.shortcomings
         var result = try result(of: scenario, parts)
         result.command = parts.command("run", changes.words + option("--runs", runs) + option("--run", number))

@@ -112,7 +112,9 @@ import Testing
 
     @Test func otherDriversRefuseElections() throws {
         let directory = TemporaryDirectory()
-        let run = try experiment(["run", "\(CommandTests.shipped)/dledger-return.yaml", "--output", directory.path])
+        let run = try experiment([
+            "run", "\(CommandTests.shipped)/dledger-return.yaml", "--driver", "live", "--output", directory.path,
+        ])
         #expect(run.ending == .exit(2) && run.process.errorText.contains("need --driver simulated"))
     }
 

@@ -1,6 +1,17 @@
 extension ExperimentResult {
     /// Why the figures may not mean what they seem to, a sentence each.
-    package var warnings: [String] { scenario.warnings + unusedFaults }
+    package var warnings: [String] {
+        let stalled = overloadedArms.map(\.rawValue).joined(separator: ", ")
+        let overload =
+            "\(StallWatch.note) in \(stalled), so sends may have failed for that reason; lower timeScale, or use --driver simulated"
+        return scenario.warnings + unusedFaults + (stalled.isEmpty ? [] : [overload])
+    }
+
+    var overloadedArms: [Arm] {
+        arms.filter {
+            $0.history.contains { if case .note(let text) = $0.kind { text.hasPrefix(StallWatch.note) } else { false } }
+        }.map(\.arm)
+    }
 
     /// A sentence for each fault that no client could feel: that they came through it well says nothing then.
     ///

@@ -121,6 +121,9 @@ extension Party {
 }
 
 extension Scenario {
+    /// Only the simulator has elections.
+    package var usualDriver: DriverKind { replicas.contains { $0.elections != nil } ? .simulated : .live }
+
     /// Slaves find their master by what it registered, so all of them dial the same address and the link cannot tell them
     /// apart.
     fileprivate func isSharedLink(_ link: Link) -> Bool {

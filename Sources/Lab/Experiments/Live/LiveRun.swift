@@ -1,7 +1,3 @@
-// One arm, run on real processes:
-//
-//   files, links ──▶ nodes up ──▶ brokers up ──▶ all agree ──▶ clients have routes = time 0 ──▶ faults ──▶ end
-
 import Basics
 import ClusterView
 import EventLoop
@@ -9,7 +5,12 @@ import Glibc
 import LocalCluster
 import Platform
 import Remoting
+import RouteClient
 import Supervisor
+
+// One arm, run on real processes:
+//
+//   files, links ──▶ nodes up ──▶ brokers up ──▶ all agree ──▶ clients have routes = time 0 ──▶ faults ──▶ end
 
 /// One arm on one event loop.
 final class LiveRun {
@@ -50,12 +51,16 @@ final class LiveRun {
     private var phase = Phase.starting(.nodes)
     /// When the current startup step began.
     private var stepBegan = Instant.distantFuture
+    /// When a client last lacked its route, or two members of a group had the same queue.
+    private var unsettledAt = Instant.zero
     private var isStopping = false
     private lazy var timer = loop.makeTimer { [weak self] in self?.advance() }
-    private lazy var stalls = StallWatch(platform: loop) { [weak self] late in
+    private lazy var stalls = StallWatch(
+        platform: loop, sendTimeout: .seconds(3) / min(scenario.timeScale, ClientRun.clockRateLimit)
+    ) { [weak self] late in
         let lost = late.wholeMilliseconds
         self?.record(
-            .note("this machine was overloaded for \(lost) ms of real time; figures near this time are unreliable"))
+            .note("\(StallWatch.note) for \(lost) ms of real time; figures near this time are unreliable"))
     }
 
     private enum Phase: Equatable {
@@ -63,6 +68,8 @@ final class LiveRun {
         case faults
     }
 
+    /// In scenario time. A member rebalances within a second after another one has joined.
+    private static let rebalanceTime = Duration.seconds(3)
     /// Between two looks whether the cluster is ready.
     private static let lookInterval = Duration.milliseconds(50)
     /// Between SIGTERM and SIGKILL at the end; nothing that happens then is of interest.
@@ -203,12 +210,23 @@ final class LiveRun {
             startClients()
             stalls.start()
             phase = .starting(.routes)
-        case .starting(.routes) where clients.allSatisfy(\.hasRoute):
+        case .starting(.routes) where !clients.allSatisfy(\.hasRoute) || sharesOverlap: unsettledAt = loop.now
+        // What two members have read at the start must not count as consumed twice.
+        case .starting(.routes)
+        where scenario.clients.allSatisfy({ $0.group == nil })
+            || loop.now >= max(unsettledAt, stepBegan) + cluster.real(Self.rebalanceTime):
             beginTime()
             phase = .faults
         default: break
         }
         if phase != before { stepBegan = loop.now }
+    }
+
+    private var sharesOverlap: Bool {
+        Dictionary(grouping: clients.filter { $0.plan.group != nil }, by: \.plan.group).values.contains { members in
+            let queues = members.flatMap { $0.queues ?? [] }
+            return Set(queues).count < queues.count
+        }
     }
 
     private func goal(of step: StartupStep) -> String {
