@@ -16,7 +16,6 @@ clients:
   producers:
     - {client: java, count: 3, asks: ns-1}
     - {client: java, count: 3, asks: ns-2}
-  # Members take their shares in this order.
   consumers:
     - {client: java, group: billing, asks: ns-1}
     - {client: java, group: billing, asks: ns-2}

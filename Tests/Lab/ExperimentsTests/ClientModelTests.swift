@@ -48,11 +48,31 @@ import Testing
         let scenario = try read(Self.group)
         let run = try Simulated(scenario, .off)
         let story = try #require(GroupStory.all(in: run.history, of: scenario).first)
-        #expect(story.owners.map { $0.last?.members } == [[1], [1], [2], [2]])
+        let first = scenario.place(ofClient: 1) == 0 ? 1 : 2
+        #expect(story.owners.map { $0.last?.members } == [[first], [first], [3 - first], [3 - first]])
         let figures = ArmFigures.compute(run.history, of: scenario, arm: .off)
         #expect(try #require(figures[.longestWait]) < 2 && figures[.keysMoved] == 0)
         let names = PartyNames(scenario)
         #expect(try run.history.map { try HistoryLine($0, names).told(names) } == run.history)
+    }
+
+    @Test func theSeedDrawsTheOrderOfMembers() throws {
+        var scenario = try cut(order: 0)
+        let orders = (1...60).map { seed in
+            scenario.seed = UInt64(seed)
+            return (6..<9).map(scenario.place)
+        }
+        #expect(Set(orders).count == 6 && orders.allSatisfy { $0.sorted() == [0, 1, 2] })
+    }
+
+    @Test func brokersStartApartAndAlikeInAllArms() throws {
+        let scenario = try read("duration: 1s\nnodes: 2\nbrokers: [{group: a, replicas: 3}, {group: b, replicas: 3}]")
+        let starts = try [Arm.stock, .protect].map { arm in
+            try Simulated(scenario, arm).history.filter {
+                if case .process(.broker, .up) = $0.kind { true } else { false }
+            }.map(\.time)
+        }
+        #expect(starts[0] == starts[1] && starts[0][5] - starts[0][0] > 10)
     }
 
     @Test func aMessageThatARestartLosesIsUnreadAndDoesNotWait() throws {
@@ -91,9 +111,10 @@ import Testing
             faults: [{at: 5s, for: 45s, \(fault): 'a:0'}]
             """)
         let run = try Simulated(scenario, .off)
-        let elections = run.history.filter { $0.kind == .note("a:1 is elected master") }
+        let winner = try #require(run.sends().last?.broker)
+        let elections = run.history.filter { $0.kind == .note("a:\(winner) is elected master") }
         #expect(elections.map { abs($0.time - 5 - delay) < 0.25 } == [true])
-        #expect(run.sends().suffix(5).allSatisfy { $0.broker == 1 })
+        #expect(run.sends().suffix(5).allSatisfy { $0.broker == winner })
         // The former master is back as a slave, and counts as listed although its id has changed.
         let sight = run.history.last { if case .sight(0, 0, _) = $0.kind { true } else { false } }
         #expect(sight?.kind == .sight(node: 0, broker: 0, .registered))

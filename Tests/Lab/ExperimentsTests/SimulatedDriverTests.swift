@@ -132,6 +132,6 @@ import Testing
         let error = #expect(throws: ExperimentError.self) {
             try SimulatedDriver(seed: 1).run(.off, of: scenario) { _ in }
         }
-        #expect(error?.description.hasPrefix("the cluster is not ready after 160 s: consumer-1 has no route; ") == true)
+        #expect(error?.description.hasPrefix("the cluster is not ready after 165 s: consumer-1 has no route; ") == true)
     }
 }

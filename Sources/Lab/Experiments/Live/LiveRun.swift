@@ -51,7 +51,9 @@ final class LiveRun {
     private var phase = Phase.starting(.nodes)
     /// When the current startup step began.
     private var stepBegan = Instant.distantFuture
-    /// When a client last lacked its route, or two members of a group had the same queue.
+    /// The brokers that are still to start, with their times.
+    private var unstarted: [(offset: Int, element: Instant)] = []
+    /// When the goal of the current step was last seen unmet.
     private var unsettledAt = Instant.zero
     private var isStopping = false
     private lazy var timer = loop.makeTimer { [weak self] in self?.advance() }
@@ -193,7 +195,8 @@ final class LiveRun {
             return fail("\(error)")
         }
         guard case .starting(let step) = phase else { return followSchedule() }
-        let timeout = step.timeout(in: cluster)
+        let timeout =
+            step.timeout(in: cluster) + (step == .agreement ? cluster.real(scenario.longestHeartbeat) * 2 : .zero)
         if loop.now - stepBegan > timeout {
             return fail("timed out after \(timeout.components.seconds) s waiting until \(goal(of: step))")
         }
@@ -204,9 +207,17 @@ final class LiveRun {
         let before = phase
         switch phase {
         case .starting(.nodes) where observer?.isAnswered == true:
-            for broker in scenario.replicas.indices { try start(.broker(broker)) }
+            unstarted = scenario.brokerPhases(seed: setting.seed).map { loop.now + cluster.real($0) }.enumerated()
+                .sorted { $0.1 < $1.1 }
             phase = .starting(.agreement)
-        case .starting(.agreement) where observer?.agrees(on: scenario.replicas.indices) == true:
+        case .starting(.agreement) where observer?.agrees(on: scenario.replicas.indices) != true:
+            while let (broker, time) = unstarted.first, time <= loop.now {
+                unstarted.removeFirst()
+                try start(.broker(broker))
+            }
+            unsettledAt = loop.now
+        // The clients start with a new period, so that all arms meet a fault at the same moment between two registrations.
+        case .starting(.agreement) where period(at: loop.now) > period(at: max(unsettledAt, stepBegan)):
             startClients()
             stalls.start()
             phase = .starting(.routes)
@@ -220,6 +231,11 @@ final class LiveRun {
         default: break
         }
         if phase != before { stepBegan = loop.now }
+    }
+
+    /// How many periods of registrations have passed in the current step.
+    private func period(at instant: Instant) -> Int {
+        Int((instant - stepBegan) / cluster.real(scenario.timings.heartbeat))
     }
 
     private var sharesOverlap: Bool {

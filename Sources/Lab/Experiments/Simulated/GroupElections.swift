@@ -17,6 +17,7 @@ final class GroupElections {
     /// Indices of `Scenario.replicas`.
     private let members: [Int]
     private var master: Int
+    private var random: SeededGenerator
     private var term: Int64 = 0
     /// True times in nanoseconds.
     private var lostSince: Int64?
@@ -26,7 +27,7 @@ final class GroupElections {
     init(_ kind: Scenario.Elections, of group: String, _ testbed: SimulatedTestbed, isCut: @escaping (Link) -> Bool) {
         (self.kind, self.testbed, self.isCut) = (kind, testbed, isCut)
         members = testbed.scenario.replicas.indices.filter { testbed.scenario.replicas[$0].group == group }
-        master = members[0]
+        (master, random) = (members[0], SeededGenerator(seed: testbed.scenario.seed &+ UInt64(members[0])))
     }
 
     func start() {
@@ -55,7 +56,7 @@ final class GroupElections {
         if kind == .dledger, lostSince != nil { old.stepDown() }
         if kind == .dledger, wasLost, lostSince == nil { old.changeRole(to: 0, term: nil) }
         guard let lostSince, now - lostSince >= kind.delay(isSilent: old.isUp || !old.host.isOn).wholeNanoseconds,
-            let winner = members.first(where: { deposed[$0] == nil && isInTouch($0) })
+            let winner = members.filter({ deposed[$0] == nil && isInTouch($0) }).randomElement(using: &random)
         else { return }
         term += 1
         old.stepDown()

@@ -69,10 +69,9 @@ public final class SimulatedDriver: ExperimentDriver {
 
     /// Starts everybody and answers the true time at which all are up and agree.
     ///
-    /// That moment, and the clients' start before it, are whole multiples of the heartbeat, so that the brokers' heartbeats, which
-    /// begin at the same times in every arm, meet the faults in the same phase.
+    /// Every arm waits as long as gossip needs to warm up, so that all timers of all arms meet a fault in the same phase.
     private func settle(_ testbed: SimulatedTestbed, _ scenario: Scenario) throws(ExperimentError) -> Int64 {
-        let limit = Self.settlingLimit(scenario.timings)
+        let limit = Self.settlingLimit(scenario.timings) + scenario.longestHeartbeat
         testbed.startServers()
         func wait(_ isDone: () -> Bool) throws(ExperimentError) {
             repeat {
@@ -84,6 +83,7 @@ public final class SimulatedDriver: ExperimentDriver {
                 testbed.world.run(for: scenario.timings.heartbeat)
             } while !isDone()
         }
+        testbed.world.run(for: scenario.longestHeartbeat + scenario.timings.heartbeat)
         try wait { testbed.hasAgreedServers }
         testbed.startClients()
         try wait { testbed.hasAgreedServers && testbed.hasRoutedClients }

@@ -106,11 +106,13 @@ final class SimulatedTestbed {
 
     // MARK: Starting
 
-    /// Nodes at once, brokers within a heartbeat, 3 s at most.
+    /// Starts each node at its own moment of a scan, and then each broker at its own moment of its period.
     func startServers() {
-        for node in nodes { node.start() }
-        let window = min(scenario.timings.heartbeat, .seconds(3)).wholeNanoseconds
-        for broker in brokers { world.at(Int64.random(in: 0..<window, using: &random)) { broker.start() } }
+        let window = min(scenario.timings.scan, scenario.timings.heartbeat / 2).wholeNanoseconds
+        for node in nodes { world.at(Int64.random(in: 0..<window, using: &random)) { node.start() } }
+        for (broker, phase) in zip(brokers, scenario.brokerPhases(seed: random.next())) {
+            world.at(window + phase.wholeNanoseconds) { broker.start() }
+        }
         experimenter.observer.start()
     }
 

@@ -169,7 +169,9 @@ public final class ClientRun {
         // Real producers do not start together. Their polls are spread evenly, from an offset that all of them share.
         var shared = SeededGenerator(seed: scenario.seed)
         let producers = scenario.clients.count(where: \.isProducer)
-        route.start(phase: (Double(client) + Double.random(in: 0..<1, using: &shared)) / Double(producers))
+        route.start(
+            phase: (Double(scenario.place(ofClient: client)) + Double.random(in: 0..<1, using: &shared))
+                / Double(producers))
         let java = JavaProducer(platform: platform, route: route, avoidsFaults: avoidsFaults, seed: random.next())
         self.java = java
         startSending(rate: rate) { [isKeyed = plan.isKeyed] in
@@ -229,7 +231,8 @@ public final class ClientRun {
     private func startMember(asking nodes: [Address]) {
         let (route, phase) = (javaRoute(asking: nodes), Double.random(in: 0..<1, using: &random))
         let member = JavaConsumer(
-            platform: platform, route: route, plan: plan, clientID: "member-\(100 + client)", clockRate: clockRate,
+            platform: platform, route: route, plan: plan, clientID: "member-\(100 + scenario.place(ofClient: client))",
+            clockRate: clockRate,
             seed: random.next()
         ) { [clockRate, timeScale] in $0 * clockRate / timeScale }
         member.onQueues = { [unowned self] queues in

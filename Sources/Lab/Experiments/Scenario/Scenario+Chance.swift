@@ -1,0 +1,20 @@
+import Basics
+
+// What no user can choose comes from the seed, and is the same in all arms.
+
+extension Scenario {
+    /// A client's place among the producers, or among the consumers. A real group sorts its members by their addresses.
+    func place(ofClient client: Int) -> Int {
+        var random = SeededGenerator(seed: seed ^ 0x504C_4143_4553)
+        let alike = clients.indices.filter { clients[$0].isProducer == clients[client].isProducer }
+        return alike.shuffled(using: &random).firstIndex(of: client) ?? 0
+    }
+
+    /// For each replica, when it starts within its own period of registrations.
+    func brokerPhases(seed: UInt64) -> [Duration] {
+        var random = SeededGenerator(seed: seed ^ 0x5048_4153_4553)
+        return replicas.map { ($0.heartbeat ?? timings.heartbeat) * Double.random(in: 0..<1, using: &random) }
+    }
+
+    var longestHeartbeat: Duration { replicas.compactMap(\.heartbeat).reduce(timings.heartbeat, max) }
+}
