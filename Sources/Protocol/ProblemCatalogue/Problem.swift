@@ -147,12 +147,12 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
         case .refusedClient:
             Entry(
                 sentence: Text(
-                    "the requests of host {subject} are refused again and again[ by {nodes*}][: {detail}]",
+                    "the requests of host {subject} are refused repeatedly[ by {nodes*}][: {detail}]",
                     "主机 {subject} 的请求被[ {nodes*} ]反复拒绝[：{detail}]"),
                 advice: Text(
                     "if it may use this cluster, change the access rule and reload the nodes, or give it credentials or TLS; otherwise stop it",
                     "如果允许它使用本集群，请修改访问规则并重新加载各节点的配置，或为其配置凭据或 TLS；否则请将其停止。"),
-                several: Text("the requests of {count} hosts are refused again and again", "{count} 台主机的请求被反复拒绝"),
+                several: Text("the requests of {count} hosts are refused repeatedly", "{count} 台主机的请求被反复拒绝"),
                 adviceForSeveral: Text("hearsay events shows the reasons", "运行 hearsay events 可查看原因。"))
         case .nodeCloses:
             Entry(

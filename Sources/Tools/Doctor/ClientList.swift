@@ -39,7 +39,7 @@ package struct ClientList {
             (text.contains(where: Self.quotes.contains), "clients take quotation marks for a part of the address"),
             (
                 text.split(separator: ";", omittingEmptySubsequences: false).contains("") && !addresses.isEmpty,
-                "Go does not start with an empty entry"
+                "an empty entry stops the Go client from starting"
             ),
             (
                 text.trimmingPrefix("http://").contains("/"),

@@ -126,8 +126,9 @@ package struct DoctorReport: Encodable {
         case .silent: "check that its host is up, and that firewalls let this host reach the port"
         case .hung:
             "check whether the \(server) is hung or overloaded, and that this is not a broker's replication port (10912)"
-        case .closed: "turn on TLS in the client (-Dtls.enable=true), and repeat this command with --tls"
-        case .tls: "check the TLS mode and the certificates of both sides; the \(server)'s log has the reason"
+        case .closed:
+            "check the port; if it is right, turn on TLS in the client (-Dtls.enable=true), and repeat this command with --tls"
+        case .tls: "check the port, the TLS mode and the certificates of both sides; the \(server)'s log has the reason"
         case .http, .grpc, .replication, .otherProtocol: nil
         }
     }
@@ -194,7 +195,7 @@ package struct DoctorReport: Encodable {
             return (text + "; the route lists no broker", "give its brokers outer addresses in the view of this port")
         }
         let fix =
-            "if it should not be read-only, end the drain or the wipe, or set its permission with mqadmin updateTopicPerm -p 6"
+            "if it should not be read-only, run hearsay undrain after a drain, hearsay admin perm add after a wipe, or mqadmin updateTopicPerm -p 6"
         return (text, targets.isEmpty ? fix : nil)
     }
 
@@ -279,9 +280,12 @@ package struct DoctorReport: Encodable {
         }
         lines.append("")
         lines += producers.map {
-            printable("A Java producer of \($0.topic ?? "a topic on all brokers"): \($0.sends.text)")
+            printable("A Java producer of \($0.topic ?? "any topic that is writable on all brokers"): \($0.sends.text)")
         }
         guard let first = steps.first(where: { $0.result == .failed }) else { return lines }
+        if producers.allSatisfy({ $0.sends == .allSucceed }) {
+            lines.append("Retries may hide the failed step, and other clients may fail.")
+        }
         return lines + ["Cause: \(first.label): \(first.text)", "Fix: \(first.fix ?? "")"].map(printable)
     }
 }

@@ -33,7 +33,8 @@ enum PortFailure: Error, Equatable {
         case .refused(let message): message
         case .silent: "it is silent: the attempt to connect timed out"
         case .hung: "it accepts the connection, but does not answer"
-        case .closed: "it closes the connection without an answer, so it probably requires TLS"
+        case .closed:
+            "it closes the connection without an answer: it requires TLS, or is another port, such as that for gossip (9877)"
         case .http: "this is an HTTP port, such as that of a console"
         case .grpc: "this is a gRPC port, such as port 8081 of a proxy"
         case .replication: "this is a broker's replication port"

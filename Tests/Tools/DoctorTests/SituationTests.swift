@@ -30,7 +30,7 @@ import Testing
         .init(list: "A,B", sends: .allFail, cause: "semicolons"), .init(list: "A；B", sends: .allFail, cause: "ASCII"),
         .init(list: "A B", sends: .allFail, cause: "space"), .init(list: " A", sends: .allFail, cause: "space"),
         .init(list: "A\r", sends: .allFail, cause: "line break"), .init(list: "A; B", sends: .someFail, cause: "space"),
-        .init(list: "A;", sends: .allSucceed, cause: "Go does not start"),
+        .init(list: "A;", sends: .allSucceed, cause: "stops the Go client"),
         .init(list: "", sends: .allFail, cause: "empty"),
         .init(list: "10.0.0.1", sends: .allFail, cause: "no port"),
         .init(list: "\"A\"", sends: .allFail, cause: "quotation"),

@@ -29,7 +29,7 @@ final class TopicFile {
             revision = nil
             node.log.logger.warning(
                 "the list of this node's topics cannot be read, so an outage that began before this start may go unreported",
-                metadata: ["file": path, "error": "\(error)"])
+                metadata: ["file": path, "error": (error as? JSONFault)?.reason ?? "\(error)"])
         }
     }
 

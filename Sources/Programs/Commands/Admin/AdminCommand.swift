@@ -147,7 +147,9 @@ struct AdminCommand: ParsableCommand {
                 var request = RemotingCommand(request: RequestCode.deleteTopicInNameServer, fields: ["topic": topic])
                 request["clusterName"] = cluster
                 // Not a fault: what is to be gone is gone.
-                for notice in try target.unknown([topic], .topic) { printError("hearsay: \(printable(notice))") }
+                for notice in try target.unknown([topic], .topic) {
+                    printError("hearsay: deleting it although \(printable(notice))")
+                }
                 try admin.send(request, to: target)
             }
         }

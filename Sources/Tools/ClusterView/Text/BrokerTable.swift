@@ -45,8 +45,8 @@ struct BrokerTable {
     }
 
     private func otherSources(_ model: ClusterModel) -> [String] {
-        let all = Set(model.nodes.flatMap { $0.status?.otherSources ?? [] }.map { "\($0.name):\($0.id) \($0.text)" })
-            .sorted()
+        let sources = model.nodes.flatMap { $0.status?.otherSources ?? [] }.map { ("\($0.name):\($0.id)", $0.text) }
+        let all = Dictionary(sources, uniquingKeysWith: min).map { "\($0) \($1)" }.sorted()
         if all.isEmpty { return [] }
         return all.prefix(3) + [(all.count > 3 ? "more brokers do that; " : "") + NodeStatus.OtherSource.advice]
     }
