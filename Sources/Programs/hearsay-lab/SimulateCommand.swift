@@ -150,7 +150,7 @@ struct SimulateCommand: ParsableCommand {
         let start = clock.now
         var shown = start
         var failed: [UInt64] = []
-        var (events, simulated) = (0, Int64(0))
+        var (events, simulated, ledger) = (0, Int64(0), HarmLedger())
         let (options, watchdog) = (try simulations(), Watchdog())
         let odds =
             odd ? (first..<first + UInt64(count)).filter { options($0).cluster.traits.contains(where: \.isOdd) } : nil
@@ -169,6 +169,7 @@ struct SimulateCommand: ParsableCommand {
             let seed = seedOf(number)
             events += result.events
             simulated += result.time
+            ledger.add(result.ledger)
             if json { printJSON(Summary(seed: seed, result, reproduction(seed, result))) }
             if let violation = result.violation {
                 failed.append(seed)
@@ -183,12 +184,23 @@ struct SimulateCommand: ParsableCommand {
             }
         }
         if !json {
+            if degree == nil { report(ledger) }
             let hours = oneDecimal(Double(simulated) / 3.6e12)
             printLine(
                 "\(odd ? "\(runs) odd of " : "")\(count) seeds from \(first), \(failed.count) failed; \(hours) simulated hours, \(events) events in "
                     + "\(oneDecimal((clock.now - start).seconds)) s")
         }
         if !failed.isEmpty { throw ExitCode(1) }
+    }
+
+    /// scripts/sweep reads these lines.
+    private func report(_ ledger: HarmLedger) {
+        func row(_ label: String, _ seconds: Int) {
+            printLine(label + String(repeating: " ", count: max(1, 34 - "\(label)\(seconds)".count)) + "\(seconds) s")
+        }
+        printLine("clients compared with Apache's rule:")
+        for name in IntendedDifference.allCases { row("worse  \(name)", ledger.worseSeconds(name)) }
+        row("better all", ledger.betterSeconds)
     }
 
     private func report(_ cluster: ClusterOptions, _ result: SimulationResult) {
@@ -239,6 +251,8 @@ struct SimulateCommand: ParsableCommand {
         /// Always empty; kept for programs that read it.
         var knownFailures: [String] = []
         var differences: [String]
+        var worseSeconds: [String: Int] = [:]
+        var betterSeconds: Int
         var reproduction: String
         var faults: [String]
         var events: Int
@@ -254,6 +268,8 @@ struct SimulateCommand: ParsableCommand {
             violation = result.violation?.description
             invariant = result.violation?.number
             differences = result.differences.map(\.rawValue).sorted()
+            for row in result.differences { worseSeconds[row.rawValue] = result.ledger.worseSeconds(row) }
+            betterSeconds = result.ledger.betterSeconds
             self.reproduction = reproduction
             faults = result.schedule.map(\.description)
             events = result.events

@@ -72,6 +72,26 @@ struct ApacheComparisonTests {
         #expect(Simulation(options).run().violation == nil)
     }
 
+    /// One of three masters fails at 80 s, and the run ends 70 s later, before Apache's timeout. In `protect`, all three nodes exclude
+    /// it after 34 s. That helps producers and consumers if it is dead, and harms them if it is only cut from the nodes.
+    @Test(arguments: [true, false]) func theLedgerCountsSeconds(isDead: Bool) {
+        var cluster = ClusterOptions(seed: 1)
+        (cluster.mode, cluster.nodes, cluster.brokers, cluster.clients) = (.protect, 3, 4, 0)
+        let faults: [Fault] =
+            isDead
+            ? [.powerLoss(.broker(0), restartAfter: nil)]
+            : (0..<3).map { .partition(.broker(0), .node($0), for: 150_000_000_000) }
+        func ledger(until seconds: Int) -> [Int] {
+            var options = SimulationOptions(cluster: cluster)
+            options.stopAt = .seconds(seconds)
+            options.script = { for fault in faults { $0.at(80, fault) } }
+            let ledger = Simulation(options).run().ledger
+            return [ledger.betterSeconds, ledger.worseSeconds(.unreachable)]
+        }
+        let added = zip(ledger(until: 150), ledger(until: 80)).map(-)
+        #expect(abs(added[isDead ? 0 : 1] - 3 * 2 * 36) <= 12 && added[isDead ? 1 : 0] == 0, "\(added)")
+    }
+
     /// A row that no run needs would only hide faults.
     @Test func everyIntendedDifferenceOccurs() {
         let runs = [99, 173, 831, 31_000_132].map { options(.protect, seed: $0) } + [options(.observe, seed: 3209)]

@@ -46,6 +46,7 @@ import Testing
         #expect(one.lines.first?.hasPrefix("seed 2, ") == true && one.lines.last == "all checks held", "\(one.lines)")
         let sweep = try simulate("--seeds", "5", "--duration", "1m")
         #expect(sweep.ending == .exit(0))
+        #expect(sweep.lines.contains { $0.wholeMatch(of: /worse +closeGrace +[0-9]+ s/) != nil })
         #expect(sweep.lines.last?.hasPrefix("5 seeds from 1, 0 failed") == true, "\(sweep.lines)")
     }
 

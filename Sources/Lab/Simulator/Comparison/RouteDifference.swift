@@ -30,6 +30,9 @@ struct RouteDifference {
     /// Whether the node's client lacks working queues that Apache's has, or uses failing ones that Apache's does not.
     func harms(working: Int32) -> Bool { own < min(apache, working) || own > max(apache, working) }
 
+    /// The same with the two clients exchanged.
+    func helps(working: Int32) -> Bool { apache < min(own, working) || apache > max(own, working) }
+
     /// For a violation.
     func text(at node: SimulatedNode, working: Int32) -> String {
         "\(node.host.name)'s route of \(topic) \(place) has \(own) \(use == .send ? "writable" : "readable") queues of "
