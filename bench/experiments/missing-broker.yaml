@@ -16,8 +16,9 @@ clients:
   consumers: {count: 1}
 
 faults:
+  # After an unregistration, a node ignores heartbeats at its peers for 3 s of real time, which is 30 s in a live run.
   - at: 1m
-    for: 10s
+    for: 35s
     stop: broker-b
   - at: 65s
     for: 5m
