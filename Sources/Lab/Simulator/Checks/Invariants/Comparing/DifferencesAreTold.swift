@@ -121,20 +121,3 @@ final class DifferencesAreTold: Invariant {
         return nil
     }
 }
-
-extension SimulatedNode {
-    fileprivate var isConnectedToAllPeers: Bool {
-        node?.inspectGossip { $0.figures(now: host.now).peers.allSatisfy(\.isConnected) } == true
-    }
-
-    /// What it shows to operators.
-    var reportedDivergences: [Divergence] {
-        let status = node?.inspectTables { tables in node?.inspectGossip { $0.status(tables: tables, now: host.now) } }
-        return status?.divergences.filter(\.isReported) ?? []
-    }
-
-    /// By namespace; an empty one is as good as none.
-    var keyValues: [String: [String: String]] {
-        node?.inspectTables { $0.keyValueTable.filter { !$0.value.isEmpty } } ?? [:]
-    }
-}

@@ -271,36 +271,6 @@ final class OneNodeAName: Invariant {
     }
 }
 
-/// 27: what one frame of gossip makes a node do takes at most a millisecond, by a simple model of the cost.
-///
-/// Virtual time does not pass while a node works, so work is counted instead: what a frame and a byte, received or sent,
-/// cost on the machine of the measurements, rounded up.
-final class GossipCost: Invariant {
-    let number = 27
-    let name = "stock traffic waits at most 1 ms"
-    private let watch: GossipWatch
-    private static let frame = 4_000
-    private static let byte = 8
-
-    init(_ watch: GossipWatch) { self.watch = watch }
-
-    func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
-        guard let node, watch.isFresh[node.index], let look = watch.looks[node.index],
-            let last = watch.before[node.index], last.life == look.life
-        else { return nil }
-        // Each goodbye is told at once.
-        let goodbyes = look.tables.unregistrations - last.tables.unregistrations
-        let inputs = max(1, look.counters.framesReceived - last.counters.framesReceived + goodbyes)
-        let frames = look.counters.framesSent - last.counters.framesSent + inputs
-        let bytes =
-            look.counters.bytesSent - last.counters.bytesSent + look.counters.bytesReceived
-            - last.counters.bytesReceived
-        let cost = (frames * Self.frame + bytes * Self.byte) / inputs
-        if cost <= 1_000_000 { return nil }
-        return "\(node.host.name) works \(cost / 1_000) us on one frame: \(frames) frames, \(bytes) bytes"
-    }
-}
-
 extension Digest {
     /// Tells two digests apart; cheaper than a hash that withstands enemies.
     fileprivate var fingerprint: UInt64 {

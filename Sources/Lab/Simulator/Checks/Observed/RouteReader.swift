@@ -1,7 +1,5 @@
 import Basics
-import FailureDetector
 import Glibc
-import NameServerCore
 import NameServerNode
 import Remoting
 
@@ -95,59 +93,5 @@ extension TopicRouteData {
             queues.perm & PermissionBits.write != 0 && queues.writeQueueNums > 0
                 && brokerDatas.contains { $0.brokerName == queues.brokerName && $0.brokerAddrs[0] != nil }
         }.map(\.brokerName)
-    }
-}
-
-extension NameServerNode {
-    /// The drain marks that the node has, by broker name.
-    var drainMarks: [String: DrainMark] {
-        inspectTables { $0.drainedCount == 0 ? [:] : $0.keyValueTable[DrainMark.namespace] ?? [:] }
-            .mapValues(DrainMark.init(value:))
-    }
-}
-
-extension SimulatedNode {
-    /// Whether the node has drained the group, by a mark or because its master is silent.
-    func isDrained(_ name: String) -> Bool {
-        node?.drainMarks[name] != nil || node?.inspectTables { $0.autoDrainedBrokers.contains(name) } == true
-    }
-
-    /// Whether the node has a master of the group, and excludes it.
-    func excludesMaster(of name: String) -> Bool {
-        node?.inspectTables { $0.hasMaster(name) && !$0.serves(name, id: 0) } == true
-    }
-
-    /// Whether the node has a master of the group that is not excluded.
-    func servesMaster(of name: String) -> Bool { node?.inspectTables { $0.serves(name, id: 0) } == true }
-
-    /// Whether a replica of the group is not excluded.
-    func servesAny(of name: String) -> Bool {
-        node?.inspectTables { $0.inspectIsServed(group: name) } == true
-    }
-
-    /// Whether the topic's route lists all excluded brokers, because the node has no majority. Invariants 30 and 39 judge that.
-    func listsExcluded(in topic: String) -> Bool {
-        !topic.hasPrefix("rmq_sys_SYNC_BROKER_MEMBER_") && node?.inspectTables { $0.hasMajority } == false
-    }
-
-    /// Whether the group's master is excluded, and no slave could act for it. A slave that reads its group's members
-    /// needs no setting of the node for that.
-    func keepsExcludedMaster(of group: BrokerData, in topic: String) -> Bool {
-        let mayAct =
-            topic.hasPrefix("rmq_sys_SYNC_BROKER_MEMBER_")
-            || node?.inspectTables { $0.properties.supportActingMaster } != false
-        return excludesMaster(of: group.brokerName) && !(group.enableActingMaster == true && mayAct)
-    }
-
-    /// Whether the port of a broker of the group has answered no probe for so long, although the broker gave other signs.
-    func hasLostPort(of name: String, for time: Duration, in cluster: Cluster) -> Bool {
-        node?.inspectTables { tables in
-            cluster.allBrokers.flatMap(\.roles).contains { replica in
-                guard replica.name == name, let id = tables.brokerID(of: replica),
-                    let lostAt = tables.detector.report(id)?.portLostAt
-                else { return false }
-                return host.now - lostAt >= time
-            }
-        } == true
     }
 }

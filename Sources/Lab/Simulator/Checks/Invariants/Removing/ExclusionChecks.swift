@@ -152,24 +152,3 @@ final class OutageChecks: Invariant {
         )
     }
 }
-
-extension SimulatedNode {
-    /// The failure detector's state of a first-hand or learned broker.
-    fileprivate func report(of broker: SimulatedBroker) -> BrokerReport? {
-        node?.inspectTables { tables in tables.brokerID(of: broker.replica).flatMap { tables.detector.report($0) } }
-    }
-
-    /// The addresses of the first-hand and learned brokers that it excludes, by broker name.
-    var excludedAddresses: [String: Set<String>] {
-        var addresses: [String: Set<String>] = [:]
-        node?.inspectTables { tables in
-            guard tables.detector.excludedCount > 0 else { return }
-            let firstHand = tables.firstHandTokens.filter { tables.detector.isExcluded(.firstHand($0)) }
-            let learned = tables.learned.map(\.summary.identity).filter { !tables.serves($0) }
-            for replica in firstHand.compactMap({ tables.summary(of: $0)?.identity }) + learned {
-                addresses[replica.name, default: []].insert(replica.address)
-            }
-        }
-        return addresses
-    }
-}

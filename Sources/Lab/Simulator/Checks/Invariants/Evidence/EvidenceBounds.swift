@@ -1,5 +1,7 @@
 import Basics
 import GossipCore
+import NameServerCore
+import NameServerNode
 
 /// 1, 2, 12 to 15: what a node keeps of its peers' word is never younger than the truth, and came by an answer.
 ///
@@ -148,5 +150,32 @@ final class EvidenceBounds: Invariant {
             return fail(13, "adopted unasked", "an age was taken in though nothing had been asked")
         }
         return fail(12, "nonce used twice", "an age was taken in and the nonce stays good for another")
+    }
+}
+
+/// 6: gossip never refreshes a first-hand entry.
+final class FirstHandUntouched: Invariant {
+    let number = 6
+    let name = "first-hand untouched"
+    private let watch: GossipWatch
+
+    init(_ watch: GossipWatch) { self.watch = watch }
+
+    func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
+        node.flatMap(refreshed)
+    }
+
+    private func refreshed(_ node: SimulatedNode) -> String? {
+        guard watch.isFresh[node.index], let look = watch.looks[node.index], let last = watch.before[node.index],
+            last.life == look.life, look.hearingsRead != last.hearingsRead
+        else { return nil }
+        let signs = look.tables.registrations + look.tables.lightHeartbeats
+        guard signs == last.tables.registrations + last.tables.lightHeartbeats else { return nil }
+        for (broker, hearing) in look.hearings.enumerated() {
+            guard let hearing, let old = last.hearings[broker], hearing.lastHeard > old.lastHeard else { continue }
+            return
+                "\(node.host.name) dates \(watch.cluster.brokers[broker].replica.label) later without a heartbeat"
+        }
+        return nil
     }
 }

@@ -1,7 +1,10 @@
 import Basics
+import BrokerAgent
 import GossipCore
 import NameServerCore
 import NameServerNode
+import Remoting
+import RouteClient
 
 /// 16: what two nodes take for the difference of their sets is the difference, as far as they name it.
 final class TrueDifference: Invariant {
@@ -36,41 +39,6 @@ final class TrueDifference: Invariant {
     }
 }
 
-/// 22: a frame that is turned down changes nothing but counters.
-final class RefusedFrames: Invariant {
-    let number = 22
-    let name = "refused frames change nothing"
-    private let watch: GossipWatch
-
-    init(_ watch: GossipWatch) { self.watch = watch }
-
-    func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
-        guard let node, watch.isFresh[node.index], let look = watch.looks[node.index],
-            let last = watch.before[node.index], last.life == look.life
-        else { return nil }
-        let (now, old) = (look.counters, last.counters)
-        let refused =
-            now.malformedFrames - old.malformedFrames + now.unsolicitedAnswers - old.unsolicitedAnswers
-            + now.refusedLinks - old.refusedLinks
-        let received = now.framesReceived - old.framesReceived
-        guard refused > 0, refused == received, now.exchanges == old.exchanges else { return nil }
-        let hasRisen = zip(look.evidence, last.evidence).contains { new, old in
-            new.contains { record in
-                old.first { $0.peer == record.peer }.map { $0.life.earliest < record.life.earliest } ?? true
-            }
-        }
-        // Time may change more in the same turn: a broker becomes late and is held, a topic leaves its registration image.
-        let hasLearned = now.learned > old.learned
-        // The link of a damaged frame ends, and with it the digest that came by it.
-        let hasBeenTold = watch.changes[node.index].contains { place, old in
-            let new = watch.peers[node.index][place]
-            return new.incarnation != old?.incarnation || (new.digest != old?.digest && new.digest != nil)
-        }
-        let changed = [(hasRisen, "an age"), (hasLearned, "a broker"), (hasBeenTold, "a peer")].first { $0.0 }?.1
-        return changed.map { "\(node.host.name) believes a frame that it turned down, of \($0)" }
-    }
-}
-
 /// 18, the gossip part: when all is well again for long enough, nothing is learned, held or reported.
 final class GossipLiveness: Invariant {
     let number = 18
@@ -101,6 +69,33 @@ final class GossipLiveness: Invariant {
             }
             if let found = node.reportedDivergences.first(where: { kinds.contains($0.kind) }) {
                 return "\(node.host.name) still reports: \(found.text)"
+            }
+        }
+        return nil
+    }
+}
+
+/// 18, the stock part: when all is well again for long enough, every node serves exactly the brokers that are up, and
+/// every client has routes of the topics that a master still has.
+final class Liveness: Invariant {
+    let number = 18
+    let name = "liveness"
+
+    func checkAfterHealing(_ cluster: Cluster) -> String? {
+        for node in cluster.nodes {
+            guard let server = node.node else { return "\(node.host.name) is down" }
+            let served = server.inspectTables { $0.served }.sorted()
+            let expected = cluster.brokers.filter { $0.isUp && $0.registers(at: node) }.map(\.replica.label).sorted()
+            if served != expected { return "\(node.host.name) serves \(served), up are \(expected)" }
+        }
+        // Where brokers register at a few nodes only, whom a client asks decides what it is told.
+        guard cluster.options.nameServersPerBroker == nil else { return nil }
+        for client in cluster.clients {
+            for topic in client.topics where client.client?.book.route(of: topic)?.brokerDatas.isEmpty != false {
+                guard cluster.brokers.contains(where: { $0.replica.id == 0 && $0.topics[topic] != nil }) else {
+                    continue
+                }
+                return "\(client.host.name) has no route of \(topic)"
             }
         }
         return nil

@@ -163,3 +163,84 @@ extension OperatorCommand {
         }
     }
 }
+
+/// 24: gossip writes no key-value and no permission, unless the node starts without any or `replicate:` says so; then the latest write wins everywhere.
+final class WritesUntouched: Invariant {
+    let number = 24
+    let name = "writes untouched"
+    private let watch: GossipWatch
+    /// By node: its life, its writes taken over, and the stamp of each key then.
+    private var stamps: [(life: Int, operations: Int, byKey: [String: UInt64])]
+
+    init(_ watch: GossipWatch) {
+        self.watch = watch
+        stamps = watch.cluster.nodes.map { _ in (0, 0, [:]) }
+    }
+
+    func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
+        if let node { return watch.isFresh[node.index] ? takenOver(node) : nil }
+        // Node and shadow have a disk each, and a write is in force when it is there.
+        if let last = cluster.administrator.deeds.last, watch.time - last.time < 100_000_000 { return nil }
+        for node in cluster.nodes where node.host.pause == nil {
+            guard let server = node.node, let shadow = node.shadow, !replicates(node).keyValues else { continue }
+            let digests = [server, shadow].map { $0.inspectTables { $0.keyValueDigest(hash: SimulatedNode.hash) } }
+            if digests[0] == digests[1] { continue }
+            var (own, stock) = (node.keyValues, shadow.inspectTables { $0.keyValueTable.filter { !$0.value.isEmpty } })
+            if copiesMarks { (own[DrainMark.namespace], stock[DrainMark.namespace]) = (nil, nil) }
+            for (name, copied) in node.copiedKeyValues {
+                let rest = own[name]?.filter { stock[name]?[$0.key] != nil || copied[$0.key] != $0.value }
+                own[name] = rest?.isEmpty == true ? nil : rest
+            }
+            // If a connection ends before the answer, one of the two may have applied a write that the other has not read yet.
+            for deed in cluster.administrator.deeds where deed.node == node.index && !deed.isAnswered {
+                guard let name = deed.command.request["namespace"], let key = deed.command.request["key"] else {
+                    continue
+                }
+                own[name]?[key] = nil
+                stock[name]?[key] = nil
+            }
+            (own, stock) = (own.filter { !$0.value.isEmpty }, stock.filter { !$0.value.isEmpty })
+            if own != stock { return "\(node.host.name)'s key-values are not those that were written" }
+        }
+        return nil
+    }
+
+    /// Whether nodes have drain marks to copy. They do that without being asked.
+    private var copiesMarks: Bool {
+        watch.cluster.options.mode >= .protect && watch.cluster.options.traits.contains(.drains)
+    }
+
+    private func replicates(_ node: SimulatedNode) -> (keyValues: Bool, permissions: Bool) {
+        node.node?.inspectGossip {
+            $0.settings.mode == .replicate
+                ? ($0.settings.replicatesKeyValues, $0.settings.replicatesPermissions) : (false, false)
+        } ?? (false, false)
+    }
+
+    /// Joining is taking the later write, whatever comes in which order: within a life a key's stamp only rises.
+    private func takenOver(_ node: SimulatedNode) -> String? {
+        guard let look = watch.looks[node.index] else { return nil }
+        let (life, operations, byKey) = stamps[node.index]
+        if life == look.life, operations == look.counters.operations { return nil }
+        let flags = replicates(node)
+        if !flags.keyValues, !flags.permissions, !copiesMarks, look.counters.operations > 0 {
+            return "\(node.host.name) has taken over a write that it was not to"
+        }
+        let now = node.node?.inspectGossip { $0.inspectedStamps } ?? [:]
+        stamps[node.index] = (look.life, look.counters.operations, now)
+        guard life == look.life else { return nil }
+        let fallen = byKey.filter { key, stamp in now[key].map { $0 < stamp } ?? false }.keys.min()
+        return fallen.map { "\(node.host.name) gives up the latest write of \($0) for an earlier one" }
+    }
+
+    func checkAfterHealing(_ cluster: Cluster) -> String? {
+        let all = cluster.nodes.filter { replicates($0).keyValues }.compactMap { node in
+            node.node.map { (node.host.name, $0.inspectTables { $0.keyValueDigest(hash: SimulatedNode.hash) }) }
+        }
+        guard let first = all.first, let other = all.first(where: { $0.1 != first.1 }) else { return nil }
+        // What nobody can decide is named, key by key.
+        let isNamed = cluster.nodes.contains { $0.reportedDivergences.contains { $0.advice.contains("once more") } }
+        if isNamed, cluster.tamperer?.lastAt != nil { return nil }
+        return "\(first.0) and \(other.0) have other key-values"
+    }
+}
