@@ -27,22 +27,6 @@ public final class Truth {
         var entryLostAt: Int64?
         /// True time of the last light heartbeat that this node processed while the broker was learned.
         var extendedAt: Int64?
-        /// True time when light heartbeats last began to keep it without a registration: after an expiry or a close, or as a
-        /// learned broker.
-        var revivedAt: Int64?
-        /// True time when the node last read a request from a connection that the broker had given up; 0 for never.
-        var lateRequestAt: Int64 = 0
-        /// True time when this life of the node first served it.
-        var firstServedAt: Int64?
-        /// The id under which it was last served.
-        var id: Int64?
-        /// True time when another replica took its id after an election, one of the two being learned; nil once it is served again.
-        var displacedAt: Int64?
-        /// Whether its last entry was learned, and may have passed a node of an earlier release, which drops the probe target, or
-        /// one that had none; or was first-hand, and its port had never answered by its last heartbeat.
-        var mayLackProbeTarget = false
-        /// True time since which it has had a first-hand entry, or a learned one with a probe target; nil if it has neither.
-        var targetKnownAt: Int64?
 
         /// True time of the last heartbeat that this node processed, for a first-hand or a learned entry; 0 for none.
         var lastHeartbeat: Int64 { max(heardAt ?? 0, extendedAt ?? 0) }
@@ -84,16 +68,14 @@ public final class Truth {
     /// True time when a host last began to stand still, by host.
     private(set) var pausedAt: [Int64]
 
-    /// True time when any node last processed an operator's request, by its code and its broker or topic. After a pause or a cut
-    /// that is long after it was sent.
-    private var commandArrivals: [String: Int64] = [:]
+    let wire: Wire
 
     /// By the numbers of a node and a broker: how many faults cut the node's clients from the broker.
     var siteCuts: [[Int]: Int] = [:]
     /// Likewise: true time when the last of them began.
     var siteCutAt: [[Int]: Int64] = [:]
 
-    /// By node: the groups whose master has unregistered during its last start.
+    /// By node: the groups whose master has unregistered since its last start.
     private(set) var unregisteredMasters: [Int: Set<String>] = [:]
 
     /// By node: the groups whose master's queues have left its first-hand table but not the shadow's, until a master registers.
@@ -108,7 +90,6 @@ public final class Truth {
     private var shadowTicks: [UInt64]
     /// By node: from the last light heartbeat of each learned broker to its timeout, in true time. It includes nomads.
     private var leases: [Int: [ReplicaIdentity: ClosedRange<Int64>]] = [:]
-    private var header = CommandHeader()
 
     init(_ cluster: Cluster) {
         self.cluster = cluster
@@ -124,7 +105,8 @@ public final class Truth {
         resumedAt = Array(repeating: 0, count: cluster.hosts.count)
         pauses = frozen
         pausedAt = resumedAt
-        world.onRequests = { [unowned self] in noteRequests(in: $0, on: $1) }
+        wire = Wire(cluster)
+        wire.onRequest = { [unowned self] in noteRequest($0, at: $1) }
     }
 
     /// Notes what the last event changed. After every event.
@@ -166,13 +148,11 @@ public final class Truth {
 
     private func forget(_ node: Int) {
         (leases[node], unregisteredMasters[node], groupsWithoutQueues[node]) = (nil, nil, nil)
+        wire.forget(node)
         for broker in views[node].indices {
             if views[node][broker].isServed { note(node, broker, false) }
             let old = views[node][broker]
-            // Peers may still serve what they have learned from a revived entry.
-            views[node][broker] = View(
-                lastServedByShadow: old.isServedByShadow ? world.time : old.lastServedByShadow, revivedAt: old.revivedAt
-            )
+            views[node][broker] = View(lastServedByShadow: old.isServedByShadow ? world.time : old.lastServedByShadow)
             views[node][broker].entryLostAt = old.token != nil ? world.time : old.entryLostAt
         }
     }
@@ -185,42 +165,14 @@ public final class Truth {
         let (token, isServed) = server.inspectTables { ($0.token(of: broker), $0.serves(broker)) }
         let time = world.time
         var view = views[node.index][broker.index]
-        if view.token == nil, let token, let hearing = server.inspectTables({ $0.hearing(of: token) }),
-            hearing.lastHeard - hearing.registeredAt >= hearing.timeout
-        {
-            view.revivedAt = time
-        }
         // A learned entry keeps the last heartbeat of the first-hand one that it has replaced.
         if view.token != nil, token == nil, let heard = view.heardAt {
             for role in broker.roles where server.inspectTables({ $0.learned(role) }) != nil {
                 leases[node.index, default: [:]][role] = heard...heard + broker.timeout.wholeNanoseconds
             }
         }
-        let wasLearned = view.isServed && view.token == nil
-        let hasLostEntry = view.token != nil && token == nil
+        if view.token != nil, token == nil { view.entryLostAt = time }
         view.token = token
-        if hasLostEntry { view.entryLostAt = time }
-        let hasTarget =
-            token == nil
-            && server.inspectTables { tables in broker.roles.contains { tables.learned($0)?.probeTarget != nil } }
-        if isServed {
-            view.firstServedAt = view.firstServedAt ?? time
-            if token == nil {
-                // A peer names no target for a port that has not answered it.
-                let isUntold = !hasTarget && views.contains { $0[broker.index].mayLackProbeTarget }
-                view.mayLackProbeTarget = isUntold || mayHavePassedOlderNode(broker, to: node)
-            }
-        }
-        view.targetKnownAt = hasTarget || token != nil ? view.targetKnownAt ?? time : nil
-        if isServed != view.isServed || hasLostEntry {
-            let isDisplaced =
-                !isServed
-                && (hasLearnedRival(broker, at: server) || wasLearned && isTaken(view.id, from: broker, at: server))
-            view.displacedAt = isDisplaced ? time : nil
-        }
-        if isServed, broker.roles.count > 1 {
-            view.id = server.inspectTables { tables in broker.roles.first { tables.serves($0) }?.id }
-        }
         if isServed != view.isServed { note(node.index, broker.index, isServed) }
         view.isServed = isServed
         let isShadowed = node.shadow?.inspectTables { $0.serves(broker) } ?? false
@@ -236,44 +188,13 @@ public final class Truth {
         views[node.index][broker.index] = view
     }
 
-    private func hasLearnedRival(_ broker: SimulatedBroker, at server: NameServerNode) -> Bool {
-        broker.roles.count > 1
-            && server.inspectTables { $0.learned.map(\.summary.identity) }.contains {
-                $0.name == broker.replica.name && $0.address != broker.replica.address
-            }
-    }
-
-    /// A registration from before an election can arrive late, and take the id of a learned broker.
-    private func isTaken(_ id: Int64?, from broker: SimulatedBroker, at server: NameServerNode) -> Bool {
-        let claims = cluster.allBrokers.flatMap(\.roles).filter { $0.name == broker.replica.name && $0.id == id }
-        return server.inspectTables { tables in claims.contains { tables.serves($0) } }
-    }
-
-    private func mayHavePassedOlderNode(_ broker: SimulatedBroker, to node: SimulatedNode) -> Bool {
-        guard let older = cluster.options.olderNode?.index else { return false }
-        // A misconfigured node uses the name of another one.
-        let names = [SimulatedNode.name(older), cluster.nodes[older].startedWith?.gossip?.settings.node]
-        let entries = node.node?.inspectTables { tables in broker.roles.compactMap { tables.learned($0) } } ?? []
-        return older == node.index
-            || entries.contains { $0.originSource != nil || names.contains($0.origin) }
-    }
-
     private func noteHeartbeats(in tables: borrowing NameServer, of node: SimulatedNode) {
         let (index, time) = (node.index, world.time)
         for broker in views[index].indices {
             guard let token = views[index][broker].token, let hearing = tables.hearing(of: token),
                 hearing.lastHeard != views[index][broker].lastHeard
             else { continue }
-            // A light heartbeat has found the entry on a lease, or is the first one since Apache's rule has dropped it.
-            let view = views[index][broker]
-            if let last = view.lastHeard, hearing.registeredAt < hearing.lastHeard,
-                hearing.lastHeard - last > hearing.timeout
-                    || !view.isServedByShadow && view.heardAt ?? 0 <= view.lastServedByShadow ?? 0
-            {
-                views[index][broker].revivedAt = time
-            }
             views[index][broker].lastHeard = hearing.lastHeard
-            views[index][broker].mayLackProbeTarget = hearing.probeTarget == nil
             views[index][broker].heardAt = time
             noteHeartbeat(of: broker, at: node)
         }
@@ -302,57 +223,27 @@ public final class Truth {
         lastHeard[broker] = max(lastHeard[broker] ?? sent, sent)
     }
 
-    /// Finds the requests that checks must know of among those that a node has just processed: late ones, the operator's, 322 and 904
-    /// for learned brokers, and 104 at a young node.
-    private func noteRequests(in bytes: UnsafeRawBufferPointer, on stream: SimulatedStream) {
-        guard stream.platform.owner >= 0, !stream.platform.isShadow else { return }
-        let node = cluster.nodes[stream.platform.owner]
-        if stream.peer?.isSocketClosed != false, stream.listener?.address.port == node.address.port {
-            for broker in cluster.allBrokers where broker.host.ip == stream.remoteAddress.host {
-                views[node.index][broker.index].lateRequestAt = world.time
-            }
+    /// Notes the unregistrations of masters, and the light heartbeats of learned brokers.
+    private func noteRequest(_ header: borrowing CommandHeader, at node: SimulatedNode) {
+        let isLight = header.code == RequestCode.brokerHeartbeat || header.code == RequestCode.queryDataVersion
+        guard isLight || header.code == RequestCode.unregisterBroker, let name = header.string("brokerName") else {
+            return
         }
-        let isOperator = stream.remoteAddress.host == cluster.administrator.host.ip
-        guard stream.listener?.address.port == node.address.port, let server = node.node,
-            isOperator || server.inspectTables({ $0.learnedCount > 0 })
-                || node.host.now - node.startedByItsClock < cluster.options.warmUp
+        if !isLight, header.integer("brokerId") == 0 { unregisteredMasters[node.index, default: []].insert(name) }
+        guard isLight, let server = node.node, server.inspectTables({ $0.learnedCount > 0 }),
+            let clusterName = header.string("clusterName"), let address = header.string("brokerAddr")
         else { return }
-        var rest = bytes
-        while case .frame(let frame)? = try? Frame.first(in: rest) {
-            rest = UnsafeRawBufferPointer(rebasing: rest[frame.length...])
-            guard (try? header.decode(frame)) != nil else { continue }
-            if isOperator {
-                commandArrivals["\(header.code) \(header.string("topic") ?? header.string("brokerName") ?? "")"] =
-                    world.time
-            }
-            if header.code == RequestCode.unregisterBroker, header.integer("brokerId") == 0,
-                let name = header.string("brokerName")
-            {
-                unregisteredMasters[node.index, default: []].insert(name)
-            }
-            guard header.code == RequestCode.brokerHeartbeat || header.code == RequestCode.queryDataVersion,
-                let clusterName = header.string("clusterName"), let name = header.string("brokerName"),
-                let address = header.string("brokerAddr")
-            else { continue }
-            // Simulated brokers have the ids 0 to 2, and the entry may have a former one.
-            for id: Int64 in 0...2 {
-                let replica = ReplicaIdentity(cluster: clusterName, name: name, id: id, address: address)
-                if let entry = server.inspectTables({ $0.learned(replica) }) { extend(entry.summary, at: node) }
-            }
+        // Simulated brokers have the ids 0 to 2, and the entry may have a former one.
+        for id: Int64 in 0...2 {
+            let replica = ReplicaIdentity(cluster: clusterName, name: name, id: id, address: address)
+            if let entry = server.inspectTables({ $0.learned(replica) }) { extend(entry.summary, at: node) }
         }
-    }
-
-    /// True time when a node last processed the command, or one like it; nil if none has.
-    func arrival(of command: OperatorCommand) -> Int64? {
-        let request = command.request
-        return commandArrivals["\(request.code) \(request["topic"] ?? request["brokerName"] ?? "")"]
     }
 
     private func extend(_ learned: RegistrationSummary, at node: SimulatedNode) {
-        let (time, wasExtended) = (world.time, isExtended(learned.identity, at: node))
+        let time = world.time
         leases[node.index, default: [:]][learned.identity] = time...time + learned.timeoutMillis * 1_000_000
         guard let broker = cluster.allBrokers.firstIndex(where: { $0.roles.contains(learned.identity) }) else { return }
-        if !wasExtended { views[node.index][broker].revivedAt = time }
         (views[node.index][broker].extendedAt, lastExtended[broker]) = (time, time)
         noteHeartbeat(of: broker, at: node)
     }

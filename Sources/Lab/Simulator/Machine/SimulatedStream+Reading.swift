@@ -177,11 +177,9 @@ extension SimulatedStream {
         precondition(
             used.consumed >= 0 && used.consumed <= bytes.count && used.needed >= 0,
             "stream \(id): consumed \(used.consumed) of \(bytes.count), needs \(used.needed)")
-        if listener != nil {
-            let consumed = UnsafeRawBufferPointer(rebasing: bytes[..<used.consumed])
-            world.onRequests?(consumed, self)
-            world.answerChecks?.received(consumed, by: self)
-        }
+        let consumed = UnsafeRawBufferPointer(rebasing: bytes[..<used.consumed])
+        world.onRead?(consumed, self)
+        if listener != nil { world.answerChecks?.received(consumed, by: self) }
         if phase != .closed {
             needed = used.needed
             if used.consumed == 0 {

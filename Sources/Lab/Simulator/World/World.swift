@@ -38,8 +38,8 @@ public final class World {
     public var onLog: ((LogLine) -> Void)?
     /// Hears what nodes are asked and answer.
     var answerChecks: AnswerChecks?
-    /// Called with the bytes that a process has consumed from an accepted connection.
-    var onRequests: ((UnsafeRawBufferPointer, SimulatedStream) -> Void)?
+    /// Called with the bytes that a process has consumed from a connection.
+    var onRead: ((UnsafeRawBufferPointer, SimulatedStream) -> Void)?
     /// Called after each event.
     public var afterEvent: (() -> Void)?
     /// Events that have happened.
@@ -216,7 +216,7 @@ public final class World {
 
     /// Ends all processes and forgets all events, so that nothing keeps anything else alive.
     public func tearDown() {
-        (afterEvent, onGossipFrame, onMirrorDifference, onRequests) = (nil, nil, nil, nil)
+        (afterEvent, onGossipFrame, onMirrorDifference, onRead) = (nil, nil, nil, nil)
         for host in hosts { host.powerOff() }
         queue.removeAll()
     }

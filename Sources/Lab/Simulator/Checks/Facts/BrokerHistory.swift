@@ -11,8 +11,8 @@ final class BrokerHistory {
         var master: SimulatedBroker
         var version: DataVersion
         var topics: [String: TopicConfig] = [:]
-        /// True time when each topic was last changed or dropped.
-        var changedAt: [String: Int64] = [:]
+        /// Each topic's changes in true time. A dropped topic has no configuration.
+        var changes: [String: [(time: Int64, config: TopicConfig?)]]
     }
 
     private unowned let cluster: Cluster
@@ -28,14 +28,14 @@ final class BrokerHistory {
             // What changes on the disk of a stopped master takes effect at its start.
             if old?.master === master, master.topicsChangedAt > master.downSince ?? .max { continue }
             let changedAt = max(master.topicsChangedAt, master.startedAt)
-            var group = Group(master: master, version: table.dataVersion)
+            var group = Group(master: master, version: table.dataVersion, changes: old?.changes ?? [:])
             for topic in table.all where topic.topicName == TopicTable.defaultTopic || !table.isSystem(topic.topicName)
             {
                 group.topics[topic.topicName] = topic
             }
-            for name in Set(group.topics.keys).union(old?.changedAt.keys.map { $0 } ?? []) {
+            for name in Set(group.topics.keys).union(group.changes.keys) {
                 let isSame = old?.master === master && old?.topics[name] == group.topics[name]
-                group.changedAt[name] = isSame ? old?.changedAt[name] : changedAt
+                if !isSame { group.changes[name, default: []].append((changedAt, group.topics[name])) }
             }
             groups[master.replica.name] = group
             topics = Set(topics).union(group.topics.keys).sorted()
@@ -50,7 +50,13 @@ final class BrokerHistory {
 
     /// True time when the group's master or its queues of the topic last changed.
     func changedAt(_ topic: String, at broker: SimulatedBroker) -> Int64 {
-        groups[broker.replica.name]?.changedAt[topic] ?? 0
+        groups[broker.replica.name]?.changes[topic]?.last?.time ?? 0
+    }
+
+    /// Whether the group has the same queues of the topic as at a true time.
+    func isAsAt(_ time: Int64, _ topic: String, _ broker: SimulatedBroker) -> Bool {
+        let group = groups[broker.replica.name]
+        return group?.changes[topic]?.last { $0.time <= time }?.config == group?.topics[topic]
     }
 
     /// Whether the broker answers clients. Only its isolation cuts it off from them, and from the operator's host with them.
@@ -58,22 +64,10 @@ final class BrokerHistory {
         broker.isUp && broker.host.pause == nil && cluster.world.isSound(broker.host, cluster.administrator.host)
     }
 
-    /// A real slave copies its master's topics every 10 s, so it lacks one that the master has created just before it stopped.
-    private func hasCopied(_ topic: String, _ broker: SimulatedBroker, before stop: Int64?) -> Bool {
-        guard broker.topics[topic] == nil, let stop else { return true }
-        return stop - changedAt(topic, at: broker) >= Duration.seconds(10).wholeNanoseconds
-    }
-
-    /// Whether the broker is a slave that has missed its stopped master's last change of the topic.
+    /// Whether the broker is a slave that has missed its stopped master's last change of the topic. A real one copies every 10 s.
     func hasMissed(_ topic: String, _ broker: SimulatedBroker) -> Bool {
-        !hasCopied(topic, broker, before: master(of: broker).downSince)
-    }
-
-    /// True time since which the broker has had its present queues of the topic. A slave that has missed the change gets it when
-    /// the master returns.
-    func offeredSince(_ topic: String, at broker: SimulatedBroker) -> Int64 {
-        let (master, change) = (master(of: broker), changedAt(topic, at: broker))
-        return hasCopied(topic, broker, before: master.endedAt) ? change : max(change, master.startedAt)
+        guard broker.topics[topic] == nil, let stop = master(of: broker).downSince else { return false }
+        return stop - changedAt(topic, at: broker) < Duration.seconds(10).wholeNanoseconds
     }
 
     /// How many queues of the topic a client can use at the broker.

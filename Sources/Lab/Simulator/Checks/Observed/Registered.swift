@@ -2,6 +2,7 @@ import Basics
 import GossipCore
 import NameServerCore
 import NameServerNode
+import Remoting
 
 /// What a node holds of one replica, in full: the checks do not go by the hashes that nodes compare.
 struct Registered: Equatable {
@@ -77,6 +78,14 @@ extension SimulatedNode {
 extension NameServer {
     /// The first-hand entries that hold their id in their group. Only these are gossiped.
     var tokensWithID: [ReplicaToken] { firstHandTokens.filter { inspectHoldsID($0) } }
+}
+
+extension ImageTopic {
+    init(_ topic: TopicConfig) {
+        self.init(
+            readQueues: topic.readQueueNums, writeQueues: topic.writeQueueNums, permission: topic.perm,
+            systemFlag: topic.topicSysFlag)
+    }
 }
 
 extension Hearing {

@@ -124,7 +124,7 @@ final class LightHeartbeatsKeep: Invariant {
         for node in cluster.nodes where node.runs && node.startedWith?.probes.isEnabled == true {
             for (broker, view) in zip(cluster.brokers, cluster.truth.views[node.index]) where !view.isServed {
                 guard let at = view.extendedAt, watch.time - at < broker.timeout.wholeNanoseconds - 1_000_000_000,
-                    broker.listens, !view.mayLackProbeTarget, broker.isUp, broker.host.pause == nil,
+                    broker.listens, cluster.truth.wire[node, broker].knowsPort, broker.isUp, broker.host.pause == nil,
                     broker.startedAt < at,
                     cluster.world.soundSince(node.host, broker.host) ?? at < at, watch.aged[node.index] == 0,
                     [node.host, broker.host].allSatisfy({ cluster.truth.resumedAt[$0.index] < at - 1_000_000_000 }),

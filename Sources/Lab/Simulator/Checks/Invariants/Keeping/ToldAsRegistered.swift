@@ -54,12 +54,7 @@ final class ToldAsRegistered: Invariant {
             haAddress: "\(identity.haAddress)", zone: identity.zone, actingMaster: identity.enableActingMaster,
             timeoutMillis: (identity.heartbeatTimeout ?? .seconds(120)).wholeMilliseconds)
         if told.fields != fields { return "\(told.fields)" }
-        let wrong = broker.topics.all.first {
-            told.topics[$0.topicName]
-                != ImageTopic(
-                    readQueues: $0.readQueueNums, writeQueues: $0.writeQueueNums, permission: $0.perm,
-                    systemFlag: $0.topicSysFlag)
-        }
+        let wrong = broker.topics.all.first { told.topics[$0.topicName] != ImageTopic($0) }
         return wrong.map { "another \($0.topicName)" }
     }
 }

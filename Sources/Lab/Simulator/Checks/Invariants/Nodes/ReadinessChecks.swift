@@ -46,7 +46,7 @@ final class StatesInTime: Invariant {
 
     private func canBeFilled(_ node: SimulatedNode) -> Bool {
         let (cluster, peers) = (watch.cluster, watch.peers[node.index].filter(\.isLinked))
-        if node.phase == .awaiting, wasHandedNothing(node) { return false }
+        if node.phase == .awaiting, hasNoUseOfHandover(node) { return false }
         return cluster.options.mode >= .protect && watch.time - node.startedAt > 2_000_000_000
             && peers.contains(where: \.isWitness) && cluster.options.olderNode?.version != 1
             && peers.allSatisfy { peer in
@@ -57,9 +57,10 @@ final class StatesInTime: Invariant {
 
     /// Peers hand over no broker that they cannot reach, and a pause of the node's clock can age all others beyond their timeout.
     /// The node then awaits the groups that the listed nodes name (readiness.md).
-    private func wasHandedNothing(_ node: SimulatedNode) -> Bool {
-        node.node?.inspectGossip { $0.progress(now: node.host.now).handover } == .complete
-            && !watch.cluster.truth.views[node.index].contains(where: \.isServed)
+    private func hasNoUseOfHandover(_ node: SimulatedNode) -> Bool {
+        let cluster = watch.cluster
+        return watch.wasAnyFrozen(since: node.startedAt)
+            || !cluster.allBrokers.contains { $0.isUp && cluster.truth.wire[node, $0].handedOverAt != nil }
     }
 
     private func hearsNobody(_ node: SimulatedNode) -> Bool {

@@ -63,7 +63,7 @@ final class NotExcludedEarly: Invariant {
     }
 }
 
-/// 30: a probed broker that has lost power or hangs is excluded 34 s later, unless there is an outage.
+/// 30: a probed broker that has lost power or hangs is excluded 34 s later, unless there is an outage. After 10 s no node copies it.
 final class DeadBrokersLeave: Invariant {
     let number = 30
     let name = "dead brokers leave"
@@ -72,11 +72,14 @@ final class DeadBrokersLeave: Invariant {
 
     /// What clocks drift by in that time.
     private static let slack: Int64 = 100_000_000
+    /// The silence after which a broker is suspect, and the longest time between the answers of a healthy one.
+    private static let suspect: Int64 = 10_000_000_000, probing: Int64 = 3_000_000_000
 
     init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
-        guard node == nil, cluster.options.mode >= .protect else { return nil }
+        guard cluster.options.mode >= .protect else { return nil }
+        if let node { return checkCopies(from: node, cluster) }
         for node in cluster.nodes {
             let isWrong = watch.calm.duration > 0 && node.node?.inspectTables { $0.hasMajority } == false
             // `calm` can be a second old.
@@ -84,25 +87,53 @@ final class DeadBrokersLeave: Invariant {
             return "\(node.host.name) acts as a minority, although all nodes are connected"
         }
         for broker in cluster.brokers {
-            let pausedAt = broker.host.pause == nil ? nil : cluster.truth.pausedAt[broker.host.index]
-            guard let stopped = broker.platform == nil ? broker.endedAt : pausedAt,
-                watch.time - stopped > unreachable(cluster) + Self.slack,
-                // A heartbeat that the network held back counts from its arrival, and a frozen clock makes evidence look newer.
-                watch.lastHeard(of: broker.index, except: -1) ?? 0 <= stopped, !watch.wasAnyFrozen(since: stopped)
-            else { continue }
-            if let node = cluster.nodes.first(where: { serves($0, broker, cluster) }) {
+            guard let stopped = stop(of: broker, before: unreachable(cluster)) else { continue }
+            if let node = cluster.nodes.first(where: { serves($0, broker, stopped, cluster) }) {
                 return "\(node.host.name) serves \(broker.replica.label), silent for \(seconds(watch.time - stopped))"
             }
         }
         return nil
     }
 
-    private func serves(_ node: SimulatedNode, _ broker: SimulatedBroker, _ cluster: Cluster) -> Bool {
+    /// True time when the broker ended or began to hang, if that is more than `silence` nanoseconds ago.
+    private func stop(of broker: SimulatedBroker, before silence: Int64) -> Int64? {
+        let pausedAt = broker.host.pause == nil ? nil : watch.cluster.truth.pausedAt[broker.host.index]
+        guard let stopped = broker.platform == nil ? broker.endedAt : pausedAt,
+            watch.time - stopped > silence + Self.slack,
+            // A heartbeat that the network held back counts from its arrival, and a frozen clock makes evidence look newer.
+            watch.lastHeard(of: broker.index, except: -1) ?? 0 <= stopped, !watch.wasAnyFrozen(since: stopped)
+        else { return nil }
+        return stopped
+    }
+
+    /// A handover may bring a suspect master with its slave.
+    private func checkCopies(from node: SimulatedNode, _ cluster: Cluster) -> String? {
+        for frame in watch.frames where frame.from == node.index && !cluster.hasJustResumed(node.host) {
+            for copy in frame.message.copies.map(\.summary.identity) {
+                guard let broker = cluster.brokers.first(where: { $0.replica == copy }),
+                    let stopped = stop(of: broker, before: Self.suspect),
+                    cluster.truth.wire[node, broker].answeredAt ?? .min > stopped - Self.probing,
+                    copy.id != 0 || !cluster.brokers.contains(where: { $0 !== broker && $0.replica.name == copy.name })
+                else { continue }
+                return "\(node.host.name) copies \(copy.label) to a peer, silent for \(seconds(watch.time - stopped))"
+            }
+        }
+        return nil
+    }
+
+    private func serves(_ node: SimulatedNode, _ broker: SimulatedBroker, _ stopped: Int64, _ cluster: Cluster) -> Bool
+    {
         guard node.runs, cluster.truth.views[node.index][broker.index].isServed, !cluster.hasJustResumed(node.host),
-            let report = node.report(of: broker), let portAnswer = report.portAnswer
+            node.node?.inspectTables({ $0.detector.isOutage }) == false, let report = node.report(of: broker)
         else { return false }
+        // Silence counts if the port answered until the end. If a peer has named the port since, it counts from then.
+        let wire = cluster.truth.wire[node, broker]
+        let known = max(wire.answeredAt ?? .min, wire.copiedAt ?? .min)
+        let mustKnow =
+            wire.knowsPort && node.startedWith?.probes.isEnabled == true && known > stopped - Self.probing
+            && watch.time - known > unreachable(cluster) + Self.slack
         // A broker that answered only the peers in the end is judged by what they could report.
-        return node.node?.inspectTables { $0.detector.isOutage } == false && report.lastSign < portAnswer + .seconds(10)
+        return mustKnow || report.portAnswer.map { report.lastSign < $0 + .seconds(10) } == true
     }
 }
 

@@ -51,9 +51,9 @@ extension Cluster {
     /// Whether the node has the broker only from its handover, and may still serve it: until every broker had two chances to register.
     func isProvisional(_ broker: SimulatedBroker, at node: SimulatedNode) -> Bool {
         let limit = (options.heartbeat * 7 / 3).wholeNanoseconds
-        guard world.time - node.startedAt <= limit + NoZombies.slack(limit) else { return false }
-        return node.node?.inspectTables { tables in broker.roles.contains { tables.learned($0)?.isProvisional == true }
-        } == true
+        let wire = truth.wire[node, broker]
+        return world.time - node.startedAt <= limit + NoZombies.slack(limit)
+            && wire.handedOverAt ?? 0 > wire.registeredAt ?? 0
     }
 
     /// Whether the host's last pause ended within the second in which a node judges no broker.

@@ -41,10 +41,11 @@ final class NoWorseThanApache: Invariant {
         seenChanges = changes.endIndex
         for change in changes where !change.isServed {
             let (node, broker) = (cluster.nodes[change.node], cluster.allBrokers[change.broker])
-            guard node.runs, let cause = diagnosis(node, broker)?.causeOfServingFailed(), cause.row == .closeGrace,
-                let text = judge(cause, broker, "\(node.host.name) has served the killed \(broker.replica.label)")
+            let facts = Situation(cluster: cluster, history: history, node: node, broker: broker)
+            guard node.runs, let proof = facts.proofOfKill,
+                let excess = excess(.closeGrace, since: proof, broker.timeout)
             else { continue }
-            return text
+            return "\(node.host.name) has served the killed \(broker.replica.label); \(excess)"
         }
         return nil
     }
@@ -60,18 +61,16 @@ final class NoWorseThanApache: Invariant {
         for difference in comparisons[node.index]?.routes.differences(at: node, topics: history.topics) ?? [] {
             let (topic, broker) = (difference.topic, difference.broker)
             guard isMeant(broker, for: difference.place, at: node) else { continue }
-            let elsewhere = history.workingQueues(topic, at: broker, difference.use)
-            let working = cluster.truth.siteCuts[[node.index, broker.index], default: 0] > 0 ? 0 : elsewhere
+            let facts = Situation(cluster: cluster, history: history, node: node, broker: broker)
+            let working = facts.isSiteCut ? 0 : history.workingQueues(topic, at: broker, difference.use)
             if difference.helps(working: working) { entries.insert(.init(broker: broker.index, use: difference.use)) }
-            guard difference.harms(working: working), let diagnosis = diagnosis(node, broker) else { continue }
-            let cause =
-                difference.harms(working: elsewhere)
-                ? diagnosis.cause(of: difference) : diagnosis.causeAtCutSite(difference)
-            if let text = judge(cause, broker, difference.text(at: node, working: working)) {
+            guard difference.harms(working: working) else { continue }
+            let (row, reason) = judge(Diagnosis(facts: facts, server: server, difference: difference).claim, difference)
+            guard let row else {
                 traceRoutes(of: difference)
-                return text
+                return "\(difference.text(at: node, working: working)); \(reason)"
             }
-            entries.insert(.init(broker: broker.index, use: difference.use, row: cause.row))
+            entries.insert(.init(broker: broker.index, use: difference.use, row: row))
         }
         return nil
     }
@@ -101,23 +100,27 @@ final class NoWorseThanApache: Invariant {
         }
     }
 
-    private func diagnosis(_ node: SimulatedNode, _ broker: SimulatedBroker) -> Diagnosis? {
-        node.node.map { Diagnosis(cluster: cluster, history: history, node: node, server: $0, broker: broker) }
+    /// The first claimed row that allows the difference now, or why none does.
+    private func judge(_ claim: Diagnosis.Claim, _ difference: RouteDifference) -> (IntendedDifference?, String) {
+        let timeout = max(claim.facts.broker.timeout, difference.broker.timeout)
+        var reason = "no intended difference applies"
+        for row in claim.rows {
+            guard let since = row.allowance(cluster.options, timeout: timeout).since(claim.facts, difference) else {
+                continue
+            }
+            guard let excess = excess(row, since: since, timeout) else { return (row, "") }
+            reason = excess
+        }
+        return (nil, reason)
     }
 
-    /// The violation, if the cause is not within a bound.
-    private func judge(_ cause: Cause, _ broker: SimulatedBroker, _ situation: @autoclosure () -> String) -> String? {
-        var reason = "no intended difference applies"
-        if let row = cause.row {
-            let age = cluster.world.time - cause.since
-            let bound = row.bound(cluster.options, timeout: max(broker.timeout, cause.masterTimeout)).wholeNanoseconds
-            // The slack covers a round trip, and clocks that run 500 ppm slow.
-            if age <= bound + bound / 1_000 + 10_000_000 {
-                differences.insert(row)
-                return nil
-            }
-            reason = "\(row) allows this for \(seconds(bound)), and it has lasted \(seconds(age))"
+    /// Nil while the row is within its limit. The slack covers a round trip, and clocks that run 500 ppm slow.
+    private func excess(_ row: IntendedDifference, since: Int64, _ timeout: Duration) -> String? {
+        let (age, bound) = (cluster.world.time - since, row.bound(cluster.options, timeout: timeout).wholeNanoseconds)
+        guard age <= bound + bound / 1_000 + 10_000_000 else {
+            return "\(row) allows this for \(seconds(bound)), and it has lasted \(seconds(age))"
         }
-        return "\(situation()); \(reason)"
+        differences.insert(row)
+        return nil
     }
 }

@@ -1,0 +1,136 @@
+import Basics
+import GossipCore
+import NameServerCore
+import NameServerNode
+
+/// What has happened to one broker and one node: the conditions and events of the `IntendedDifference` table.
+///
+/// Times are true times. An event is nil if it has not happened, and the present if it is still to come.
+struct Situation {
+    let cluster: Cluster
+    let history: BrokerHistory
+    let node: SimulatedNode
+    var broker: SimulatedBroker
+
+    /// Apache's NameServer closes a connection that is idle for so long.
+    private static let idleLimit = Duration.seconds(120)
+
+    private var now: Int64 { cluster.world.time }
+    private var view: Truth.View { cluster.truth.views[node.index][broker.index] }
+    private var wire: Wire.Contact { cluster.truth.wire[node, broker] }
+    private var lastHeartbeat: Int64 { max(cluster.truth.lastHeard[broker.index] ?? 0, view.lastHeartbeat) }
+    private var canProbe: Bool { broker.listens && node.startedWith?.probes.isEnabled == true && wire.knowsPort }
+
+    /// The same node with the master of the broker's group.
+    var atMaster: Situation {
+        Situation(cluster: cluster, history: history, node: node, broker: history.master(of: broker))
+    }
+    var group: [SimulatedBroker] { cluster.allBrokers.filter { $0.replica.name == broker.replica.name } }
+    var isSiteCut: Bool { cluster.truth.siteCuts[[node.index, broker.index], default: 0] > 0 }
+    var nodeStart: Int64 { withPauses(node.startedAt) }
+    var brokerRestart: Int64? { broker.endedAt == nil ? nil : withPauses(broker.startedAt) }
+    /// The last change of a topic or a role in the group, or the last start of a member.
+    var groupChange: Int64? { group.map { withPauses(max($0.topicsChangedAt, $0.startedAt)) }.max() }
+
+    /// A time, later by the node's pauses since then.
+    private func withPauses(_ time: Int64) -> Int64 { time + cluster.truth.pausedTime(of: node.host, since: time) }
+
+    /// Since when the node has run and has been able to reach the broker's host; nil while it cannot.
+    private var reachesHost: Int64? {
+        guard broker.host.isOn, broker.host.pause == nil, let sound = cluster.world.soundSince(node.host, broker.host)
+        else { return nil }
+        let resumedAt = cluster.truth.resumedAt
+        return max(sound, resumedAt[node.host.index], resumedAt[broker.host.index], broker.host.poweredAt)
+    }
+
+    var reachesBroker: Int64 { max(reachesHost ?? now, broker.startedAt) }
+
+    /// When a closed connection or a refused probe has shown the node that the broker was killed ("Limits of closeGrace").
+    var proofOfKill: Int64? {
+        // No node can tell a heartbeat that was under way at the kill from one of a living broker.
+        guard broker.platform == nil, !view.isServedByShadow, let killed = broker.endedAt, lastHeartbeat <= killed,
+            let reaches = reachesHost
+        else { return nil }
+        let dropped = view.lastServedByShadow ?? 0
+        let isIdle = dropped - view.lastHeartbeat >= min(broker.timeout, Self.idleLimit).wholeNanoseconds
+        if dropped >= killed, dropped > node.startedAt, view.hasLeftShadow, !isIdle { return max(dropped, reaches) }
+        // A refusal shows nothing if the port was silent while the broker registered. Then only a peer can report the kill, and
+        // peers stop probing a broker that unregisters.
+        let recovery = IntendedDifference.recovery.wholeNanoseconds
+        let portWorked = wire.readAt < (wire.answeredAt ?? 0) + recovery
+        let isShown =
+            cluster.options.mode >= .protect
+            ? portWorked || broker.downSince == killed : portWorked && !wire.isConnected
+        return canProbe && isShown
+            ? max(killed, dropped, max(reaches, wire.copiedAt ?? node.startedAt) + recovery) : nil
+    }
+
+    /// The last heartbeat at any node, with the exceptions of invariant 3.
+    var heartbeatAnywhere: Int64 {
+        if cluster.hasJustResumed(node.host) || cluster.isProvisional(broker, at: node) { return now }
+        return withPauses(lastHeartbeat) + cluster.truth.hiddenPause(at: node, since: lastHeartbeat)
+    }
+
+    /// The broker's timeout at this node. A heartbeat that was read after a pause is as old as the pause.
+    var timeoutHere: Int64? {
+        let timeout = broker.timeout.wholeNanoseconds
+        guard let heard = view.heardAt,
+            now - heard + cluster.truth.pausedTime(of: node.host, since: heard - timeout) >= timeout / 1_000 * 999
+        else { return nil }
+        return withPauses(view.lastHeartbeat) + timeout
+    }
+
+    /// When a node that is cut from the broker together with its clients has lost its last reason to send them there.
+    var endOfEvidence: Int64? {
+        guard isSiteCut, let cut = cluster.truth.siteCutAt[[node.index, broker.index]] else { return nil }
+        // Without probes, the row's 10 s end when the first registration after a handover is overdue.
+        let overdue = (cluster.options.timeout * 5 / 16 - .seconds(10)).wholeNanoseconds
+        let handover = wire.handedOverAt.map { $0 + (canProbe ? 0 : overdue) } ?? 0
+        let timeout = wire.isConnected ? withPauses(wire.readAt) + broker.timeout.wholeNanoseconds : 0
+        return max(cut, cluster.truth.resumedAt[node.host.index], handover, timeout)
+    }
+
+    /// Whether half of the nodes or more have been cut from this one for so long that it must have noticed.
+    var isInMinority: Bool {
+        2
+            * cluster.peers[node.index].count { peer in
+                let link = cluster.world.link(from: cluster.nodes[peer].host, to: node.host)
+                let since = max(
+                    link.disturbedAt, link.stalledUntil, link.congestedUntil, cluster.truth.resumedAt[node.host.index])
+                return link.cuts > 0 && now - since > Duration.seconds(15).wholeNanoseconds
+            } > cluster.peers[node.index].count
+    }
+
+    /// Whether the running broker has registered its present table at this node, and that registration has not timed out.
+    var isRegistered: Bool {
+        guard broker.isUp, wire.isConnected, view.isServedByShadow, let registered = wire.registeredAt else {
+            return false
+        }
+        return registered > max(broker.topicsChangedAt, broker.startedAt) && timeoutHere == nil
+    }
+
+    /// Whether the operator has written a drain mark for the group. Invariant 24 checks that its deletion arrives.
+    var wasDrained: Bool {
+        let key = "\(DrainMark.namespace)/\(broker.replica.name)"
+        return cluster.administrator.deeds.contains { $0.command.subject == .key(key) }
+    }
+
+    /// Whether a command at any node can have given the group these queues, and the broker has not ended it.
+    func isCommanded(_ difference: RouteDifference) -> Bool {
+        let (name, topic, isSend) = (broker.replica.name, difference.topic, difference.use == .send)
+        let times = cluster.administrator.deeds.filter {
+            switch $0.command {
+            case .wipeWritePermission(name): isSend && difference.own == 0
+            case .addWritePermission(name): isSend && difference.own > 0
+            case .deleteTopic(topic), .deleteTopicOfCluster(topic, _): difference.own == 0
+            // It also grants the write permission, which can outlast its queues.
+            case .registerTopic(topic, name, let queues): difference.own == queues || isSend && difference.own > 0
+            default: false
+            }
+        }.map { max($0.time, cluster.truth.wire.arrival(of: $0.command) ?? 0) }
+        guard let command = times.max(), wire.reconnectedAt ?? 0 <= command else { return false }
+        // Gossip compares contents, so it does not show a change that the broker has taken back.
+        let change = history.changedAt(topic, at: broker)
+        return command >= change || wire.registeredAt.map { $0 < change && history.isAsAt($0, topic, broker) } == true
+    }
+}
