@@ -19,6 +19,23 @@ extension Invariant {
     public func check(_ cluster: Cluster, node: SimulatedNode?) -> String? { nil }
 }
 
+/// The base of the invariants that need gossip.
+class GossipCheck {
+    let watch: GossipWatch
+
+    init(_ watch: GossipWatch) { self.watch = watch }
+}
+
+/// The base of a class that checks several of them. Its number and name are those of its last violation.
+class GossipChecks: GossipCheck {
+    var number = 0, name = ""
+
+    func fail(_ number: Int, _ name: String, _ text: String) -> String {
+        (self.number, self.name) = (number, name)
+        return text
+    }
+}
+
 /// A broken invariant.
 public struct Violation: Hashable, Sendable, CustomStringConvertible {
     /// Of the invariant.

@@ -7,12 +7,9 @@ import Remoting
 import RouteClient
 
 /// 16: what two nodes take for the difference of their sets is the difference, as far as they name it.
-final class TrueDifference: Invariant {
+final class TrueDifference: GossipCheck, Invariant {
     let number = 16
     let name = "true difference"
-    private let watch: GossipWatch
-
-    init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         guard let node, watch.isFresh[node.index] else { return nil }
@@ -40,17 +37,14 @@ final class TrueDifference: Invariant {
 }
 
 /// 18, the gossip part: when all is well again for long enough, nothing is learned, held or reported.
-final class GossipLiveness: Invariant {
+final class GossipLiveness: GossipCheck, Invariant {
     let number = 18
     let name = "liveness"
-    private let watch: GossipWatch
     private static let kinds: Set<DivergenceKind> = [
         .lateHere, .lateThere, .content, .duplicateID, .configuration,
     ]
     /// Where brokers register at some nodes only, these stay, and modes that learn go on learning.
     private static let kindsOfPlace: Set<DivergenceKind> = [.missingHere, .missingThere]
-
-    init(_ watch: GossipWatch) { self.watch = watch }
 
     func checkAfterHealing(_ cluster: Cluster) -> String? {
         let isEverywhere = cluster.options.nameServersPerBroker == nil

@@ -5,10 +5,9 @@ import NameServerCore
 import NameServerNode
 
 /// 33: what has differed between two nodes for 12 s while all compared is reported by both, and nothing else is.
-final class DifferencesAreTold: Invariant {
+final class DifferencesAreTold: GossipCheck, Invariant {
     let number = 33
     let name = "differences are reported"
-    private let watch: GossipWatch
     private var nextLook: Int64 = 0
 
     /// Some exchanges to find and name a difference, and the 5 s that it must last.
@@ -17,8 +16,6 @@ final class DifferencesAreTold: Invariant {
     private static let recovery: Int64 = 13_000_000_000
     /// Between two looks, which walk over all topics.
     private static let pause: Int64 = 60_000_000_000
-
-    init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         guard node == nil, watch.time >= nextLook, watch.calm.steadiness > Self.patience,

@@ -6,10 +6,9 @@ import Remoting
 
 /// 24, of drain marks and what `replicate:` names: a write that a node has acknowledged, and that is surely the latest, is in force at all of them once they
 /// have compared for 10 s.
-final class WritesArrive: Invariant {
+final class WritesArrive: GossipCheck, Invariant {
     let number = 24
     let name = "writes arrive"
-    private let watch: GossipWatch
     /// How many of the operator's deeds have been judged.
     private var judged = 0
     /// Stamps come from wall clocks: once one has been far off, a later write may have an earlier stamp.
@@ -31,8 +30,8 @@ final class WritesArrive: Invariant {
     /// How far a wall clock may be off.
     private static let skew: Int64 = 6_000_000_000
 
-    init(_ watch: GossipWatch) {
-        self.watch = watch
+    override init(_ watch: GossipWatch) {
+        super.init(watch)
         watch.cluster.administrator.onDeed = { [unowned self] in note($0) }
     }
 
@@ -165,16 +164,15 @@ extension OperatorCommand {
 }
 
 /// 24: gossip writes no key-value and no permission, unless the node starts without any or `replicate:` says so; then the latest write wins everywhere.
-final class WritesUntouched: Invariant {
+final class WritesUntouched: GossipCheck, Invariant {
     let number = 24
     let name = "writes untouched"
-    private let watch: GossipWatch
     /// By node: its life, its writes taken over, and the stamp of each key then.
     private var stamps: [(life: Int, operations: Int, byKey: [String: UInt64])]
 
-    init(_ watch: GossipWatch) {
-        self.watch = watch
+    override init(_ watch: GossipWatch) {
         stamps = watch.cluster.nodes.map { _ in (0, 0, [:]) }
+        super.init(watch)
     }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {

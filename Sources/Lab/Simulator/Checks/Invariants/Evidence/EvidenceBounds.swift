@@ -6,14 +6,9 @@ import NameServerNode
 /// 1, 2, 12 to 15: what a node keeps of its peers' word is never younger than the truth, and came by an answer.
 ///
 /// One class for all six, since all look at the same change of the same record; each violation carries its number.
-final class EvidenceBounds: Invariant {
-    private(set) var number = 1
-    private(set) var name = ""
-    private let watch: GossipWatch
+final class EvidenceBounds: GossipChecks, Invariant {
     /// What the clock of the node shows that is looked at.
     private var now = Instant.zero
-
-    init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         // What an event did not change is looked at once a second: it ages as time passes.
@@ -48,11 +43,6 @@ final class EvidenceBounds: Invariant {
             }
         }
         return nil
-    }
-
-    private func fail(_ number: Int, _ name: String, _ text: String) -> String {
-        (self.number, self.name) = (number, name)
-        return text
     }
 
     /// 1, 2 and 15.
@@ -154,19 +144,13 @@ final class EvidenceBounds: Invariant {
 }
 
 /// 6: gossip never refreshes a first-hand entry.
-final class FirstHandUntouched: Invariant {
+final class FirstHandUntouched: GossipCheck, Invariant {
     let number = 6
     let name = "first-hand untouched"
-    private let watch: GossipWatch
-
-    init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
-        node.flatMap(refreshed)
-    }
-
-    private func refreshed(_ node: SimulatedNode) -> String? {
-        guard watch.isFresh[node.index], let look = watch.looks[node.index], let last = watch.before[node.index],
+        guard let node, watch.isFresh[node.index], let look = watch.looks[node.index],
+            let last = watch.before[node.index],
             last.life == look.life, look.hearingsRead != last.hearingsRead
         else { return nil }
         let signs = look.tables.registrations + look.tables.lightHeartbeats

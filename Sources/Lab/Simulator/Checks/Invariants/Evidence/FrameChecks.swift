@@ -5,24 +5,16 @@ import NameServerCore
 import NameServerNode
 
 /// 7, 11, 12, 17, 21, 27, 28 and 36: what may be sent, and by whom. Looks at every frame on the way out.
-final class FrameChecks: Invariant {
-    private(set) var number = 7
-    private(set) var name = ""
-    private let watch: GossipWatch
+final class FrameChecks: GossipChecks, Invariant {
     /// By node: fingerprints of the digests that its present life has sent.
     private var digests: [(life: Int, last: UInt64, all: Set<UInt64>)]
     /// By node: the root and the tables when a digest was last compared with what the tables hold.
     private var compared: [(life: Int, root: SketchSymbol, revision: UInt64)]
 
-    init(_ watch: GossipWatch) {
-        self.watch = watch
+    override init(_ watch: GossipWatch) {
         digests = Array(repeating: (0, 0, []), count: watch.cluster.nodes.count)
         compared = Array(repeating: (0, .zero, 0), count: watch.cluster.nodes.count)
-    }
-
-    private func fail(_ number: Int, _ name: String, _ text: String) -> String {
-        (self.number, self.name) = (number, name)
-        return text
+        super.init(watch)
     }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
@@ -43,10 +35,7 @@ final class FrameChecks: Invariant {
         case .synAck(let answer): return digest(answer.digest, frame, look) ?? reports(answer.ages, frame, look)
         case .ack(let answer): return reports(answer.ages, frame, look)
         case .item(let answer):
-            for entry in answer.entries {
-                guard let record = entry.record else { continue }
-                if let text = told(record, frame) { return text }
-            }
+            for record in answer.entries.compactMap(\.record) { if let text = told(record, frame) { return text } }
             if let image = answer.image, image.offset == 0, image.bytes.count == image.total {
                 return images(image.bytes, of: answer.entries.compactMap(\.record), frame)
             }
@@ -238,16 +227,13 @@ final class FrameChecks: Invariant {
 }
 
 /// 12, of names: while two living nodes go by one name, neither is a witness for long.
-final class OneNodeAName: Invariant {
+final class OneNodeAName: GossipCheck, Invariant {
     let number = 12
     let name = "one incarnation"
-    private let watch: GossipWatch
     /// Seconds that it was believed, by node, name, and the lives of the node and the bearers.
     private var believed: [String: Int] = [:]
     /// Until it is noticed: the first frames of the one after the other has taken its place.
     private static let grace = 10
-
-    init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         if node != nil || watch.sharedNames.isEmpty { return nil }

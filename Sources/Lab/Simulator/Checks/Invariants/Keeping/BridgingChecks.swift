@@ -5,15 +5,12 @@ import NameServerNode
 
 /// 34: a broker that enough peers have heard well for two minutes, while all compared, stays in a node's answers. It comes into them
 /// in mode replicate, and in mode protect if those peers are half of the nodes.
-final class GapsAreBridged: Invariant {
+final class GapsAreBridged: GossipCheck, Invariant {
     let number = 34
     let name = "gaps are bridged"
-    private let watch: GossipWatch
     private var heardWell = Lasting()
     /// How many of `Truth.changes` have been looked at.
     private var seen = 0
-
-    init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         guard node == nil, cluster.options.mode >= .protect else { return nil }
@@ -83,16 +80,13 @@ final class GapsAreBridged: Invariant {
 }
 
 /// 34, of content: when nothing has changed for a while, what a node serves by hearsay is what a peer was told.
-final class LearnedAsRegistered: Invariant {
+final class LearnedAsRegistered: GossipCheck, Invariant {
     let number = 34
     let name = "gaps are bridged"
-    private let watch: GossipWatch
     private var nextLook: Int64 = 0
 
     /// What could not be learned is tried again after 20 s.
     private static let patience: Int64 = 28_000_000_000
-
-    init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         guard node == nil, cluster.options.mode >= .protect, watch.time >= nextLook,
@@ -178,14 +172,11 @@ final class LearnedAsRegistered: Invariant {
 }
 
 /// 34, of rest: while nothing changes, what a node serves by hearsay does not go to and fro, though peers differ.
-final class LearningEnds: Invariant {
+final class LearningEnds: GossipCheck, Invariant {
     let number = 34
     let name = "gaps are bridged"
-    private let watch: GossipWatch
     /// By node: what was served at the last look, and how often it has changed since all became steady.
     private var served: [Int: [ReplicaIdentity: (version: RegistrationVersion, changes: Int)]] = [:]
-
-    init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         guard node == nil, cluster.options.mode >= .protect else { return nil }

@@ -4,13 +4,10 @@ import NameServerCore
 import NameServerNode
 
 /// 4: a broker that is kept or learned by the heartbeats of peers rests on as many witnesses as it must.
-final class Witnessed: Invariant {
+final class Witnessed: GossipCheck, Invariant {
     let number = 4
     let name = "witnesses"
-    private let watch: GossipWatch
     private var suspected: Set<Int> = []
-
-    init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         if node != nil { return nil }
@@ -57,12 +54,9 @@ final class Witnessed: Invariant {
 }
 
 /// 19: no replica is evicted for its silence while a reachable, ready node hears it.
-final class NoFalseEviction: Invariant {
+final class NoFalseEviction: GossipCheck, Invariant {
     let number = 19
     let name = "no false eviction"
-    private let watch: GossipWatch
-
-    init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         guard cluster.options.mode >= .protect, let node, watch.isFresh[node.index],
@@ -112,12 +106,9 @@ final class NoFalseEviction: Invariant {
 }
 
 /// 19, of learned brokers: a light heartbeat keeps a running broker for its timeout, without any witness.
-final class LightHeartbeatsKeep: Invariant {
+final class LightHeartbeatsKeep: GossipCheck, Invariant {
     let number = 19
     let name = "no false eviction"
-    private let watch: GossipWatch
-
-    init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         // A broker that cannot answer a probe may be removed after a doubt.

@@ -5,12 +5,9 @@ import NameServerNode
 import Remoting
 
 /// 20: a place in a broker group has one address, and no broker is both first-hand and learned.
-final class OneAddress: Invariant {
+final class OneAddress: GossipCheck, Invariant {
     let number = 20
     let name = "one address per broker id"
-    private let watch: GossipWatch
-
-    init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         guard let node, watch.isFresh[node.index], let look = watch.looks[node.index],
@@ -32,10 +29,9 @@ final class OneAddress: Invariant {
 
 /// 20, of late entries: a later, different registration at the witnesses replaces one within 10 s. After its warm-up, mode protect
 /// learns another broker only if half of the nodes have it. Invariant 32 checks that no fresh entry is replaced.
-final class LateEntriesAreReplaced: Invariant {
+final class LateEntriesAreReplaced: GossipCheck, Invariant {
     let number = 20
     let name = "late entries are replaced"
-    private let watch: GossipWatch
     private var outdated = Lasting()
     /// The pairs of node and broker that had no entry at the last look.
     private var absent: Set<Int> = []
@@ -43,8 +39,6 @@ final class LateEntriesAreReplaced: Invariant {
     static let limit: Int64 = 10_000_000_000
     /// A request for an image that was lost before the calm is repeated after 20 s.
     private static let retry: Int64 = 20_000_000_000
-
-    init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         guard cluster.options.mode >= .protect else { return nil }
@@ -111,23 +105,18 @@ final class LateEntriesAreReplaced: Invariant {
 final class LearnedAnswersNobody: Invariant {
     let number = 25
     let name = "learned answers no query"
-    private var asked: [[ReplicaIdentity: Bool]]
+    private var asked: [Set<ReplicaIdentity>]
     private var problem: String?
 
-    init(_ cluster: Cluster) { asked = Array(repeating: [:], count: cluster.nodes.count) }
+    init(_ cluster: Cluster) { asked = Array(repeating: [], count: cluster.nodes.count) }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         if let problem { return problem }
-        if node != nil { return nil }
         for node in cluster.nodes {
             guard let server = node.node, node.host.pause == nil else { continue }
             let learned = server.inspectTables { $0.learnedCount == 0 ? [] : $0.learned }
-            if learned.isEmpty {
-                if !asked[node.index].isEmpty { asked[node.index] = [:] }
-                continue
-            }
-            for replica in learned where asked[node.index][replica.summary.identity] == nil {
-                asked[node.index][replica.summary.identity] = true
+            if learned.isEmpty { asked[node.index] = [] }
+            for replica in learned where asked[node.index].insert(replica.summary.identity).inserted {
                 ask(cluster, node, replica)
             }
         }

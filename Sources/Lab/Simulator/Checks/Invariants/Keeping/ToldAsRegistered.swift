@@ -8,18 +8,15 @@ import Remoting
 /// 21, the other half: what a node would tell its peers of a master is all that the broker has, once that has registered its table twice.
 ///
 /// The other checks compare nodes with each other, and so miss what all of them keep wrongly.
-final class ToldAsRegistered: Invariant {
+final class ToldAsRegistered: GossipCheck, Invariant {
     let number = 21
     let name = "reported as registered"
-    private let watch: GossipWatch
     private var nextLook: Int64 = 0
     /// By node and broker: the registration that was wrong at the last look. It may have been a change, which names one topic only.
     private var suspected: [Int: (version: DataVersion, registeredAt: Instant)] = [:]
 
     /// Between two looks; a slow broker registers once in that time.
     private static let pause: Int64 = 65_000_000_000
-
-    init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         guard watch.time >= nextLook else { return nil }

@@ -4,10 +4,9 @@ import NameServerCore
 import NameServerNode
 
 /// 36: two nodes that run, with a sound network between them, compare. Else there would be no calm, and nothing of what is owed then.
-final class NodesMeet: Invariant {
+final class NodesMeet: GossipCheck, Invariant {
     let number = 36
     let name = "nodes meet"
-    private let watch: GossipWatch
     private var unlinked = Lasting()
     private var silent = Lasting()
 
@@ -15,8 +14,6 @@ final class NodesMeet: Invariant {
     static let dialling: Int64 = 21_000_000_000
     /// A link that is dead, and says nothing, is given up after three exchanges of 18 s at the worst.
     static let givingUp: Int64 = 54_000_000_000
-
-    init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         guard cluster.options.degree == nil, watch.sharedNames.isEmpty else { return nil }
@@ -77,12 +74,9 @@ final class NothingLeft: Invariant {
 }
 
 /// 22: a frame that is turned down changes nothing but counters.
-final class RefusedFrames: Invariant {
+final class RefusedFrames: GossipCheck, Invariant {
     let number = 22
     let name = "refused frames change nothing"
-    private let watch: GossipWatch
-
-    init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         guard let node, watch.isFresh[node.index], let look = watch.looks[node.index],
@@ -115,14 +109,11 @@ final class RefusedFrames: Invariant {
 ///
 /// Virtual time does not pass while a node works, so work is counted instead: what a frame and a byte, received or sent,
 /// cost on the machine of the measurements, rounded up.
-final class GossipCost: Invariant {
+final class GossipCost: GossipCheck, Invariant {
     let number = 27
     let name = "stock traffic waits at most 1 ms"
-    private let watch: GossipWatch
     private static let frame = 4_000
     private static let byte = 8
-
-    init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         guard let node, watch.isFresh[node.index], let look = watch.looks[node.index],

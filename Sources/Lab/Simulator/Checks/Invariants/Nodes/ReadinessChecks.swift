@@ -6,10 +6,9 @@ import Serving
 
 /// 11, of what must be done: a node is ready soon after a ready peer could have filled it, and after 65 s in any case; it is isolated when
 /// it hears nobody, and no longer than that.
-final class StatesInTime: Invariant {
+final class StatesInTime: GossipCheck, Invariant {
     let number = 11
     let name = "readiness"
-    private let watch: GossipWatch
     private var overdue = Lasting()
     private var fillable = Lasting()
     private var wrong = Lasting()
@@ -18,8 +17,6 @@ final class StatesInTime: Invariant {
     private static let noticing: Int64 = 3_000_000_000
     /// A handover takes a second; one that lost a frame begins anew after five.
     private static let filling: Int64 = 15_000_000_000
-
-    init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         for node in cluster.nodes {
@@ -79,19 +76,16 @@ final class StatesInTime: Invariant {
 }
 
 /// 11: a node is ready when it can be, and never warming again; and 3 for what only a snapshot vouches for.
-final class WarmUpChecks: Invariant {
-    private(set) var number = 11
-    private(set) var name = ""
-    private let watch: GossipWatch
+final class WarmUpChecks: GossipChecks, Invariant {
     /// By node: whether any ready node has sent it the end of a snapshot in this life.
     private var filled: [(life: Int, isFilled: Bool)]
     /// By node: the groups from before its restart that it must still wait for.
     private var missing: [(life: Int, names: [String])]
 
-    init(_ watch: GossipWatch) {
-        self.watch = watch
+    override init(_ watch: GossipWatch) {
         filled = watch.cluster.nodes.map { _ in (0, false) }
         missing = watch.cluster.nodes.map { _ in (0, []) }
+        super.init(watch)
     }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
@@ -103,10 +97,7 @@ final class WarmUpChecks: Invariant {
             }
             filled[frame.to] = (cluster.nodes[frame.to].starts, true)
         }
-        guard let node else {
-            for node in cluster.nodes { if let text = provisional(cluster, node) { return text } }
-            return nil
-        }
+        guard let node else { return cluster.nodes.lazy.compactMap { self.provisional(cluster, $0) }.first }
         guard watch.isFresh[node.index], let look = watch.looks[node.index] else { return nil }
         noteReturns(at: node)
         let last = watch.before[node.index]?.state ?? .warming

@@ -5,19 +5,9 @@ import NameServerNode
 import Serving
 
 /// 8, 9, 10 and 23 (tombstones): who said goodbye, or was evicted, comes back on later signs of life only.
-final class DepartureChecks: Invariant {
-    private(set) var number = 8
-    private(set) var name = ""
-    private let watch: GossipWatch
+final class DepartureChecks: GossipChecks, Invariant {
     /// Tombstone against evidence, by node and broker, at the last look: one second's grace for what is on its way.
     private var suspected: Set<Int> = []
-
-    init(_ watch: GossipWatch) { self.watch = watch }
-
-    private func fail(_ number: Int, _ name: String, _ text: String) -> String {
-        (self.number, self.name) = (number, name)
-        return text
-    }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         if let node {
@@ -158,15 +148,12 @@ final class DepartureChecks: Invariant {
 
 /// 8, of what must be done: a goodbye that one node hears while all compare is known to all within 5 s, and ends the broker's entries
 /// where `applyUnregister` says so.
-final class GoodbyesArrive: Invariant {
+final class GoodbyesArrive: GossipCheck, Invariant {
     let number = 8
     let name = "unregistration lasts"
-    private let watch: GossipWatch
 
     /// When after a goodbye that is looked at: soon enough for the shortest timeout not to have ended its memory.
     private static let span: Range<Int64> = 5_000_000_000..<7_000_000_000
-
-    init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         guard node == nil, watch.calm.duration > 3 * Self.span.upperBound else { return nil }

@@ -10,16 +10,13 @@ private func unreachable(_ cluster: Cluster) -> Int64 {
 }
 
 /// 29: nobody is excluded too early, or stays excluded while a connected peer gets answers from it.
-final class NotExcludedEarly: Invariant {
+final class NotExcludedEarly: GossipCheck, Invariant {
     let number = 29
     let name = "excluded only when unreachable"
-    private let watch: GossipWatch
     private var answering = Lasting()
 
     /// The peer probes every 2 s, this node asks it every 2 s, and the checks look every second.
     private static let relay: Int64 = 6_000_000_000
-
-    init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         for broker in cluster.brokers {
@@ -64,18 +61,15 @@ final class NotExcludedEarly: Invariant {
 }
 
 /// 30: a probed broker that has lost power or hangs is excluded 34 s later, unless there is an outage. After 10 s no node copies it.
-final class DeadBrokersLeave: Invariant {
+final class DeadBrokersLeave: GossipCheck, Invariant {
     let number = 30
     let name = "dead brokers leave"
-    private let watch: GossipWatch
     private var minorities = Lasting()
 
     /// What clocks drift by in that time.
     private static let slack: Int64 = 100_000_000
     /// The silence after which a broker is suspect, and the longest time between the answers of a healthy one.
     private static let suspect: Int64 = 10_000_000_000, probing: Int64 = 3_000_000_000
-
-    init(_ watch: GossipWatch) { self.watch = watch }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         guard cluster.options.mode >= .protect else { return nil }

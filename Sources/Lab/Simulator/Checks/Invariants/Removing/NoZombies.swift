@@ -13,10 +13,7 @@ final class NoZombies: Invariant {
     static func slack(_ limit: Int64) -> Int64 { 1_000_000_000 + limit / 1_000 }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
-        guard let node else {
-            for node in cluster.nodes { if let text = checkOne(cluster, node) { return text } }
-            return nil
-        }
+        guard let node else { return cluster.nodes.lazy.compactMap { self.checkOne(cluster, $0) }.first }
         return cluster.truth.refreshed.contains(node.index) ? checkOne(cluster, node) : nil
     }
 
