@@ -239,16 +239,20 @@ struct CapacityTests {
         var settings = WorkloadSettings(fleet: Fleet(brokers: 4, topics: 3))
         settings.bystanders = Fleet(brokers: 2, topics: 2, label: "other")
         let (plan, length) = (Workload.heartbeat.plan(settings), Duration.milliseconds(30))
+        func status() throws -> String {
+            let status = try NodeProcess(hearsay, arguments: ["status", "-n", "\(node.address)"])
+            _ = try status.waitForExit()
+            return status.outputLines.joined(separator: "\n")
+        }
         switch command {
-        case "capacity": _ = try smallCapacity().measure([server]) { _ in }
+        // `status` makes the node check its topics while they are in use, which otherwise depends on the length of the run.
+        case "capacity": _ = try smallCapacity().measure([server]) { _ in _ = try? status() }
         case "run":
             let phases = Phases(warmUp: .zero, repetitions: 1, length: length)
             _ = try Session(server: server, phases: phases).measure(plan, .closed(depth: 1))
         default: _ = try Alternation(rounds: 2, length: length).run([Arm("node", server, plan)])
         }
-        let status = try NodeProcess(hearsay, arguments: ["status", "-n", "\(node.address)"])
-        _ = try status.waitForExit()
-        let text = status.outputLines.joined(separator: "\n")
+        let text = try status()
         #expect(text.contains("0 brokers") && !text.contains("disappeared"), "\(text)")
     }
 

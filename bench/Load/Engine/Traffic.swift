@@ -40,8 +40,8 @@ public struct Plan {
     public var preparation: [[RequestBook.RequestID]] = []
     /// Sent and measured.
     public var traffics: [Traffic]
-    /// One for each broker of the plan; see `ServerUnderTest.unregisterBrokers(of:)`.
-    var unregistrations: [RequestBook.RequestID] = []
+    /// Unregisters the plan's brokers, and deletes its topics; see `ServerUnderTest.unregisterBrokers(of:)`.
+    var cleanup: [RequestBook.RequestID] = []
     /// False for a server that answers everything alike: to find all of that wrong would take the generator longer than its real work.
     var checksAnswers = true
     /// Whether the generator busy-waits for a request that is due soon. That makes short latencies more exact, and costs a whole core.

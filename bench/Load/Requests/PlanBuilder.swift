@@ -64,6 +64,13 @@ struct PlanBuilder {
         return own + others.unregistrations()
     }
 
+    /// One request for each topic that is looked up. A topic in use whose brokers leave is an outage until it is deleted.
+    mutating func deletions() -> [RequestBook.RequestID] {
+        book.askedTopics.sorted().map {
+            add(fleet.command(RequestCode.deleteTopicInNameServer, [("topic", $0)]), .code(0))
+        }
+    }
+
     /// What makes an unknown broker known: a server refuses exactly one topic from it (protocol.md 2.5), so that one comes
     /// after none.
     mutating func firstRegistrations(of broker: Int) -> [RequestBook.RequestID] {
@@ -134,6 +141,7 @@ struct PlanBuilder {
     mutating func lookup(_ topic: Int, of set: Int) -> RequestBook.RequestID {
         let brokers = fleet.members(of: set).map(fleet.name(of:)).sorted()
         let check = book.keep(BodyCheck(.route(brokers)))
+        book.askedTopics.insert(fleet.topic(topic, of: set))
         return add(fleet.lookup(fleet.topic(topic, of: set)), .body(check: check))
     }
 

@@ -38,6 +38,8 @@ public final class RequestBook {
 
     private(set) var entries: [Entry] = []
     private(set) var checks: [BodyCheck] = []
+    /// The fleets' topics that its requests look up.
+    var askedTopics: Set<String> = []
     private var memory: [UnsafeMutableRawBufferPointer] = []
     private let header: HeaderForm
 

@@ -78,7 +78,7 @@ extension Workload {
         if self != .churn { builder.registerFleet() }
         var plan = Plan(title(settings), book: builder.book, preparation: builder.preparation)
         plan.traffics = [Traffic(rawValue, lanes: lanes(&builder), pacing: .closed(depth: 1))]
-        plan.unregistrations = builder.unregistrations()
+        plan.cleanup = builder.unregistrations()
         plan.spins = self != .heartbeat
         var beside = settings.beside
         if self == .fleet {
@@ -93,13 +93,14 @@ extension Workload {
                 senders = PlanBuilder(own, book: builder.book)
                 if other.workload != .churn { senders.registerFleet() }
                 plan.preparation += senders.preparation
-                plan.unregistrations += senders.unregistrations()
+                plan.cleanup += senders.unregistrations()
             }
             plan.traffics.append(
                 Traffic(
                     other.workload.rawValue, lanes: other.workload.lanes(&senders),
                     pacing: .open(perSecond: other.perSecond)))
         }
+        plan.cleanup += builder.deletions()
         return plan
     }
 

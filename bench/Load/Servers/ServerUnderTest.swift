@@ -188,8 +188,8 @@ public final class ServerUnderTest {
     /// Unregisters the plan's brokers from a server that keeps running after the benchmark. Call it before their connections
     /// close: otherwise a Hearsay node reports them as crashed for an hour, and gossip keeps them into the next workload.
     func unregisterBrokers(of plan: Plan) {
-        guard children.isEmpty || !others.isEmpty, !plan.unregistrations.isEmpty else { return }
-        let cleanup = Plan(plan.name, book: plan.book, preparation: [plan.unregistrations])
+        guard children.isEmpty || !others.isEmpty, !plan.cleanup.isEmpty else { return }
+        let cleanup = Plan(plan.name, book: plan.book, preparation: [plan.cleanup])
         // The measurement is valid even if this fails.
         guard var generator = try? generator(cleanup) else { return }
         try? generator.getReady()
