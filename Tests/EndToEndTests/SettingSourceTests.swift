@@ -135,6 +135,18 @@ import Testing
         #expect(node.logCount("event=connectionRefused") == 0, "\(node.log)")
     }
 
+    @Test func aCommandOverTLSIsNotLoggedAsRefused() throws {
+        let port = try PortReservation()
+        let node = ClusterMember(
+            name: "a", reservation: port,
+            arguments: ["serve", "--listen", port.address, "--set", "tls.mode=enforcing"], greeting: "boot success")
+        try node.start()
+        for _ in 0..<2 {
+            #expect(try Command(["status", "-n", port.address, "--tls", "--timeout", "30s"]).status == .exit(0))
+        }
+        #expect(node.logCount("event=connectionRefused") == 0, "\(node.log)")
+    }
+
     /// Whether a test can have a network and a list of processes of its own.
     private static func canSeparate() -> Bool {
         let process = try? NodeProcess(

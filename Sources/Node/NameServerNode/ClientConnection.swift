@@ -425,6 +425,8 @@ final class ClientConnection: StreamHandler {
         switch reason {
         case _ where isGRPC: node.logRefusal(.grpc, of: proxied?.address ?? stream.remoteAddress)
         case .slowPeer: node.logRefusal(.slowReader, of: stream.remoteAddress)
+        // A client that just exits sends no close notification. It was served, not refused.
+        case .secure(.truncated): break
         case .secure(let failure): node.logRefusal(.tlsFailed(failure), of: stream.remoteAddress)
         default: break
         }
