@@ -12,7 +12,7 @@ cluster:
 nodes:
   - name: ns-1
     listen: 127.0.0.1:9876 # brokers and clients; gossip uses the next port
-    http: 127.0.0.1:9878 # web page, health checks and metrics
+    http: 127.0.0.1:9878 # console, health checks and metrics
     dataDirectory: data/ns-1
   - name: ns-2
     listen: 127.0.0.1:9886

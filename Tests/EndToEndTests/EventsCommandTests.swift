@@ -31,7 +31,7 @@ import Testing
             }, "\(told)")
         #expect(told.lines.contains { $0.contains("  ns-1,ns-2  broker-a:0 at 10.0.0.1:10911 registered") }, "\(told)")
         #expect(
-            told.lines.count { $0.contains("this node has started") } >= 2
+            told.lines.count { $0.contains(" node has started") } >= 2
                 && told.lines.count { $0.contains("this node has stopped") } == 1)
         #expect(
             try events("--since", "5m", "--until", "4m").lines == [

@@ -40,6 +40,7 @@ import Testing
         #expect(
             made.status == .exit(0) && !made.output.contains("every host") && !made.output.contains("all nodes"),
             "\(made)")
+        #expect(made.output.contains("port 9876") && made.output.contains("10911") && !made.output.contains("9877"))
         let checked = try run("check", "--node", "LOCALHOST")
         #expect(checked.setting("nameserver.orderMessageEnable")?.last == "true", "\(checked)")
     }

@@ -55,7 +55,7 @@ spec:
     - {name: gossip, port: 9877, targetPort: gossip}
     - {name: http, port: 9878, targetPort: http}
 ---
-# One address for any ready node: for mqadmin, http://hearsay-client:9878/rocketmq/nsaddr and the web page.
+# One address for any ready node: for mqadmin, http://hearsay-client:9878/rocketmq/nsaddr and the console.
 apiVersion: v1
 kind: Service
 metadata:

@@ -246,10 +246,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} brokers stopped answering at the same time"
+          summary: "Most broker hosts have stopped answering; silent brokers: {{ $value }}"
           description: >-
-            A network failure is more likely than so many crashes, so the brokers stay in the routes until their timeout. Check
-            the network between the nodes and the brokers first.
+            The cause may be the network, so the brokers stay in the routes until their timeout. Check their hosts, and
+            the network between them and the nodes.
       - alert: HearsayBrokersContested
         expr: (max by (job, cluster, namespace, service, broker, id) (hearsay_broker_problem{problem="contested"} and on (job, cluster, namespace, service, instance) hearsay_contested_brokers <= 5)) or on (job, cluster, namespace, service) max by (job, cluster, namespace, service) (hearsay_contested_brokers) > 0
         labels:

@@ -120,7 +120,8 @@ extension GossipEvent {
         self.init(
             kind: .massSilence, level: isOver ? .info : .warning,
             text: isOver
-                ? "the outage is over: \(silent) of \(hosts) broker hosts are still unreachable"
+                ? "exclusion applies again: "
+                    + (hosts == 0 ? "no broker is left" : "\(silent) of \(hosts) broker hosts are unreachable")
                 : "\(silent) of \(hosts) broker hosts are unreachable from all nodes, \(advice)")
         facts = isOver ? .outageOver(silent: silent, hosts: hosts) : .outage(silent: silent, hosts: hosts)
     }

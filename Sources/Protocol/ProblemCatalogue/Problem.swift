@@ -592,8 +592,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "{subject} and {node} cannot gossip: one of them does not list the other",
                     "节点 {subject} 与 {node} 无法进行 Gossip 通信：其中一方的节点列表缺少另一方"),
                 advice: Text(
-                    "give both nodes the same list of nodes, and reload both (SIGHUP); release 0.1.0 needs a "
-                        + "restart instead", "请为两个节点设置相同的节点列表并重新加载（SIGHUP）。0.1.0 版本需要重启。"))
+                    "give both nodes the same list of nodes, and reload both (SIGHUP)", "请为两个节点设置相同的节点列表并重新加载（SIGHUP）。")
+            )
         case .otherProtocol:
             Entry(
                 kind: .nodeMisfit, alert: "HearsayGossipMisfit",

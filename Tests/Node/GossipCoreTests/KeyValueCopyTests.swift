@@ -62,6 +62,12 @@ import Testing
             cluster["a"].events.contains { $0.level == .warning && $0.text.contains("kv import") } == (old.count == 2))
     }
 
+    @Test func advisesNoCopyIfThePeersHaveNone() {
+        let cluster = cluster(b: [:], c: [:], old: ["b", "c"])
+        #expect(keyValuesWhenReady(cluster) == [:])
+        #expect(!cluster["a"].events.contains { $0.text.contains("kv import") })
+    }
+
     @Test func aDamagedImageIsAnError() {
         let (image, peer) = (
             KeyValueCopy.image(of: ["n": ["k": "value"]]), Peer(number: 0, name: "b", isListed: true, now: .zero)

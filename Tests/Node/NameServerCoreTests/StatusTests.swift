@@ -85,7 +85,7 @@ import Testing
         #expect(
             texts == [
                 "broker-a:0 at 10.0.0.1:10911 registered, 2 topics",
-                "broker-a:0 at 10.0.0.1:10911 registered again: 1 topics added, 1 topics changed",
+                "broker-a:0 at 10.0.0.1:10911 registered again: 1 topic added, 1 topic changed",
             ])
         _ = node.takeDirectives()
         node.pass(.seconds(121))

@@ -26,6 +26,11 @@ import Testing
         history(events).groups.map { "\($0.wallMillis / 1_000) \($0.nodes.joined(separator: ",")) \($0.headline)" }
     }
 
+    @Test func aLineOfSeveralNodesDoesNotSayThisNode() {
+        let events = [(0, 1), (0, 2), (100, 3)].map { event($0, at: $1, "state", text: "this node is ready") }
+        #expect(lines(events) == ["0 ns-1,ns-2 each node is ready", "100 ns-3 this node is ready"])
+    }
+
     /// What the nodes record when the heartbeats of a broker stop reaching ns-2.
     private func cut(_ broker: String, at second: Int64) -> [Recorded] {
         [1, 3].flatMap { peer in

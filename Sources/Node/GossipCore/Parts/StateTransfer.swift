@@ -406,6 +406,8 @@ final class StateTransfer: GossipPart {
         guard keyValues.take() != nil, hasPeers else { return }
         for peer in peers { links[peer].keyValuePull = nil }
         let isLacking = peers.contains { $0.digest?.keyValueDigest ?? own.keyValueDigest != own.keyValueDigest }
+        // In a new cluster, the peers have none either.
+        guard isLacking || peers.allSatisfy({ $0.digest == nil }) else { return }
         context.log(
             .state, isLacking ? .warning : .info, facts: .keysNotCopied,
             "this node has started without key-values, and no ready peer of this release has sent any. If the other nodes "

@@ -42,15 +42,16 @@ struct RegistrationDifference {
         text.append(utf8: request.address)
         text.append(" registered again: ")
         for detail in details { text.append(utf8: detail + ", ") }
-        Self.say(added, " topics added, ", &text)
-        Self.say(altered, " topics changed, ", &text)
-        Self.say(removed, " topics removed, ", &text)
+        Self.say(added, " added, ", &text)
+        Self.say(altered, " changed, ", &text)
+        Self.say(removed, " removed, ", &text)
         return String(decoding: text.bytes.dropLast(2), as: UTF8.self)
     }
 
     private static func say(_ count: Int, _ what: StaticString, _ text: inout ByteWriter) {
         guard count > 0 else { return }
         text.append(decimal: count)
+        text.append(count == 1 ? " topic" as StaticString : " topics")
         text.append(what)
     }
 }

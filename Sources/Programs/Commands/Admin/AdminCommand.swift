@@ -95,7 +95,8 @@ struct AdminCommand: ParsableCommand {
 
         struct Wipe: ParsableCommand {
             static let configuration = CommandConfiguration(
-                abstract: "Remove the write permission from a broker's topics, for example before you stop it.")
+                abstract:
+                    "Remove the write permission from a broker's topics until they change. For maintenance, use drain.")
             @Argument(help: "The broker's name.") var broker: String
             @OptionGroup var admin: AdminOptions
 

@@ -10,7 +10,7 @@ struct NameServerOptions: ParsableArguments {
         name: [.customShort("n"), .long], parsing: .list,
         help: """
             NameServers: host or host:port (default port 9876), separated by semicolons or commas. Default: the \
-            environment variable NAMESRV_ADDR, then the nodes of a cluster.yaml, then HEARSAY_PEERS, which outranks the example file, \
+            environment variable NAMESRV_ADDR, then the nodes of a cluster.yaml, then HEARSAY_PEERS, \
             then 127.0.0.1:9876.
             """)
     var namesrv: String?

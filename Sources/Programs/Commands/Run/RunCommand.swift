@@ -15,7 +15,7 @@ struct RunCommand: ParsableCommand {
         discussion: """
             Starts one process per node and per broker replica, then shows what each node knows. On a terminal the \
             screen is redrawn; otherwise events are printed as plain lines. Ctrl-C stops everything within 2 s. Output \
-            of the processes goes to files in --logs. A web page, reachable only from this host, shows the cluster and \
+            of the processes goes to files in --logs. A console, reachable only from this host, shows the cluster and \
             lets you cut links and pause, kill and start processes.
             """)
 
@@ -31,9 +31,9 @@ struct RunCommand: ParsableCommand {
     @Flag(help: "Print plain lines even on a terminal.") var plain = false
     @Flag(help: "Run only the nodes, without stand-in brokers.") var noBrokers = false
     @Option(
-        help: "Address of the web page: host:port on loopback. Default: 127.0.0.1:9870, or the next free port.")
+        help: "Address of the console: host:port on loopback. Default: 127.0.0.1:9870, or the next free port.")
     var page: String?
-    @Flag(help: "Run without the web page and without the proxies that cut links.") var noPage = false
+    @Flag(help: "Run without the console and without the proxies that cut links.") var noPage = false
     @OptionGroup var signing: SigningOptions
 
     func validate() throws {

@@ -97,7 +97,7 @@ final class RunSession {
         poller.start()
         let pages = cluster.nodes.compactMap { node in node.http.map { "\(node.name) http://\($0)/" } }
         if page == nil, !command.noPage {
-            poller.note("the web page is off because its default ports are in use; choose another with --page")
+            poller.note("the console is off because its default ports are in use; choose another with --page")
         }
         if let address = page?.address { poller.note("cut links and kill processes in a browser: http://\(address)/") }
         if !pages.isEmpty { poller.note("each node's page, metrics and tables: \(pages.joined(separator: ", "))") }

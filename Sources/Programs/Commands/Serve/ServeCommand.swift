@@ -14,7 +14,7 @@ struct ServeCommand: ParsableCommand {
         commandName: "serve", abstract: "Run one NameServer node.",
         discussion: """
             Configure it with a cluster.yaml (--config and --node), with a RocketMQ namesrv.properties (-c), or not at \
-            all. The defaults are 0.0.0.0:9876, expiry 120 s, scan 10 s, and the key-value file \
+            all. The defaults are 0.0.0.0:9876, expiry 120 s, and the key-value file \
             ~/namesrv/kvConfig.json.
 
             Without a cluster.yaml, --peers and --gossip-key-file turn gossip on. Every setting can also be given as \
@@ -22,7 +22,7 @@ struct ServeCommand: ParsableCommand {
             override variables, and variables override files; hearsay check prints the result.
 
             If lookups need an account (access.lookup.accounts), give --access-key and --secret-key-file so that the \
-            node and its web page (--http) can query the other nodes.
+            node and its console (--http) can query the other nodes.
 
             SIGHUP reloads the configuration and logs the settings that need a restart; if the configuration is \
             invalid, nothing changes. On SIGTERM or SIGINT the node answers the requests in flight and exits with 0. \
@@ -63,7 +63,7 @@ struct ServeCommand: ParsableCommand {
         help: "Maximum number of connections from brokers, clients and tools. Default: limits.connections, 20000."
     )
     var connections: Int?
-    @Option(help: "Serve HTTP (web page, health, metrics, tables) on this host:port; port 0 picks a free port.")
+    @Option(help: "Serve HTTP (console, health, metrics, tables) on this host:port; port 0 picks a free port.")
     var http: String?
     @Option(
         name: .customLong("http-host"),

@@ -59,7 +59,7 @@ struct SettingReference {
             "`host:port` for the other nodes. Not opened in mode `off`", default: "listen + `gossip.portOffset`"),
         "nodes.gossipMode": .init("The gossip mode of this node only", default: "as `gossip.mode`"),
         "nodes.http": .init(
-            "`host:port` for the web page, health checks and metrics; may be `0.0.0.0`. It has no authentication",
+            "`host:port` for the console, health checks and metrics; may be `0.0.0.0`. It has no authentication",
             flag: "--http"),
         "views": .init(
             """

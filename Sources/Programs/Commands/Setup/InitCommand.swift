@@ -138,10 +138,11 @@ struct InitCommand: ParsableCommand {
 
     private func printNextSteps(_ cluster: ClusterConfiguration, files: String, replacing: Bool) {
         let file = shellWord(prefix + "cluster.yaml")
-        let ports = Set(cluster.nodes.map(\.gossip.port)).sorted().map(String.init).joined(separator: ", ")
+        func list(_ ports: [UInt16]) -> String { Set(ports).sorted().map(String.init).joined(separator: ", ") }
+        let ports = list(cluster.nodes.flatMap { [$0.listen.port, $0.gossip.port] })
         if Set(cluster.nodes.map(\.listen.host)).count > 1 {
             printLine(
-                "\n1. Copy \(files) to \(usesService ? "/etc/hearsay on " : "")every host, and let the hosts reach each other at TCP port \(ports)."
+                "\n1. Copy \(files) to \(usesService ? "/etc/hearsay on " : "")every host, and let the hosts reach each other at the TCP ports \(ports)."
             )
             printLine(
                 "2. \(replacing ? "One host at a time, stop Apache's NameServer and start" : "On each host, start") its node:"
@@ -172,6 +173,9 @@ struct InitCommand: ParsableCommand {
         }
         printLine("3. Give every broker and client \(cluster.nodes.count > 1 ? "all nodes" : "its address"):")
         printLine("     namesrvAddr=\(cluster.nodes.map(\.listen.description).joined(separator: ";"))")
+        printLine(
+            "   They must reach port \(list(cluster.nodes.map(\.listen.port))), and each node must reach the brokers' listen ports (usually 10911)."
+        )
         printLine("4. Check the cluster:\n     hearsay status\(usesService ? "" : " --config \(file)")")
         if let node = cluster.nodes.first, let http = node.http {
             let address = Address(host: http.isEveryAddress ? node.listen.host : http.host, port: http.port)

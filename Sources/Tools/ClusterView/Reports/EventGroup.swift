@@ -86,6 +86,9 @@ public struct EventGrouper: Sendable {
             line.members.sort()
             if line.members.count > 1 { (line.subject, line.parameters) = (nil, nil) }
             if line.subject == nil || line.isAboutHeartbeats, let summary = line.summary { line.headline = summary }
+            if line.nodes.count > 1, line.headline.hasPrefix("this node ") {
+                line.headline = "each" + line.headline.dropFirst(4)
+            }
             return line
         }
     }

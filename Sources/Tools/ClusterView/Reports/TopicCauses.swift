@@ -88,7 +88,7 @@ public struct TopicCause: Encodable, Hashable, Sendable {
         case .brokerLeft: "its last broker, \(broker), left\(when)"
         case .notReady: "the node is not ready, and refuses this lookup; hearsay status shows why"
         case .neverRegistered:
-            "it was never registered since the node started \(DurationText.short(state.uptimeMillis)) ago"
+            "no broker has registered it since the node started \(DurationText.short(state.uptimeMillis)) ago"
         default: "it was never registered, or it was removed so long ago that the node no longer has a record"
         }
     }
