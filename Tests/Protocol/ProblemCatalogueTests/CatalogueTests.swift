@@ -110,19 +110,19 @@ import Testing
             let cells = forms.map { Template.fill($0, values).replacing(/--\w+/) { "`\($0.0)`" } }
             return "| \(cells[0]) | \(problem.level) | \(problem.alert.map { "`\($0)`" } ?? "") | \(cells[1]) |"
         }
-        let page = try #require(text(of: Repository.path("docs/troubleshooting.md")))
+        let page = try #require(text(of: Repository.path("docs/problems.md")))
         let symptoms = try #require(page.split(separator: "<!-- Generated").first)
         let head = """
             \(symptoms)<!-- Generated from the module ProblemCatalogue: HEARSAY_REWRITE=1 scripts/test --filter ProblemCatalogueTests -->
 
             These are the problems that `hearsay status`, `diff`, `events` and the console report, in the order of their harm to
             clients. Each has a [level](monitoring.md#levels). The [alert](alerts.md) fires if the problem lasts; an alert that covers
-            several problems has the level of the mildest. A differing node list is only a notice if no node has the list that you gave.
+            several problems has the level of the mildest. If your own list of nodes differs from that of every node, that is only a notice.
             Words in capitals stand for names and numbers; NAME is the node, broker, topic or view that the problem is about.
 
             | problem | level | alert | what to do |
             | --- | --- | --- | --- |
             """
-        try expect([head] + rows, in: "docs/troubleshooting.md")
+        try expect([head] + rows, in: "docs/problems.md")
     }
 }
