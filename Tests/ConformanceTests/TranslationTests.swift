@@ -8,7 +8,7 @@ import Testing
     /// The English pages that docs/guide.zh-CN.md condenses.
     private static let pagesOfTheGuide = [
         "docs/migration.md", "docs/deploying.md", "docs/operations.md", "docs/configuration.md", "docs/gossip-modes.md",
-        "docs/routing.md", "docs/upgrading.md", "docs/troubleshooting.md", "deploy/README.md",
+        "docs/routing.md", "docs/upgrading.md", "docs/troubleshooting.md", "docs/security.md", "deploy/README.md",
     ]
 
     @Test func bothREADMEsHaveTheSameCommandsAndFigures() throws {
