@@ -24,8 +24,8 @@ struct ApacheComparisonTests {
             (6, .protect),
             // A broker is killed after a rolling restart of the nodes.
             (173, .protect),
-            // A broker is killed after an election that a peer has missed.
-            (153, .replicate),
+            // A slave goes unread after a timeout.
+            (3209, .observe),
             // A slave registers while its read-only master is learned.
             (32, .protect),
             // A broker pauses just beyond its short timeout.
@@ -94,7 +94,7 @@ struct ApacheComparisonTests {
 
     /// A row that no run needs would only hide faults.
     @Test func everyIntendedDifferenceOccurs() {
-        let runs = [99, 173, 831, 31_000_132].map { options(.protect, seed: $0) } + [options(.observe, seed: 3209)]
+        let runs = [99, 173, 831, 31_000_132].map { options(.protect, seed: $0) } + [options(.replicate, seed: 153)]
         let results = runs.map { Simulation($0).run() }
         #expect(results.compactMap(\.violation) == [])
         #expect(Set(IntendedDifference.allCases).subtracting(results.flatMap(\.differences)) == [])
@@ -112,7 +112,10 @@ struct ApacheComparisonTests {
         #expect(rows.map { $0[0] } == IntendedDifference.allCases.map { " `\($0.rawValue)` " })
         for (row, difference) in zip(rows, IntendedDifference.allCases) {
             let bound = difference.bound(ClusterOptions(seed: 1), timeout: .seconds(999)).components.seconds
-            let beginning = bound == 0 ? " when " : bound == 999 ? " T after " : " \(bound) s after "
+            let beginning =
+                bound == 0
+                ? " when "
+                : bound == 999 ? " T after " : bound > 999 ? " T + \(bound - 999) s after " : " \(bound) s after "
             #expect(row[2].hasPrefix(beginning), "\(difference)")
         }
     }

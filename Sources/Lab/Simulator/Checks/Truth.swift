@@ -53,6 +53,8 @@ public final class Truth {
     public private(set) var lastHeard: [Int64?]
     /// The latest `View.extendedAt` of all nodes and their lives, by broker.
     private(set) var lastExtended: [Int: Int64] = [:]
+    /// True time when a broker last left the only node that had it. One that a light heartbeat can restore does not count.
+    private(set) var leftAt: [Int: Int64] = [:]
     /// Which nodes the last event touched.
     public private(set) var touched: [Int] = []
     /// Of which of these the views were looked at anew: of the others they are as they were.
@@ -170,6 +172,11 @@ public final class Truth {
             for role in broker.roles where server.inspectTables({ $0.learned(role) }) != nil {
                 leases[node.index, default: [:]][role] = heard...heard + broker.timeout.wholeNanoseconds
             }
+        }
+        let isLeaving = view.isServed && !isServed || view.token != nil && token == nil
+        if isLeaving, !broker.sendsLightHeartbeats, !cluster.nodes.contains(where: { $0.detectorID(of: broker) != nil })
+        {
+            leftAt[broker.index] = time
         }
         if view.token != nil, token == nil { view.entryLostAt = time }
         view.token = token

@@ -29,7 +29,7 @@ package enum IntendedDifference: String, CaseIterable, Sendable {
         case .keptBrokerFails: after(timeout) { $0.heartbeatAnywhere }
         case .cutOffProducers: after(.seconds(10)) { $0.endOfEvidence }
         case .cutOffClients: asLongAs { facts, _ in facts.isSiteCut }
-        case .missedChange: after(generous) { $0.groupChange }
+        case .missedChange: after(generous) { $0.isRegistered ? nil : $0.groupChange }
         case .droppedTopic: asLongAs { !$0.history.has($1.topic, $0.broker) }
         case .unreachable: after(Self.recovery) { $0.reachesBroker }
         case .exactTimeout: after(options.scan) { $0.timeoutHere }

@@ -101,18 +101,28 @@ struct Situation {
             } > cluster.peers[node.index].count
     }
 
-    /// Whether the running broker has registered its present table at this node, and that registration has not timed out.
+    /// Whether the node has a valid registration of the broker's present table. With elections, a rival's can void that.
     var isRegistered: Bool {
         guard broker.isUp, wire.isConnected, view.isServedByShadow, let registered = wire.registeredAt else {
             return false
         }
         return registered > max(broker.topicsChangedAt, broker.startedAt) && timeoutHere == nil
+            && broker.roles.count == 1
     }
 
     /// Whether the operator has written a drain mark for the group. Invariant 24 checks that its deletion arrives.
     var wasDrained: Bool {
         let key = "\(DrainMark.namespace)/\(broker.replica.name)"
         return cluster.administrator.deeds.contains { $0.command.subject == .key(key) }
+    }
+
+    /// A registration ends a command if the broker has left all nodes since, or its connection to this one has closed. Where
+    /// permissions are replicated, only a close by a restart counts.
+    private func hasEnded(_ command: Int64) -> Bool {
+        if let left = cluster.truth.leftAt[broker.index], command < left, left < wire.registeredAt ?? 0 { return true }
+        guard let (at, after) = wire.reconnection else { return false }
+        return command < broker.startedAt && broker.startedAt < at
+            || command < after && node.startedWith?.gossip?.settings.replicatesPermissions != true
     }
 
     /// Whether a command at any node can have given the group these queues, and the broker has not ended it.
@@ -128,7 +138,7 @@ struct Situation {
             default: false
             }
         }.map { max($0.time, cluster.truth.wire.arrival(of: $0.command) ?? 0) }
-        guard let command = times.max(), wire.reconnectedAt ?? 0 <= command else { return false }
+        guard let command = times.max(), !hasEnded(command) else { return false }
         // Gossip compares contents, so it does not show a change that the broker has taken back.
         let change = history.changedAt(topic, at: broker)
         return command >= change || wire.registeredAt.map { $0 < change && history.isAsAt($0, topic, broker) } == true

@@ -7,11 +7,13 @@ import Remoting
 final class Wire {
     /// What the running process of one node has read from or about one broker.
     struct Contact {
-        /// The broker's last bytes on a registration connection, and that connection.
+        /// The broker's last bytes on a registration connection, and the newest such connection.
         var readAt: Int64 = 0
         fileprivate weak var connection: SimulatedStream?
-        /// The broker's last registration, and the last one that followed a closed connection.
-        var registeredAt: Int64?, reconnectedAt: Int64?
+        /// The broker's last registration.
+        var registeredAt: Int64?
+        /// The last registration that followed a closed connection, and the last bytes before that close.
+        var reconnection: (at: Int64, after: Int64)?
         /// The last answer of the broker's port to a probe.
         var answeredAt: Int64?
         /// A peer's last copy of the broker's registration, and the last one that came in a handover.
@@ -80,10 +82,11 @@ final class Wire {
             guard let broker = brokers[sender] else { continue }
             var contact = contacts[node.index][broker] ?? Contact()
             if header.code == RequestCode.registerBroker {
-                if contact.registeredAt != nil, !contact.isConnected { contact.reconnectedAt = time }
+                if contact.registeredAt != nil, !contact.isConnected { contact.reconnection = (time, contact.readAt) }
                 contact.registeredAt = time
             }
-            (contact.readAt, contact.connection) = (time, stream)
+            contact.readAt = time
+            if !contact.isConnected || contact.connection?.id ?? 0 < stream.id { contact.connection = stream }
             contacts[node.index][broker] = contact
         }
     }

@@ -23,9 +23,6 @@ struct Diagnosis {
     private var view: Truth.View { facts.cluster.truth.views[node.index][broker.index] }
     private var masterView: Truth.View { facts.cluster.truth.views[node.index][facts.atMaster.broker.index] }
     private var hasMaster: Bool { server.inspectTables { $0.hasMaster(broker.replica.name) } }
-    private var detectorID: BrokerID? {
-        server.inspectTables { tables in broker.roles.compactMap { tables.brokerID(of: $0) }.first }
-    }
 
     var claim: Claim {
         let (history, master) = (facts.history, facts.atMaster)
@@ -99,7 +96,7 @@ struct Diagnosis {
         let isAwaited = !hasMaster && server.inspectTables { $0.serving.missingGroups.contains(broker.replica.name) }
         if isAwaited, difference.own == 0, difference.isWritable { return [.awaitedBrokers] }
         if view.isServed { return nil }
-        guard let id = detectorID else { return lostRegistration }
+        guard let id = node.detectorID(of: broker) else { return lostRegistration }
         guard server.inspectTables({ $0.detector.isExcluded(id) }) else { return [] }
         return (difference.use == .send ? !difference.isWritable : facts.isInMinority) ? nil : [.unreachable]
     }
@@ -113,8 +110,8 @@ struct Diagnosis {
     private var drain: [IntendedDifference]? {
         guard difference.use == .send, difference.own == 0 else { return nil }
         if let mark = server.drainMarks[broker.replica.name], mark.isForced || difference.isWritable { return [.drain] }
-        guard difference.isWritable, let id = detectorID,
-            let report = server.inspectTables({ $0.detector.isDrained(id) ? $0.detector.report(id) : nil })
+        guard difference.isWritable, let id = node.detectorID(of: broker), let report = node.report(of: broker),
+            server.inspectTables({ $0.detector.isDrained(id) })
         else { return nil }
         if report.isCutOff { return lostRegistration }
         let due = (report.portLostAt ?? report.lastSign) + (facts.cluster.options.drainAfter ?? .zero)

@@ -14,9 +14,14 @@ extension NameServerNode {
 }
 
 extension SimulatedNode {
+    /// Nil if the node has no entry of the broker, under any id.
+    func detectorID(of broker: SimulatedBroker) -> BrokerID? {
+        node?.inspectTables { tables in broker.roles.compactMap { tables.brokerID(of: $0) }.first }
+    }
+
     /// The failure detector's state of a first-hand or learned broker.
     func report(of broker: SimulatedBroker) -> BrokerReport? {
-        node?.inspectTables { tables in tables.brokerID(of: broker.replica).flatMap { tables.detector.report($0) } }
+        detectorID(of: broker).flatMap { id in node?.inspectTables { $0.detector.report(id) } }
     }
 
     /// The addresses of the first-hand and learned brokers that it excludes, by broker name.
@@ -82,13 +87,8 @@ extension SimulatedNode {
 
     /// Whether the port of a broker of the group has answered no probe for so long, although the broker gave other signs.
     func hasLostPort(of name: String, for time: Duration, in cluster: Cluster) -> Bool {
-        node?.inspectTables { tables in
-            cluster.allBrokers.flatMap(\.roles).contains { replica in
-                guard replica.name == name, let id = tables.brokerID(of: replica),
-                    let lostAt = tables.detector.report(id)?.portLostAt
-                else { return false }
-                return host.now - lostAt >= time
-            }
-        } == true
+        cluster.allBrokers.contains {
+            $0.replica.name == name && report(of: $0)?.portLostAt.map { host.now - $0 >= time } == true
+        }
     }
 }

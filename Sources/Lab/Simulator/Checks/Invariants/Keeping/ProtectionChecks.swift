@@ -7,23 +7,16 @@ import NameServerNode
 final class Witnessed: GossipCheck, Invariant {
     let number = 4
     let name = "witnesses"
-    private var suspected: Set<Int> = []
+    private var lasting = Lasting()
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
-        if node != nil { return nil }
-        var suspects: Set<Int> = []
-        for node in cluster.nodes where node.runs {
-            guard let look = watch.looks[node.index] else { continue }
-            for broker in cluster.brokers.indices where cluster.truth.views[node.index][broker].isServed {
-                guard let text = unwitnessed(node, look, broker) else { continue }
-                let key = node.index * cluster.brokers.count + broker
-                if suspected.contains(key) {
-                    return "\(node.host.name) serves \(cluster.brokers[broker].replica.label), \(text)"
-                }
-                suspects.insert(key)
+        for (node, look) in zip(cluster.nodes, watch.looks) {
+            for (broker, view) in zip(cluster.brokers, cluster.truth.views[node.index]) {
+                let text = node.runs && view.isServed ? look.flatMap { unwitnessed(node, $0, broker.index) } : nil
+                let time = lasting.note(node.index * cluster.brokers.count + broker.index, text != nil, at: watch.time)
+                if let text, time > 0 { return "\(node.host.name) serves \(broker.replica.label), \(text)" }
             }
         }
-        suspected = suspects
         return nil
     }
 
@@ -119,7 +112,7 @@ final class LightHeartbeatsKeep: GossipCheck, Invariant {
                     broker.startedAt < at,
                     cluster.world.soundSince(node.host, broker.host) ?? at < at, watch.aged[node.index] == 0,
                     [node.host, broker.host].allSatisfy({ cluster.truth.resumedAt[$0.index] < at - 1_000_000_000 }),
-                    node.node?.inspectTables({ $0.brokerID(of: broker.replica) == nil }) == true,
+                    node.detectorID(of: broker) == nil,
                     node.node?.inspectGossip({ $0.inspectTombstone(of: watch.hashes[broker.index]) == nil }) == true
                 else { continue }
                 return

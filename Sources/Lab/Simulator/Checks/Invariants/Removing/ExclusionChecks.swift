@@ -120,12 +120,17 @@ final class DeadBrokersLeave: GossipCheck, Invariant {
         guard node.runs, cluster.truth.views[node.index][broker.index].isServed, !cluster.hasJustResumed(node.host),
             node.node?.inspectTables({ $0.detector.isOutage }) == false, let report = node.report(of: broker)
         else { return false }
-        // Silence counts if the port answered until the end. If a peer has named the port since, it counts from then.
+        // Silence counts if the port answered until the end. It counts from a later copy if no peer has had only heartbeats.
         let wire = cluster.truth.wire[node, broker]
         let known = max(wire.answeredAt ?? .min, wire.copiedAt ?? .min)
+        let allProbed =
+            cluster.options.olderNode == nil
+            && cluster.nodes.allSatisfy {
+                cluster.world.soundSince($0.host, broker.host) ?? .max < stopped - Self.suspect
+            }
         let mustKnow =
             wire.knowsPort && node.startedWith?.probes.isEnabled == true && known > stopped - Self.probing
-            && watch.time - known > unreachable(cluster) + Self.slack
+            && (known == wire.answeredAt || allProbed) && watch.time - known > unreachable(cluster) + Self.slack
         // A broker that answered only the peers in the end is judged by what they could report.
         return mustKnow || report.portAnswer.map { report.lastSign < $0 + .seconds(10) } == true
     }
