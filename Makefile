@@ -31,7 +31,7 @@ TEST = scripts/test $(if $(ONLY),--filter "$$ONLY") $(if $(LIMIT),--limit $(LIMI
 .PHONY: run build programs test check api bench compare experiments sweep package rehearse clean sanitize fuzz format lint install install-package
 
 run: install
-	@test -x .build/release/hearsay || echo "The first build takes about 5 minutes on two cores. Later ones compile only what changed."
+	@test -x .build/release/hearsay || echo "The first build takes 5 to 15 minutes on two cores. Later ones compile only what changed."
 	@scripts/quiet "building hearsay" $(RELEASE) --product hearsay
 	@exec .build/release/hearsay run --config $(CONFIG)
 
