@@ -74,6 +74,8 @@ sweep: programs
 	@scripts/sweep --seconds $(SECONDS)
 
 package: install-package build
+# The checks and the image expect the packages of one version.
+	@rm -rf .build/package
 	@deploy/package/build
 	@deploy/package/check
 
