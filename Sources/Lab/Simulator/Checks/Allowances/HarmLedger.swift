@@ -15,7 +15,6 @@ package struct HarmLedger: Sendable {
     package init() {}
 
     package var betterSeconds: Int { seconds(nil) }
-
     package func worseSeconds(_ row: IntendedDifference) -> Int { seconds(row) }
 
     package mutating func add(_ other: HarmLedger) { nanoseconds.merge(other.nanoseconds, uniquingKeysWith: +) }

@@ -43,6 +43,9 @@ struct Diagnosis {
         return ([.droppedTopic, .operatorCommand] + (hasPresentQueues ? [] : [.missedChange]), master)
     }
 
+    /// Whether an operator's drain or command explains the difference.
+    var isByOrder: Bool { drain == [.drain] || facts.atMaster.isCommanded(difference) }
+
     private func failure(_ facts: Situation) -> Claim {
         ([facts.proofOfKill == nil ? .keptBrokerFails : .closeGrace], facts)
     }

@@ -85,5 +85,4 @@ extension GossipWatch {
         var counters: Counters
         var requests: Int { counters.requestsOfBrokers }
     }
-
 }

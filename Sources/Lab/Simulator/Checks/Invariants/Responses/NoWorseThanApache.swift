@@ -62,10 +62,12 @@ final class NoWorseThanApache: Invariant {
             let (topic, broker) = (difference.topic, difference.broker)
             guard isMeant(broker, for: difference.place, at: node) else { continue }
             let facts = Situation(cluster: cluster, history: history, node: node, broker: broker)
+            let cause = Diagnosis(facts: facts, server: server, difference: difference)
             let working = facts.isSiteCut ? 0 : history.workingQueues(topic, at: broker, difference.use)
-            if difference.helps(working: working) { entries.insert(.init(broker: broker.index, use: difference.use)) }
+            let gain = HarmLedger.Entry(broker: broker.index, use: difference.use)
+            if difference.helps(working: working), !entries.contains(gain), !cause.isByOrder { entries.insert(gain) }
             guard difference.harms(working: working) else { continue }
-            let (row, reason) = judge(Diagnosis(facts: facts, server: server, difference: difference).claim, difference)
+            let (row, reason) = judge(cause.claim, difference)
             guard let row else {
                 traceRoutes(of: difference)
                 return "\(difference.text(at: node, working: working)); \(reason)"
