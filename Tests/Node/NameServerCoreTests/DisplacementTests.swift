@@ -73,6 +73,17 @@ import Testing
         #expect(queues(node)?.perm == 6)
     }
 
+    @Test func aWipeEndsAfterACloseAlthoughAnIncrementComesFirst() {
+        let node = CoreNode()
+        node.register(from: 1)
+        _ = node.call(RequestCode.wipeWritePermOfBroker, ["brokerName": "broker-a"])
+        resetConnection(at: node, hasLightHeartbeat: false)
+        node.register(Registration().with { $0.topics = [$0.topics[1]] }, from: 2)
+        #expect(queues(node)?.perm == 4)
+        node.register(from: 2)
+        #expect(queues(node)?.perm == 6)
+    }
+
     @Test(arguments: [false, true]) func learnedTopicsWaitForPiecesUnlessRegistrationsDelete(deletes: Bool) {
         let node = CoreNode.tracking()
         _ = node.call(RequestCode.updateNameServerConfig, body: "deleteTopicWithBrokerRegistration=\(deletes)")

@@ -40,19 +40,18 @@ extension BrokerGroup {
         }
         let holder = group.brokerAddrs.updateValue(new.place.address, forKey: new.id)  // 8
         // differences.md: an id that has changed hands, and a closed connection, count as a new DataVersion.
-        let countsAsNew = holder != new.place.address || live[new.place]?.isVersionVoid == true
-        isFirst = isFirst || holder == nil || new.mayBeOvertaken && countsAsNew
+        let wasClosed = holder == new.place.address && live[new.place]?.isVersionVoid == true
+        isFirst = isFirst || holder == nil || new.mayBeOvertaken && (holder != new.place.address || wasClosed)
         data = group
         forgetExpired(at: new.place.address, orAs: new.id)
         replaced[new.place] = nil
         if contributesTopics(new) { takeTopics(of: new, isFirst: isFirst, settings) }  // 9, 10
-        var displaced = live[new.place]?.displaced
-        if holder != new.place.address {
-            let master = live.keys.sorted().first { $0.address == holder && new.id == 0 }
-            displaced = master.map { .init(master: $0, at: now) }
-        }
+        let master = live.keys.filter { $0.address == holder && new.id == 0 }.min()
+        let displaced =
+            holder == new.place.address ? live[new.place]?.displaced : master.map { .init(master: $0, at: now) }
         refreshLiveEntry(new, isFirst: isFirst, at: now)  // 11, 12
         live[new.place]?.displaced = displaced
+        live[new.place]?.isVersionVoid = wasClosed && new.table.topics.count == 1
         return RegistrationAnswer(fields: masterFields(for: new))  // 13
     }
 
