@@ -85,7 +85,7 @@ struct PageSwitchTests {
         }
         let difference = try cluster.ask("diff", "--topics", "none", "--settle", "50ms")["differences"]?.elements.first
         #expect(difference?["subject"]?.text == "broker-a:0" && difference?["kind"]?.text == "late")
-        let headline = "ns-1 receives no heartbeats from broker-a:0"
+        let headline = "ns-1 receives no heartbeats from broker-a:0 (read-only there)"
         try expectShown(page, "#differences .warning .what span:first-child", ["▲ \(headline)"])
         try expectShown(page, "#verdict-text", [headline])
         try expectShown(page, ".card.differs .name", PageCluster.nodeNames)

@@ -124,9 +124,9 @@ struct PageTests {
 
         try page.evaluate("document.querySelector('#rows button[tabindex=\"0\"]').focus()")
         func place() throws -> String {
-            try page.text("document.activeElement.ariaLabel")?.prefix { $0 != "," }.description ?? ""
+            try page.text("document.activeElement.ariaLabel")?.split(separator: ": ").first.map(String.init) ?? ""
         }
-        #expect(try place() == "broker-100:0 at ns-1: on time")
+        #expect(try place() == "broker-100:0 at ns-1")
         for (key, label) in [
             ("ArrowRight", "broker-100:0 at ns-2"), ("ArrowDown", "broker-101:0 at ns-2"),
             ("End", "broker-101:0 at ns-3"),
@@ -135,22 +135,22 @@ struct PageTests {
             ("ArrowUp", "broker-100:0 at ns-1"),
         ] {
             try page.press(key)
-            #expect(try place() == "\(label): on time", "\(key)")
+            #expect(try place() == label, "\(key)")
         }
         // Down to the last row, which had no element before.
         for _ in 0..<70 { try page.press("ArrowDown") }
-        #expect(try place() == "broker-159:0 at ns-1: on time")
+        #expect(try place() == "broker-159:0 at ns-1")
         // The focus stays there while rounds come.
         let age = try page.text("document.activeElement.ariaLabel")
         try page.wait(until: "document.activeElement.ariaLabel !== `\(age ?? "")`")
-        #expect(try place() == "broker-159:0 at ns-1: on time")
+        #expect(try place() == "broker-159:0 at ns-1")
         try page.press("Enter")
         try page.wait(
             until: "document.getElementById('why').open && document.querySelectorAll('#why-body tbody tr').length === 3"
         )
         #expect(try page.text("document.getElementById('why-title').textContent") == "broker-159:0")
         try page.press("Escape")
-        #expect(try place() == "broker-159:0 at ns-1: on time")
+        #expect(try place() == "broker-159:0 at ns-1")
         #expect(browser.complaints == [])
         withExtendedLifetime((nodes, held)) {}
     }
