@@ -19,7 +19,7 @@ import struct Foundation.URL
             OptionalTool.python.path(),
             arguments: [script, "\(node.port)", "--prefix", hex(Array(prefix.utf8))] + arguments
                 + [hex(request)])
-        #expect(try client.waitForExit() == .exit(0), "\(client.errorText)")
+        #expect(try client.waitForExit(within: RawConnection.patience) == .exit(0), "\(client.errorText)")
         let line = try #require(client.outputLines.first)
         return line == "closed" ? nil : RawFrame(bytes(hex: line))
     }
@@ -78,6 +78,28 @@ import struct Foundation.URL
         ] as [(KeyValuePairs<String, String>, String, Bool)])
     func agreesOnWhatItIsTold(properties: KeyValuePairs<String, String>, version: String, isServed: Bool) throws {
         #expect(try answer(of: try NameServerProcess(properties), "--version", version)?.opaque == (isServed ? 7 : nil))
+    }
+
+    /// On a busy host an RSA key takes longer than clients wait.
+    @Test(.ownThread) func anRSAKeyIsMadeOnlyForAClientThatNeedsIt() throws {
+        let node = try NameServerProcess()
+        func rsaKeys() -> Int { node.process.errorText.ranges(of: "RSA test certificate").count }
+        for version in ["1.3", "1.2"] { #expect(try answer(of: node, "--version", version)?.opaque == 7) }
+        #expect(rsaKeys() == 0)
+        for ciphers in ["aRSA", "aECDSA", "aRSA"] {
+            #expect(try answer(of: node, "--version", "1.2", "--ciphers", ciphers)?.opaque == 7, "\(ciphers)")
+        }
+        #expect(poll { rsaKeys() == 1 }, "\(node.process.errorText)")
+    }
+
+    @Test(.ownThread) func aClientThatLeavesDuringTheHandshakeIsNotLoggedAsRefused() throws {
+        let node = try NameServerProcess()
+        let connection = try node.connect()
+        try connection.send([0x16, 3, 1])
+        connection.closeWriting()
+        try connection.expectClose()
+        #expect(try node.process.terminate() == .exit(0))
+        #expect(!node.process.errorText.contains("connectionRefused"), "\(node.process.errorText)")
     }
 
     /// Neither files nor the test mode: there is nothing to shake hands with.

@@ -1,6 +1,6 @@
 """Speaks TLS with a NameServer, for tests: another program's TLS than the one under test.
 
-usage: tls_client.py PORT [--prefix HEX] [--dribble] [--version 1.2|1.3] FRAME_HEX
+usage: tls_client.py PORT [--prefix HEX] [--dribble] [--version 1.2|1.3] [--ciphers LIST] FRAME_HEX
 
 Sends the prefix in the clear, shakes hands, sends the frame, and prints the answer's frame in hex, or "closed".
 """
@@ -13,6 +13,7 @@ arguments.add_argument("port", type=int)
 arguments.add_argument("--prefix", default="")
 arguments.add_argument("--dribble", action="store_true")
 arguments.add_argument("--version", default="1.3")
+arguments.add_argument("--ciphers")
 arguments.add_argument("frame")
 options = arguments.parse_args()
 
@@ -21,6 +22,8 @@ context.check_hostname = False
 context.verify_mode = ssl.CERT_NONE
 version = {"1.2": ssl.TLSVersion.TLSv1_2, "1.3": ssl.TLSVersion.TLSv1_3}[options.version]
 context.minimum_version = context.maximum_version = version
+if options.ciphers:
+    context.set_ciphers(options.ciphers)
 
 connection = socket.create_connection(("127.0.0.1", options.port), timeout=60)
 connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)

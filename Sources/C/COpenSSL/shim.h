@@ -83,9 +83,10 @@ static inline int hearsay_ssl_use_self_signed(SSL_CTX *context, EVP_PKEY *key) {
     return isDone;
 }
 
-// One certificate of each kind, because some clients and some values of tls.ciphers allow RSA only.
-static inline int hearsay_ssl_use_generated_certificate(SSL_CTX *context) {
-    return hearsay_ssl_use_self_signed(context, EVP_RSA_gen(2048)) && hearsay_ssl_use_self_signed(context, EVP_EC_gen("P-256"));
+// An ECDSA certificate, and optionally an RSA one, because some clients and some values of tls.ciphers allow RSA only.
+static inline int hearsay_ssl_use_generated_certificate(SSL_CTX *context, int with_rsa) {
+    if (with_rsa && !hearsay_ssl_use_self_signed(context, EVP_RSA_gen(2048))) return 0;
+    return hearsay_ssl_use_self_signed(context, EVP_EC_gen("P-256"));
 }
 
 // What every HMAC-SHA1 begins as: finding the algorithms by their names costs more than a short message. NULL = there is none.

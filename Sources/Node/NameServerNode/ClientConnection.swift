@@ -154,7 +154,8 @@ final class ClientConnection: StreamHandler {
         _ outer: any ByteStream, _ tls: RemotingTLS, _ bytes: UnsafeRawBufferPointer, behind header: Int,
         _ output: inout ByteWriter
     ) -> Consumption {
-        if tls.needsKey {
+        let records = UnsafeRawBufferPointer(rebasing: bytes[header...])
+        if tls.needsKey(for: records) {
             // The same bytes are offered again when the key is there.
             isGreeting = true
             beginWaiting()
@@ -169,7 +170,6 @@ final class ClientConnection: StreamHandler {
         self.secured = secured
         stream = secured
         secured.streamOpened(outer)
-        let records = UnsafeRawBufferPointer(rebasing: bytes[header...])
         var consumption = secured.stream(outer, received: records, output: &output)
         consumption.consumed += header
         return consumption
@@ -425,8 +425,8 @@ final class ClientConnection: StreamHandler {
         switch reason {
         case _ where isGRPC: node.logRefusal(.grpc, of: proxied?.address ?? stream.remoteAddress)
         case .slowPeer: node.logRefusal(.slowReader, of: stream.remoteAddress)
-        // A client that just exits sends no close notification. It was served, not refused.
-        case .secure(.truncated): break
+        // A client that just exits was not refused. One that rejects the handshake sends an alert first.
+        case .secure(.truncated), .secure(.peerLeft): break
         case .secure(let failure): node.logRefusal(.tlsFailed(failure), of: stream.remoteAddress)
         default: break
         }

@@ -49,6 +49,10 @@ final class NodeLog {
             """)
     }
 
+    func rsaCertificateGenerated() {
+        logger.info("added an RSA test certificate for a TLS client that may not support ECDSA")
+    }
+
     func certificateRenewed(certificate: String, privateKey: String) {
         logger.notice(
             "new certificate in use for new connections",

@@ -71,36 +71,22 @@ import Testing
         #expect(try codes(of: node, client(trusting: TestAuthority("stranger"))) == [nil])
     }
 
-    /// They all wait for the one key that a worker makes. On a busy host that can outlast their handshake timeout of 5 s.
+    /// They all wait for the one key that a worker makes.
     @Test func theFirstClientsOfANodeWithoutACertificateAreAnswered() throws {
-        var codes: [Int32?] = []
-        try poll(within: .seconds(60)) {
-            codes = try codesAtANewNode()
-            return !codes.isEmpty
-        }
-        #expect(codes == [0, 0, 0, 0])
-    }
-
-    /// The answers to four clients, without those whose handshake has timed out.
-    private func codesAtANewNode() throws -> [Int32?] {
         let (node, loop) = (try NameServerProcess([:]), try EventLoop())
         let platform = SecuredPlatform(loop, client: try TLSContext(client: client()))
         let connections = (0..<4).map { _ in
             RemotingConnection(platform: platform, address: Address(host: "127.0.0.1", port: node.port))
         }
-        var (codes, timeouts) = ([Int32?](), 0)
+        var codes: [Int32?] = []
         for connection in connections {
             connection.call(Self.listTopics, timeout: .seconds(60)) { result in
-                if case .failure(.closed(.secure(.handshakeTimeout))) = result {
-                    timeouts += 1
-                } else {
-                    codes.append((try? result.get())?.code)
-                }
-                if codes.count + timeouts == connections.count { loop.stop() }
+                codes.append((try? result.get())?.code)
+                if codes.count == connections.count { loop.stop() }
             }
         }
-        withExtendedLifetime(node) { loop.run() }
-        return codes
+        loop.run()
+        #expect(codes == [0, 0, 0, 0])
     }
 
     /// By what clients show: nothing, a certificate of the right authority, one of another.

@@ -9,11 +9,11 @@ final class RemotingTLS {
 
     private let platform: any Platform
     private let log: NodeLog
-    /// What a new connection is secured with; nil when TLS is not to be had, or `needsKey`.
+    /// What a new connection is secured with; nil while there is no certificate.
     private(set) var context: TLSContext?
     private var probeContext: TLSContext?
-    /// A certificate for testing could not be made; said once.
-    private var cannotGenerate = false
+    /// Whether keys for testing are made on demand, and the RSA key is still missing. A failure ends this, too.
+    private var canGenerate = false
     /// What to do when the worker has made the key; empty while none works on it.
     private var waiting: [() -> Void] = []
     private var watch: CertificateWatch?
@@ -33,6 +33,7 @@ final class RemotingTLS {
                 context = try TLSContext(server: credentials)
                 log.certificateGenerated()
             }
+            canGenerate = options.isForTesting && context == nil
             return
         }
         let paths = CertificateWatch.Paths(
@@ -66,22 +67,29 @@ final class RemotingTLS {
 
     func stop() { watch?.stop() }
 
-    /// Whether a TLS connection must wait for `generateKey`.
-    var needsKey: Bool { context == nil && options.isForTesting && !cannotGenerate }
+    /// Whether a TLS connection that begins with these records must wait for `generateKey`.
+    func needsKey(for records: UnsafeRawBufferPointer) -> Bool {
+        canGenerate && context?.accepts(hello: records) != true
+    }
 
-    /// Makes a certificate for testing on a worker, because an RSA key takes up to a second.
+    /// Makes a certificate for testing on a worker: with an ECDSA key at the first call, and also an RSA key at the second.
+    /// Few clients need RSA, and on a busy host that key takes longer than the 3 s that they wait.
     func generateKey(then resume: @escaping () -> Void) {
         waiting.append(resume)
         guard waiting.count == 1 else { return }
-        platform.offload { [credentials = generatedCredentials] in
+        let addsRSA = context != nil
+        var credentials = generatedCredentials
+        credentials.generatesRSA = addsRSA
+        platform.offload { [credentials] in
             Result { () throws(SecureTransportError) in try TLSContext(server: credentials) }
         } completion: { [self] result in
             switch result {
             case .success(let generated):
                 context = generated
-                log.certificateGenerated()
+                canGenerate = !addsRSA
+                if addsRSA { log.rsaCertificateGenerated() } else { log.certificateGenerated() }
             case .failure(let error):
-                cannotGenerate = true
+                canGenerate = false
                 log.certificateRefused(error, isRenewal: false)
             }
             for resume in exchange(&waiting, with: []) { resume() }
