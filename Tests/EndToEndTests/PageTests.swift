@@ -38,6 +38,8 @@ struct PageTests {
                 $0.broker = name
                 $0.address = "10.0.\(index / 250).\(index % 250):10911"
                 $0.topics = topics
+                // They send no heartbeats, and must stay on time however long the test takes.
+                $0.heartbeatTimeoutMillis = "3600000"
             }
             let answer = try connection.register(registration)
             if answer.code != 0 { throw TestSupportError("\(name.debugDescription): \(answer.headerText)") }
@@ -124,9 +126,9 @@ struct PageTests {
 
         try page.evaluate("document.querySelector('#rows button[tabindex=\"0\"]').focus()")
         func place() throws -> String {
-            try page.text("document.activeElement.ariaLabel")?.split(separator: ": ").first.map(String.init) ?? ""
+            try page.text("document.activeElement.ariaLabel")?.prefix { $0 != "," }.description ?? ""
         }
-        #expect(try place() == "broker-100:0 at ns-1")
+        #expect(try place() == "broker-100:0 at ns-1: on time")
         for (key, label) in [
             ("ArrowRight", "broker-100:0 at ns-2"), ("ArrowDown", "broker-101:0 at ns-2"),
             ("End", "broker-101:0 at ns-3"),
@@ -135,22 +137,22 @@ struct PageTests {
             ("ArrowUp", "broker-100:0 at ns-1"),
         ] {
             try page.press(key)
-            #expect(try place() == label, "\(key)")
+            #expect(try place() == "\(label): on time", "\(key)")
         }
         // Down to the last row, which had no element before.
         for _ in 0..<70 { try page.press("ArrowDown") }
-        #expect(try place() == "broker-159:0 at ns-1")
+        #expect(try place() == "broker-159:0 at ns-1: on time")
         // The focus stays there while rounds come.
         let age = try page.text("document.activeElement.ariaLabel")
         try page.wait(until: "document.activeElement.ariaLabel !== `\(age ?? "")`")
-        #expect(try place() == "broker-159:0 at ns-1")
+        #expect(try place() == "broker-159:0 at ns-1: on time")
         try page.press("Enter")
         try page.wait(
             until: "document.getElementById('why').open && document.querySelectorAll('#why-body tbody tr').length === 3"
         )
         #expect(try page.text("document.getElementById('why-title').textContent") == "broker-159:0")
         try page.press("Escape")
-        #expect(try place() == "broker-159:0 at ns-1")
+        #expect(try place() == "broker-159:0 at ns-1: on time")
         #expect(browser.complaints == [])
         withExtendedLifetime((nodes, held)) {}
     }
@@ -265,7 +267,12 @@ struct PageTests {
         try stream.send("GET /page/stream HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n")
         _ = try stream.receive(through: "event: hello\n")
         let whole = try stream.receive(through: "event: round\n") + stream.receive(through: "\n\n")
-        let change = try stream.receive(through: "event: round\n") + stream.receive(through: "\n\n")
+        // A node that answers late shifts the times of all its brokers, so that round is not a quiet one.
+        var change = ""
+        try poll(within: RawConnection.patience) {
+            change = try stream.receive(through: "event: round\n") + stream.receive(through: "\n\n")
+            return change.contains("\"whole\"") || !change.contains("\"cells\"")
+        }
         #expect(whole.contains("\"whole\":true") && whole.utf8.count < 300 << 10)
         #expect(!change.contains("\"whole\"") && change.utf8.count < 8 << 10)
         print(
