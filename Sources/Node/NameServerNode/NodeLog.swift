@@ -50,7 +50,7 @@ final class NodeLog {
     }
 
     func rsaCertificateGenerated() {
-        logger.info("added an RSA test certificate for a TLS client that may not support ECDSA")
+        logger.info("added an RSA test certificate for TLS clients that do not support ECDSA")
     }
 
     func certificateRenewed(certificate: String, privateKey: String) {

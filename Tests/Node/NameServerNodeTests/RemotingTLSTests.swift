@@ -89,6 +89,14 @@ import Testing
         #expect(codes == [0, 0, 0, 0])
     }
 
+    /// Without the RSA key, the node does each handshake twice.
+    @Test func aNodeWithManyClientsMakesItsRSAKey() throws {
+        let node = try NameServerProcess([:])
+        for _ in 0..<100 { try #require(try codes(of: node, client()) == [0]) }
+        #expect(poll(within: .seconds(60)) { node.process.errorText.contains("RSA test certificate") })
+        #expect(try codes(of: node, client()) == [0])
+    }
+
     /// By what clients show: nothing, a certificate of the right authority, one of another.
     @Test(arguments: [
         ("none", true, [true, true, true]), ("optional", true, [true, true, false]),

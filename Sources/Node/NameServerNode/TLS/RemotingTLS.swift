@@ -14,6 +14,8 @@ final class RemotingTLS {
     private var probeContext: TLSContext?
     /// Whether keys for testing are made on demand, and the RSA key is still missing. A failure ends this, too.
     private var canGenerate = false
+    /// A trial doubles the cost of a handshake. After this many, the RSA key is made in the background, which ends the trials.
+    private var trialsLeft = 100
     /// What to do when the worker has made the key; empty while none works on it.
     private var waiting: [() -> Void] = []
     private var watch: CertificateWatch?
@@ -69,7 +71,11 @@ final class RemotingTLS {
 
     /// Whether a TLS connection that begins with these records must wait for `generateKey`.
     func needsKey(for records: UnsafeRawBufferPointer) -> Bool {
-        canGenerate && context?.accepts(hello: records) != true
+        guard canGenerate else { return false }
+        guard context?.accepts(hello: records) == true else { return true }
+        trialsLeft -= 1
+        if trialsLeft == 0 { generateKey {} }
+        return false
     }
 
     /// Makes a certificate for testing on a worker: with an ECDSA key at the first call, and also an RSA key at the second.
