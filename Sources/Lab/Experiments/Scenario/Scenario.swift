@@ -30,6 +30,14 @@ public struct Scenario: Hashable, Sendable {
         case controller, dledger
     }
 
+    /// The versions of the real programs that run a scenario.
+    package struct RealPrograms: Hashable, Sendable, Codable {
+        /// Such as `5.5.1`.
+        package var rocketMQ: String
+        /// Such as `17.0.15`.
+        package var java: String
+    }
+
     /// A topic that a group's replicas register.
     public struct Topic: Hashable, Sendable, Codable {
         /// Its name.
@@ -128,6 +136,8 @@ public struct Scenario: Hashable, Sendable {
     public var measured: [Party]?
     /// `probes.drainAfter` of the nodes, in all arms except `stock` and `apache`; nil for no automatic drain.
     public var drainAfter: Duration?
+    /// Set if the brokers and clients are RocketMQ's own; nil if they are Hearsay's models.
+    package var realPrograms: RealPrograms?
 
     /// What the file probably does not mean, a sentence each.
     package var warnings: [String] = []

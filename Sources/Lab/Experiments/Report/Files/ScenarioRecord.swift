@@ -71,6 +71,8 @@ struct ScenarioRecord: Codable {
     var measured: [Word]?
     /// Only if nodes drain silent brokers.
     var drainAfter: Duration?
+    /// Only if RocketMQ's own brokers and clients ran.
+    var realPrograms: Scenario.RealPrograms?
     /// Only if there are any.
     var warnings: [String]?
     /// The text of the scenario's file.
@@ -94,7 +96,8 @@ extension ScenarioRecord {
             }, checks: scenario.checks.map(CheckRecord.init),
             answer: scenario.answer.isEmpty ? nil : scenario.answer.map { Word($0.rawValue) },
             measured: scenario.measured?.map { Word(names.name($0)) }, drainAfter: scenario.drainAfter,
-            warnings: scenario.warnings.isEmpty ? nil : scenario.warnings, yaml: scenario.yaml)
+            realPrograms: scenario.realPrograms, warnings: scenario.warnings.isEmpty ? nil : scenario.warnings,
+            yaml: scenario.yaml)
     }
 
     func scenario() throws(JSONFault) -> Scenario {
@@ -117,6 +120,7 @@ extension ScenarioRecord {
         }
         for index in clients.indices { scenario.clients[index].nodes = try clients[index].asks?.converted(names.node) }
         (scenario.drainAfter, scenario.warnings) = (drainAfter, warnings ?? [])
+        scenario.realPrograms = realPrograms
         scenario.measured = try measured?.converted(names.party)
         scenario.answer = try (answer ?? []).converted { (name: Word) throws(JSONFault) in try name.word("figure") }
         return scenario
