@@ -139,7 +139,7 @@ package final class Examination {
     ) {
         guard facts.state == .answers else { return done(facts) }
         let odd = topics.filter { topic in
-            facts.lookups[topic]?.answersAnyRequest == true
+            facts.lookups[topic]?.code != nil
                 && facts.routes[topic].map {
                     $0.queueDatas.isEmpty || $0.targets(of: topic).count < $0.queueDatas.count
                 } != false

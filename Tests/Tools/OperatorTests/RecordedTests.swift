@@ -35,6 +35,24 @@ import Testing
         #expect(Array(text.components(separatedBy: "\n").difference(from: expected)) == [])
     }
 
+    /// Apache's 4.x never answers a request that it does not know, where 5.x refuses it.
+    @Test func apaches4IsTreatedAsIts5() throws {
+        let commands = [
+            "topics", "clients", "clients --json", "events", "drain broker-1 --dry-run", "undrain broker-1",
+            "admin kv export", "explain --topic topic-0", "route topic-0 --view outer", "route missing", "status",
+        ]
+        var situation = try #require(Situation.all.first { $0.name == "migration" })
+        let recorded = try RecordedAnswers(of: situation)
+        let outputs = try [ReplayedNode.Kind.apache4, .apache5].map { kind in
+            situation.servers = [1: kind, 2: kind]
+            return try runCommands(situation, recorded, commands).map { $0.replacing("4.9.8", with: "5.3.3") }
+        }
+        for (index, command) in commands.enumerated() {
+            #expect(outputs[0][index] == outputs[1][index], "\(command)")
+            #expect(!outputs[0][index].contains("Usage:"), "\(command)")
+        }
+    }
+
     /// `status --json`, `status --watch` and the console give the same level and the same first cause.
     private func expectOneVerdict(status output: String, _ live: (screen: [String], stream: String)) throws {
         struct Status: Decodable { var level: String, verdict: String }
@@ -56,7 +74,9 @@ import Testing
     }
 
     /// Runs the real program against the answers. Returns each command's output and exit status, with the ports 10001 to 10003.
-    private func runCommands(_ situation: Situation, _ recorded: RecordedAnswers) throws -> [String] {
+    private func runCommands(_ situation: Situation, _ recorded: RecordedAnswers, _ commands: [String] = commands)
+        throws -> [String]
+    {
         let loop = try EventLoop()
         // Commands sort nodes by their addresses, so the ports must ascend.
         let listening = try (0..<3).map { _ in
@@ -80,8 +100,8 @@ import Testing
             }
         }
         for (index, node) in nodes.enumerated() { node.answers = local.answers(of: index) }
-        let timeout = situation.servers.values.contains { $0 == .hung || $0 == .apache4 } ? "3s" : "60s"
-        let processes = try Self.commands.map {
+        let timeout = situation.servers.values.contains(.hung) ? "3s" : "60s"
+        let processes = try commands.map {
             try NodeProcess(
                 ProductsDirectory.executable("hearsay"),
                 arguments: $0.components(separatedBy: " ") + [

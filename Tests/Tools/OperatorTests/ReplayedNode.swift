@@ -85,7 +85,9 @@ final class ReplayedNode: RemotingServerHandler {
         case .closing: return peer.close()
         case .denying: (code, body) = (ResponseCode.noPermission, "no rule allows this")
         case .apache4: if isOwn { return }
-        case .apache5: if isOwn { (code, body) = (ResponseCode.requestCodeNotSupported, "not supported") }
+        case .apache5:
+            guard isOwn else { break }
+            (code, body) = (ResponseCode.requestCodeNotSupported, " request type \(request.code) not supported")
         case .hearsay: if request.code == RequestCode.getNodeStatus { body = (try? status(body, for: request)) ?? "" }
         }
         var answer = RemotingCommand.response(

@@ -49,7 +49,7 @@ struct RouteCommand: ParsableCommand {
     }
 
     /// Asks every node. A view is asked for at the main port, so its gateway need not be reachable. Also returns
-    /// the positions of the nodes that would answer a request for the causes.
+    /// the positions of the nodes that have answered.
     private func survey(_ target: ClusterTarget) throws -> (RouteSurvey, explaining: [Int]) {
         let inView = view.map {
             RemotingCommand(request: RequestCode.getRouteInView, fields: ["topic": topic, "view": $0])
@@ -71,7 +71,7 @@ struct RouteCommand: ParsableCommand {
                 RouteClient.route(in: $0, from: address, topic: topic)
             }
         }
-        return (RouteSurvey(addresses, routes), answers.indices.filter { answers[$0].answersAnyRequest })
+        return (RouteSurvey(addresses, routes), answers.indices.filter { answers[$0].code != nil })
     }
 
     /// Whether a NameServer has answered with nothing that a producer could send to.

@@ -12,8 +12,8 @@ package final class ClusterClient {
     /// By node: whether it has accepted the connection of the last request.
     private(set) var hasAccepted: [Bool]
     private(set) var isClosed = false
-    /// The nodes that have answered on their open connections.
-    private var answering: Set<Int> = []
+    /// The protocol version of each node that has answered on its open connection.
+    private var versions: [Int: Int32] = [:]
     private let connections: [RemotingConnection]
 
     /// The default timeout is that of RocketMQ's clients. Requests to the addresses in `unsigned` are never signed.
@@ -38,13 +38,31 @@ package final class ClusterClient {
 
     func isOpen(_ node: Int) -> Bool { connections[node].isOpen }
 
+    /// Apache's NameServer 4.x never answers a request that it does not know (protocol.md, Appendix A). So Hearsay's own requests
+    /// wait until the node has shown its version, and for a 4.x node this returns the refusal that 5.x would send.
     package func call(_ request: RemotingCommand, at node: Int, completion: @escaping (CallResult) -> Void) {
+        if !isOpen(node) { versions[node] = nil }
+        guard request.code >= RequestCode.getNodeStatus else { return send(request, to: node, completion) }
+        func ask(version: Int32) {
+            if version >= RemotingVersion.v5_0_0 { return send(request, to: node, completion) }
+            var refusal = RemotingCommand.response(
+                to: request, code: ResponseCode.requestCodeNotSupported,
+                remark: " request type \(request.code) not supported")
+            refusal.version = version
+            completion(.success(refusal))
+        }
+        if let version = versions[node] { return ask(version: version) }
+        send(RemotingCommand(request: RequestCode.getBrokerClusterInfo), to: node) { result in
+            if case .success(let answer) = result { ask(version: answer.version) } else { completion(result) }
+        }
+    }
+
+    private func send(_ request: RemotingCommand, to node: Int, _ completion: @escaping (CallResult) -> Void) {
         if isClosed { return completion(.failure(.closed(.local))) }
         hasAccepted[node] = isOpen(node)
-        if !isOpen(node) { answering.remove(node) }
-        connections[node].call(answering.contains(node) ? request : request.harmlessAtAnyPort, timeout: timeout) {
+        connections[node].call(versions[node] == nil ? request.harmlessAtAnyPort : request, timeout: timeout) {
             [weak self] result in
-            if result.code != nil { self?.answering.insert(node) }
+            if case .success(let answer) = result { self?.versions[node] = answer.version }
             completion(result)
         }
     }

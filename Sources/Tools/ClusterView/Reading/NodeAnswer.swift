@@ -10,8 +10,6 @@ extension CallResult {
     package var code: Int32? { try? get().code }
     /// Nil unless it is a success.
     package var body: [UInt8]? { code == ResponseCode.success ? try? get().body : nil }
-    /// Whether the server answers Hearsay's own requests, if only with a refusal. Apache's 4.x ignores them (protocol.md, Appendix A).
-    package var answersAnyRequest: Bool { (try? get().version) ?? 0 >= RemotingVersion.v5_0_0 }
 
     /// Why it has not given what was asked for.
     package var reason: String {

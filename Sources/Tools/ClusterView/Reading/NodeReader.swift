@@ -1,8 +1,8 @@
 // Turns the answers of any NameServer into a `NodeReading`. Only this file decides that a node is Apache's, why it has not answered,
 // and what it is called.
 //
-// Each connection begins with the cluster list (106), which every NameServer serves. Its answer shows whether Hearsay's own requests
-// may follow. If the nodes' digests then differ, a second step fetches the queues of those groups.
+// Each connection begins with the cluster list (106), which every NameServer serves. Hearsay's own requests follow.
+// If the nodes' digests then differ, a second step fetches the queues of those groups.
 
 import Basics
 import NodeReport
@@ -64,7 +64,6 @@ package final class NodeReader {
     package func introduce(_ node: Int, completion: @escaping (Introduction?, RemotingCallError?) -> Void) {
         listGroups(at: node, attempts: 1) { [client] result in
             if case .failure(let error) = result { return completion(nil, error) }
-            guard result.answersAnyRequest else { return completion(nil, nil) }
             let request = RemotingCommand(request: RequestCode.getGossipStatus, fields: ["introduce": "true"])
             client.call(request, at: node) { completion($0.document(Introduction.self), nil) }
         }
@@ -97,8 +96,7 @@ package final class NodeReader {
         if known == nil || known?.gossip != nil { own.append(RemotingCommand(request: RequestCode.getGossipStatus)) }
         if known?.status != nil, !listsGroups { return send(own + more, after: []) }
         listGroups(at: node, attempts: Self.attempts) { result in
-            let isApache = known?.isApache == true || !result.answersAnyRequest
-            let requests = (own + more).filter { !isApache || $0.code < RequestCode.getNodeStatus }
+            let requests = (own + more).filter { known?.isApache != true || $0.code < RequestCode.getNodeStatus }
             send(result.code == nil ? [] : requests, after: [(RequestCode.getBrokerClusterInfo, result)])
         }
     }
