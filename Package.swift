@@ -183,7 +183,10 @@ let package = Package(
                 "Basics", "Platform", "Remoting", "RemotingTransport", "EventLoop", "NameServerCore", "NameServerNode",
                 "Serving", "BrokerAgent", "RouteClient", "ClusterConfiguration", "TerminalText", "ClusterView",
                 "ClusterPage", "Supervisor", "LocalCluster", "Simulator", "AccessControl", "NodeReport",
-            ], resources: ["report.css", "report.js"].map { .embedInCode("Report/Assets/\($0)") }),
+            ],
+            resources: ["Report/Assets/report.css", "Report/Assets/report.js", "RocketMQ/LabClient.java"].map {
+                .embedInCode($0)
+            }),
         // Everything that a socket or a file brings in, under fire; with libFuzzer, or in small with the tests.
         module(
             "Lab/FuzzTargets",
@@ -323,7 +326,7 @@ let package = Package(
                 "ClusterConfiguration", "ClusterView", "LocalCluster", "Simulator", "Experiments", "TestSupport",
                 "FailureDetector", "GossipCore", "NameServerNode", "hearsay", "hearsay-lab", "NodeReport",
                 "ProblemCatalogue",
-            ]),
+            ], exclude: ["RocketMQ"]),
         tests("Node/AccessControlTests", ["Basics", "Remoting", "AccessControl", "TestSupport"]),
         tests("Tools/ClusterConfigurationTests", ["Basics", "AccessControl", "ClusterConfiguration", "TestSupport"]),
         tests("ScriptTests", ["TestSupport"]),

@@ -8,6 +8,8 @@ License: Apache-2.0
 AutoReqProv: no
 Requires: /bin/sh
 Requires(pre): /usr/sbin/useradd
+# For experiments in network namespaces: ip, nft and setpriv.
+Recommends: iproute nftables util-linux
 
 # Nothing of the machine that packs gets in, and what is packed stays as it is.
 %define _buildhost localhost

@@ -24,6 +24,8 @@ package final class LocalProcesses<Party: Hashable> {
     private var lives: [pid_t: Life] = [:]
     /// Started so far.
     private var counts: [Party: Int] = [:]
+    /// The file with the output of each party's latest process.
+    package private(set) var outputs: [Party: String] = [:]
 
     package init(_ supervisor: Supervisor) {
         self.supervisor = supervisor
@@ -36,9 +38,9 @@ package final class LocalProcesses<Party: Hashable> {
     ) throws(PlatformError) {
         let life = counts[party, default: 0] + 1
         counts[party] = life
-        let child = try supervisor.start(
-            name: name, executable: executable, arguments: arguments,
-            output: life == 1 ? "\(output).log" : "\(output).\(life).log")
+        let file = life == 1 ? "\(output).log" : "\(output).\(life).log"
+        outputs[party] = file
+        let child = try supervisor.start(name: name, executable: executable, arguments: arguments, output: file)
         lives[child.processID] = Life(child: child, party: party)
         onState?(party, .up)
     }

@@ -60,14 +60,20 @@ struct ExperimentParts {
     /// Where this experiment's files go.
     let folder: String
     var apacheCommand: String?
+    var rocketMQ: RocketMQInstallation?
+    /// Whether real processes report their progress on standard error.
+    var showsProgress = false
 
     func driver(seed: UInt64) -> any ExperimentDriver {
         switch kind {
         case .live, .netns:
-            LiveDriver(
+            let driver = LiveDriver(
                 executable: ownExecutable(), workDirectory: "\(folder)/work", seed: seed, apacheCommand: apacheCommand,
                 usesNamespaces: kind == .netns)
-        case .simulated: SimulatedDriver(seed: seed)
+            driver.rocketMQ = rocketMQ
+            if showsProgress { driver.onStatus = { printError($0) } }
+            return driver
+        case .simulated: return SimulatedDriver(seed: seed)
         }
     }
 
@@ -93,7 +99,9 @@ struct ExperimentParts {
         var results: [ExperimentResult] = []
         let run = { @Sendable (place: Int) in
             Result { () throws(ExperimentError) in
-                var result = try experiment(drawn[place].scenario(of: written)).run { _ in }
+                let scenario = drawn[place].scenario(of: written)
+                let progress = ExperimentProgress(scenario, isQuiet: !showsProgress || kind == .simulated)
+                var result = try experiment(scenario).run(onProgress: progress.show)
                 // Nobody looks at the others', which would fill the memory.
                 if place > 0 { for arm in result.arms.indices { result.arms[arm].history = [] } }
                 return result
@@ -109,6 +117,7 @@ struct ExperimentParts {
     /// What runs it again from the copy of the scenario beside the results.
     func command(_ name: String, _ options: [String]) -> String {
         let words = ["hearsay", "experiment", name, ResultFiles.scenarioName, "--driver", kind.rawValue]
-        return (words + options + option("--apache-command", apacheCommand)).map(shellWord).joined(separator: " ")
+        let programs = option("--apache-command", apacheCommand) + option("--rocketmq", rocketMQ?.directory)
+        return (words + options + programs).map(shellWord).joined(separator: " ")
     }
 }

@@ -18,6 +18,7 @@ final class ExperimentProgress {
     }
 
     func show(_ progress: Experiment.Progress) {
+        if isQuiet { return }
         switch progress {
         case .began(let arm):
             startedAt = clock.now
@@ -48,7 +49,6 @@ final class ExperimentProgress {
     }
 
     private func write(_ line: String) {
-        guard !isQuiet else { return }
         shownAt = clock.now
         printError("\(scenario.name): \(line)")
     }

@@ -3,6 +3,7 @@ import ClusterConfiguration
 import Commands
 import Experiments
 import Platform
+import TerminalText
 
 /// `hearsay experiment run`: all arms of one or more scenarios, with a report each.
 struct ExperimentRunCommand: ParsableCommand {
@@ -19,6 +20,10 @@ struct ExperimentRunCommand: ParsableCommand {
 
               hearsay experiment run node-crash --driver simulated --runs 100
               hearsay experiment run node-crash --driver simulated --run 17
+
+            With --rocketmq, brokers and clients are Apache's own. That needs root and a JDK, and runs in real time.
+
+              sudo hearsay experiment run consumer-group-cut --rocketmq /opt/rocketmq
             """)
 
     @Argument(
@@ -40,6 +45,12 @@ struct ExperimentRunCommand: ParsableCommand {
             "Add the arm apache, and start its NameServers with this command. {port} and {config} are substituted.",
             valueName: "command"))
     var apacheCommand: String?
+    @Option(
+        name: .customLong("rocketmq"),
+        help: ArgumentHelp(
+            "Run the brokers and Java clients of the RocketMQ in this directory, in network namespaces. The arm apache "
+                + "replaces stock. Default arms: apache and protect.", valueName: "dir"), completion: .directory)
+    var rocketMQ: String?
     @Flag(help: "Print the result as JSON, one object per scenario.") var json = false
     @Flag(help: "Print no progress lines.") var quiet = false
 
@@ -52,20 +63,57 @@ struct ExperimentRunCommand: ParsableCommand {
         guard number == nil || runs == nil else { throw ValidationError("--run and --runs cannot be used together") }
         guard (1...1_000).contains(jobs ?? 1) else { throw ValidationError("--jobs must be 1 to 1000") }
         _ = try changes.chosenArms()
+        guard let rocketMQ else { return }
+        if rocketMQ.isEmpty { throw ValidationError("--rocketmq is empty; name RocketMQ's directory") }
+        if let driver, driver != .netns {
+            throw ValidationError("--rocketmq runs in network namespaces; leave out --driver \(driver.rawValue)")
+        }
+        if apacheCommand != nil {
+            throw ValidationError("--rocketmq starts Apache's NameServer itself; leave out --apache-command")
+        }
+        if let scale = changes.set.last(where: { $0.key == "timeScale" }), scale.value != "1" {
+            throw ValidationError("--rocketmq runs in real time; leave out --set \(scale.text)")
+        }
     }
 
     func run() throws {
-        let prepared = try load()
+        var prepared = try load()
+        let installation = rocketMQ.map { RocketMQInstallation(directory: $0) }
+        if let installation {
+            prepared = prepared.map { $0.running(on: installation.versions, arms: try? changes.chosenArms()) }
+            try announce(prepared, on: installation)
+        }
         var worst: Int32 = 0
         for scenario in prepared {
             do {
-                if try !run(scenario) { worst = max(worst, 1) }
+                if try !run(scenario, parts(of: scenario, installation)) { worst = max(worst, 1) }
             } catch let error as ExperimentError {
                 printError("hearsay: \(scenario.name) could not be run: \(error)")
                 worst = 2
             }
         }
         if worst > 0 { throw ExitCode(worst) }
+    }
+
+    private func parts(of scenario: Scenario, _ installation: RocketMQInstallation?) -> ExperimentParts {
+        ExperimentParts(
+            kind: installation == nil ? driver ?? scenario.usualDriver : .netns, folder: "\(output)/\(scenario.name)",
+            apacheCommand: apacheCommand, rocketMQ: installation, showsProgress: !quiet)
+    }
+
+    /// Real programs need a long time. So this refuses before the first scenario if any cannot run, and prints the time.
+    private func announce(_ scenarios: [Scenario], on installation: RocketMQInstallation) throws {
+        var printed: Set<String> = []
+        for scenario in scenarios {
+            let obstacles = parts(of: scenario, installation).driver(seed: 0).obstacles(to: scenario)
+            for obstacle in obstacles where printed.insert(obstacle).inserted {
+                printError(printable("hearsay: \(scenario.name) cannot be run: \(obstacle)"))
+            }
+        }
+        guard printed.isEmpty else { throw ExitCode(2) }
+        for scenario in scenarios where !quiet {
+            printError(printable("\(scenario.name): \(installation.forecast(of: scenario, runs: runs ?? 1))"))
+        }
     }
 
     /// All files, before anything starts; prints the faults of all of them.
@@ -106,14 +154,13 @@ struct ExperimentRunCommand: ParsableCommand {
     }
 
     /// Runs one scenario; answers whether all checks held.
-    private func run(_ scenario: Scenario) throws -> Bool {
-        let folder = "\(output)/\(scenario.name)"
+    private func run(_ scenario: Scenario, _ parts: ExperimentParts) throws -> Bool {
+        let folder = parts.folder
         do {
             try makeDirectories(folder)
         } catch {
             throw ExperimentError("\(error)")
         }
-        let parts = ExperimentParts(kind: driver ?? scenario.usualDriver, folder: folder, apacheCommand: apacheCommand)
         let shortcomings = parts.driver(seed: 0).shortcomings(of: scenario) + scenario.shortcomings
         var result = try result(of: scenario, parts)
         result.command = parts.command("run", changes.words + option("--runs", runs) + option("--run", number))

@@ -74,8 +74,8 @@ import Testing
         bench.bodies[RequestCode.getBrokerClusterInfo] = Self.clusterInfo(#"0:"10.0.0.1:1""#)
         bench.bodies[RequestCode.getAllTopicListFromNameServer] = #"{"topicList":["Orders","A"]}"#
         let observer = Observer(
-            platform: bench.platform, scenario: single, nodes: [bench.server.address], interval: .milliseconds(10),
-            time: bench.time, onEvent: { bench.take($0) })
+            platform: bench.platform, scenario: single, nodes: [bench.server.address], areApache: true,
+            interval: .milliseconds(10), time: bench.time, onEvent: { bench.take($0) })
         observer.start()
         bench.run { bench.events.count == 4 }
         #expect(
@@ -89,8 +89,8 @@ import Testing
         bench.run { bench.events.count == 6 }
         #expect(
             bench.events.suffix(2) == [.sight(node: 0, broker: 0, .absent), .sight(node: 0, broker: 1, .registered)])
-        // What it does not know is asked for once.
-        #expect(bench.asked[RequestCode.getNodeStatus] == 1 && bench.asked[RequestCode.getGossipStatus] == 1)
+        // Apache's 4.x would never answer one of Hearsay's own requests.
+        #expect(bench.asked.keys.allSatisfy { $0 < RequestCode.getNodeStatus })
         // It fails to list its groups, as Apache's does now and then, and says nothing by that.
         bench.bodies[RequestCode.getBrokerClusterInfo] = "1"
         bench.run { !observer.agrees(on: []) }
@@ -102,14 +102,14 @@ import Testing
         let bench = try Bench()
         bench.bodies[RequestCode.getBrokerClusterInfo] = Self.clusterInfo(#"0:"10.0.0.1:1""#)
         let observer = Observer(
-            platform: bench.platform, scenario: single, nodes: [bench.server.address], interval: .milliseconds(10),
-            time: bench.time, onEvent: { bench.take($0) })
+            platform: bench.platform, scenario: single, nodes: [bench.server.address], areApache: true,
+            interval: .milliseconds(10), time: bench.time, onEvent: { bench.take($0) })
         observer.start()
         bench.run { observer.agrees(on: [0]) }
         let seen = bench.events
         bench.isSilent = true
         // Once the first question's time is over, whoever is there is asked everything again.
-        bench.run { bench.asked[RequestCode.getNodeStatus] == 3 }
+        bench.run { bench.asked[RequestCode.getAllTopicListFromNameServer] == 2 }
         #expect(bench.events == seen)
         #expect(observer.sights[0][0] == .registered && !observer.agrees(on: [0]))
         bench.isSilent = false

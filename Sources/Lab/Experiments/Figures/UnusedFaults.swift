@@ -2,8 +2,11 @@ extension ExperimentResult {
     /// Why the figures may not mean what they seem to, a sentence each.
     package var warnings: [String] {
         let stalled = overloadedArms.map(\.rawValue).joined(separator: ", ")
-        let overload =
-            "\(StallWatch.note) in \(stalled), so sends may have failed for that reason; lower timeScale, or use --driver simulated"
+        let advice =
+            scenario.realPrograms != nil
+            ? "use a less busy host, or fewer brokers and clients"
+            : "\(scenario.timeScale > 1 ? "lower timeScale" : "use a less busy host"), or use --driver simulated"
+        let overload = "\(StallWatch.note) in \(stalled), so sends may have failed for that reason; \(advice)"
         return scenario.warnings + unusedFaults + (stalled.isEmpty ? [] : [overload])
     }
 

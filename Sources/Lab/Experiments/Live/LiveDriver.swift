@@ -6,9 +6,10 @@ import Platform
 /// Runs an arm on real processes of this machine, with proxies between them that make their links as bad as told.
 ///
 /// Needs no privileges. Processes: `hearsay serve` for each node, `hearsay broker` for each replica; the clients run in this
-/// process. SIGINT, SIGTERM and SIGHUP end everything within two seconds, and a killed runner's processes end themselves.
+/// process. With a `RocketMQInstallation`, brokers and clients are Apache's instead. SIGINT, SIGTERM and SIGHUP end everything
+/// within two seconds, and a killed runner's processes end themselves.
 public final class LiveDriver: ExperimentDriver {
-    private let setting: LiveSetting
+    private var setting: LiveSetting
 
     /// - Parameters:
     ///   - executable: the path of `hearsay`.
@@ -26,6 +27,18 @@ public final class LiveDriver: ExperimentDriver {
             executable: executable, workDirectory: WorkDirectory.absolute(workDirectory), seed: seed,
             apacheCommand: apacheCommand,
             usesNamespaces: usesNamespaces, routeInterval: routeInterval)
+    }
+
+    /// Takes the brokers, the clients and the arm `apache` from this installation, if there is one. That needs namespaces.
+    package var rocketMQ: RocketMQInstallation? {
+        get { setting.rocketMQ }
+        set { setting.rocketMQ = newValue }
+    }
+
+    /// Gets a line every ten seconds until time 0, which says what the start waits for.
+    package var onStatus: (String) -> Void {
+        get { setting.onStatus }
+        set { setting.onStatus = newValue }
     }
 
     /// See `ExperimentDriver`. Blocks until the arm has ended and nothing of it is left; takes SIGINT, SIGTERM, SIGHUP and
@@ -74,4 +87,6 @@ struct LiveSetting {
     let apacheCommand: String?
     let usesNamespaces: Bool
     var routeInterval: Duration?
+    var rocketMQ: RocketMQInstallation?
+    var onStatus: (String) -> Void = { _ in }
 }

@@ -83,9 +83,10 @@ extension LiveRun {
     private func takeDown(_ party: Party, _ signal: Int32, keepsState: Bool = true) {
         holds[party, default: 0] += 1
         if case .client(let client) = party {
-            clients[client].stop()
+            programs.stopClient(client)
             return record(.process(party, .down))
         }
+        states.willEnd(party)
         processes.end(party, with: signal) { [weak self] in
             if !keepsState, case .node(let node) = party { self?.forgetState(of: node) }
         }
@@ -96,7 +97,6 @@ extension LiveRun {
     private func bringUp(_ party: Party) {
         holds[party, default: 1] -= 1
         guard holds[party] == 0 else { return }
-        if case .client = party { record(.process(party, .up)) }
         // An orderly end may still be under way.
         guard processes.isRunning(party) else { return restart(party) }
         processes.whenEnded(party) { [weak self] in self?.restart(party) }

@@ -6,13 +6,9 @@ extension LiveSetting {
         var found: [String] = []
         if access(executable, X_OK) != 0 { found.append("\(executable) cannot be executed") }
         if usesNamespaces { found += NamespaceGround.obstacles }
-        if scenario.arms.contains(.apache), apacheCommand == nil {
-            found.append("the arm apache needs --apache-command, which starts an Apache NameServer")
-        }
-        for master in scenario.replicas where master.id == 0 && master.elections != nil {
-            found.append(
-                "the elections of \(master.group) need --driver simulated: real stand-in brokers cannot elect a master")
-        }
+        found +=
+            rocketMQ?.obstacles(to: scenario, on: HostResources(workDirectory: workDirectory))
+            ?? standInObstacles(to: scenario)
         for fault in scenario.faults {
             if let obstacle = obstacle(to: fault.fault, of: scenario) {
                 found.append("fault \(fault.number) (\(fault.text)): \(obstacle)")
@@ -22,9 +18,23 @@ extension LiveSetting {
         return found.enumerated().filter { found.firstIndex(of: $0.element) == $0.offset }.map(\.element)
     }
 
+    private func standInObstacles(to scenario: Scenario) -> [String] {
+        var found: [String] = []
+        if scenario.arms.contains(.apache), apacheCommand == nil {
+            found.append("the arm apache needs --rocketmq or --apache-command, which starts an Apache NameServer")
+        }
+        for master in scenario.replicas where master.id == 0 && master.elections != nil {
+            found.append(
+                "the elections of \(master.group) need --driver simulated: real stand-in brokers cannot elect a master")
+        }
+        return found
+    }
+
     /// What a faster clock, and the proxies between the parties, hide; a sentence each.
     func shortcomings(of scenario: Scenario) -> [String] {
-        (usesNamespaces ? [] : hiddenByProxies(scenario)) + (scenario.timeScale > 1 ? [distortions(scenario)] : [])
+        if let rocketMQ { return rocketMQ.shortcomings(of: scenario) }
+        return (usesNamespaces ? [] : hiddenByProxies(scenario))
+            + (scenario.timeScale > 1 ? [distortions(scenario)] : [])
     }
 
     /// Names the figures that depend on a time which `timeScale` cannot shorten.
@@ -90,11 +100,17 @@ extension LiveSetting {
         switch fault {
         case .duplicate: return "TCP never delivers data twice; use the simulated driver"
         case .clockDrift: return "clock drift needs the simulated driver"
-        case .pause(let parties) where parties.contains(where: \.isClient):
+        case .kill(let parties, _), .stop(let parties), .powerLoss(let parties), .pause(let parties):
+            guard parties.contains(where: \.isClient) else { break }
+            if rocketMQ != nil {
+                return "a real client cannot be stopped, because it would count its messages from 0 again; "
+                    + "cut its links instead, or name only nodes and brokers"
+            }
+            guard case .pause = fault else { break }
             return "clients run in the experiment's own process, which cannot be paused"
         case .clockJump(let parties, _):
             if parties.contains(where: \.isClient) {
-                return "clients run in the experiment's own process, whose clock cannot be changed"
+                return "the clock of a client cannot be changed; name only nodes and brokers"
             }
             if FakeTime.library == nil { return "libfaketime is missing: apt-get install faketime" }
             if !FakeTime.isPossible {

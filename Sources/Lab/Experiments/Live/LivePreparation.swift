@@ -9,6 +9,7 @@ extension LiveRun {
     /// Finds places for everybody, makes the links, writes the files.
     func prepare() throws(ExperimentError) {
         try WorkDirectory.make(cluster.directory)
+        try programs.prepare()
         cluster.places = try ground.open()
         cluster.advertised = cluster.brokers
         do {
@@ -77,36 +78,43 @@ extension LiveRun {
 
     // MARK: Processes
 
-    /// Starts a node's or a broker's process, or a client.
-    func start(_ party: Party) throws(PlatformError) {
+    /// Starts a node, a broker or a client.
+    func start(_ party: Party) throws(ExperimentError) {
         switch party {
-        case .client(let client): clients[client].start()
+        case .client(let client): try programs.startClient(client)
         case .broker(let broker):
             let nameServers = scenario.nodes.indices.map { links.address(party, to: .node($0)) ?? cluster.nodes[$0] }
-            try launch(party, setting.executable, cluster.brokerArguments(broker, nameServers: nameServers))
+            try launch(party, programs.broker(broker, nameServers: nameServers))
         case .node(let node):
-            if arm == .apache, let command = setting.apacheCommand {
-                try launch(party, "/bin/sh", ["-c", "exec \(cluster.apacheCommand(node, command))"])
-            } else {
-                let probes = scenario.replicas.indices.flatMap { broker in
-                    links.address(party, to: .broker(broker)).map {
-                        probeDetour(to: cluster.advertised[broker], through: $0)
-                    } ?? []
-                }
-                try launch(party, setting.executable, cluster.nodeArguments(node) + probes)
-            }
+            try launch(party, arm == .apache ? programs.apacheNode(node) : hearsayNode(node))
             if isDiskFull(node) { setDisks(of: [node], full: true) }
         }
     }
 
-    private func launch(_ party: Party, _ executable: String, _ arguments: [String]) throws(PlatformError) {
+    private func hearsayNode(_ node: Int) -> Launch {
+        let probes = scenario.replicas.indices.flatMap { broker in
+            links.address(.node(node), to: .broker(broker)).map {
+                probeDetour(to: cluster.advertised[broker], through: $0)
+            } ?? []
+        }
+        return Launch(executable: setting.executable, arguments: cluster.nodeArguments(node) + probes)
+    }
+
+    /// Starts a process in the party's place.
+    func launch(_ party: Party, _ launch: Launch) throws(ExperimentError) {
         let name = scenario.name(of: party)
         let tricks = environment(of: party)
         let (program, all) = ground.command(
-            party, tricks.isEmpty ? executable : "/usr/bin/env",
-            tricks.isEmpty ? arguments : tricks + [executable] + arguments)
-        try processes.start(
-            party, name: name, executable: program, arguments: all, output: "\(cluster.directory)/\(name)")
+            party, tricks.isEmpty ? launch.executable : "/usr/bin/env",
+            tricks.isEmpty ? launch.arguments : tricks + [launch.executable] + launch.arguments)
+        if launch.isEssential { essential.insert(party) }
+        states.willStart(party, readiness: launch.readiness)
+        do {
+            try processes.start(
+                party, name: name, executable: program, arguments: all, output: "\(cluster.directory)/\(name)")
+        } catch {
+            throw ExperimentError(error.description)
+        }
     }
 
     /// What `env` is told for those to whom something happens that needs it.

@@ -5,12 +5,11 @@ import Glibc
 import LocalCluster
 import Platform
 import Remoting
-import RouteClient
 import Supervisor
 
 // One arm, run on real processes:
 //
-//   files, links ──▶ nodes up ──▶ brokers up ──▶ all agree ──▶ clients have routes = time 0 ──▶ faults ──▶ end
+//   files, links ──▶ nodes up ──▶ brokers up ──▶ all agree ──▶ clients ready = time 0 ──▶ faults ──▶ end
 
 /// One arm on one event loop.
 final class LiveRun {
@@ -34,7 +33,13 @@ final class LiveRun {
     var pauses: [Party: Int] = [:]
     /// How wrong the wall clocks are.
     var clocks: [Party: Duration] = [:]
-    var clients: [ClientRun] = []
+    private(set) lazy var programs: any LivePrograms =
+        if let rocketMQ = setting.rocketMQ { RocketMQPrograms(rocketMQ, in: self) } else { StandInPrograms(in: self) }
+    private(set) lazy var states = ProcessStates(platform: loop) { [processes] in
+        processes.outputs[$0].map(WorkDirectory.tail) ?? ""
+    }
+    /// Those whose unexpected exit makes the run fail, also after time 0.
+    var essential: Set<Party> = []
     /// Links of somebody who has left without a word; they are cut for good.
     var abandoned: [Link] = []
 
@@ -53,11 +58,12 @@ final class LiveRun {
     private var stepBegan = Instant.distantFuture
     /// The brokers that are still to start, with their times.
     private var unstarted: [(offset: Int, element: Instant)] = []
-    /// When the goal of the current step was last seen unmet.
+    /// When the nodes last did not agree.
     private var unsettledAt = Instant.zero
+    private var nextStatusAt = Instant.zero
     private var isStopping = false
     private lazy var timer = loop.makeTimer { [weak self] in self?.advance() }
-    private lazy var stalls = StallWatch(
+    private(set) lazy var stalls = StallWatch(
         platform: loop, sendTimeout: .seconds(3) / min(scenario.timeScale, ClientRun.clockRateLimit)
     ) { [weak self] late in
         let lost = late.wholeMilliseconds
@@ -70,8 +76,8 @@ final class LiveRun {
         case faults
     }
 
-    /// In scenario time. A member rebalances within a second after another one has joined.
-    private static let rebalanceTime = Duration.seconds(3)
+    /// Between two lines that say what the start waits for.
+    private static let statusInterval = Duration.seconds(10)
     /// Between two looks whether the cluster is ready.
     private static let lookInterval = Duration.milliseconds(50)
     /// Between SIGTERM and SIGKILL at the end; nothing that happens then is of interest.
@@ -102,7 +108,11 @@ final class LiveRun {
         for signal in [SIGINT, SIGTERM, SIGHUP] {
             loop.onSignal(signal) { [weak self] in self?.fail("interrupted") }
         }
-        processes.onState = { [weak self] party, state in self?.record(.process(party, .init(state))) }
+        processes.onState = { [weak self] party, state in self?.states.take(.init(state), of: party) }
+        states.onState = { [weak self] party, state in self?.record(.process(party, state)) }
+        states.onTimeout = { [weak self] party in
+            self?.fail(party, "is not ready \(ProcessStates.startLimit.components.seconds) s after its start")
+        }
         processes.onSurprise = { [weak self] party, ending in self?.surprised(party, ending) }
         calls.onTrouble = { [weak self] in self?.record(.note($0)) }
     }
@@ -113,7 +123,7 @@ final class LiveRun {
             try prepare()
             for text in cluster.notes { record(.note(text)) }
             for node in scenario.nodes.indices { try start(.node(node)) }
-            stepBegan = loop.now
+            (stepBegan, nextStatusAt) = (loop.now, loop.now + Self.statusInterval)
             startObserver()
             timer.start(at: loop.now)
         } catch {
@@ -139,6 +149,7 @@ final class LiveRun {
         origin = now
         for (at, kind) in early { onEvent(HistoryEvent(time: seconds(at - now), kind)) }
         early = []
+        stalls.start()
         if let interval = setting.routeInterval { watchRoutes(every: interval) }
     }
 
@@ -147,11 +158,17 @@ final class LiveRun {
     private func startObserver() {
         let interval = min(.milliseconds(250), cluster.real(scenario.timings.scan) / Self.observations)
         let observer = Observer(
-            platform: ground.platform(of: nil), scenario: scenario, nodes: cluster.nodes,
+            platform: ground.platform(of: nil), scenario: scenario, nodes: cluster.nodes, areApache: arm == .apache,
             interval: max(interval, .milliseconds(20)),
-            time: { 0 }, onEvent: { [weak self] in self?.record($0.kind) })
+            time: { 0 }, onEvent: { [weak self] in self?.observed($0.kind) })
         self.observer = observer
         observer.start()
+    }
+
+    private func observed(_ kind: HistoryEvent.Kind) {
+        // A broker registers a moment before it reports that it is ready. It must not count as dead and listed meanwhile.
+        if case .sight(_, let broker, .registered) = kind { states.markReady(.broker(broker)) }
+        record(kind)
     }
 
     /// From now on looks at nothing but routes.
@@ -160,30 +177,6 @@ final class LiveRun {
         routes = RouteWatch(
             platform: ground.platform(of: nil), scenario: scenario, nodes: cluster.nodes, interval: interval
         ) { [weak self] in self?.record($0) }
-    }
-
-    private func startClients() {
-        var random = SeededGenerator(seed: setting.seed &+ 1)
-        clients = scenario.clients.indices.map { index in
-            let platform = RoutedPlatform(ground.platform(of: .client(index))) { [weak self] in
-                self?.route(.client(index), to: $0) ?? $0
-            }
-            return ClientRun(
-                platform: platform, scenario: scenario, client: index, nameServers: cluster.nodes,
-                timeScale: scenario.timeScale, seed: random.next(), time: { 0 },
-                onEvent: { [weak self] in self?.record($0.kind) })
-        }
-        for (index, client) in clients.enumerated() {
-            record(.process(.client(index), .up))
-            client.start()
-        }
-    }
-
-    /// Where a client's connection really goes.
-    private func route(_ client: Party, to address: Address) -> Address? {
-        if let node = cluster.nodes.firstIndex(of: address) { return links.address(client, to: .node(node)) }
-        guard let broker = cluster.advertised.firstIndex(of: address) else { return nil }
-        return links.address(client, to: .broker(broker)) ?? cluster.brokers[broker]
     }
 
     private func advance() {
@@ -197,16 +190,23 @@ final class LiveRun {
         guard case .starting(let step) = phase else { return followSchedule() }
         let timeout =
             step.timeout(in: cluster) + (step == .agreement ? cluster.real(scenario.longestHeartbeat) * 2 : .zero)
-        if loop.now - stepBegan > timeout {
-            return fail("timed out after \(timeout.components.seconds) s waiting until \(goal(of: step))")
+        // A process that is starting has its own time limit.
+        if loop.now - max(stepBegan, states.lastStarting) > timeout {
+            return fail(
+                "timed out after \(timeout.components.seconds) s waiting until \(goal(of: step)); "
+                    + "outputs are in \(cluster.directory)")
+        }
+        if loop.now >= nextStatusAt {
+            nextStatusAt = loop.now + Self.statusInterval
+            setting.onStatus("\(scenario.name): \(arm.rawValue): waiting until \(goal(of: step))")
         }
         timer.start(at: loop.now + Self.lookInterval)
     }
 
-    private func getReady() throws(PlatformError) {
+    private func getReady() throws(ExperimentError) {
         let before = phase
         switch phase {
-        case .starting(.nodes) where observer?.isAnswered == true:
+        case .starting(.nodes) where observer?.isAnswered == true && states.starting.isEmpty:
             unstarted = scenario.brokerPhases(seed: setting.seed).map { loop.now + cluster.real($0) }.enumerated()
                 .sorted { $0.1 < $1.1 }
             phase = .starting(.agreement)
@@ -218,14 +218,9 @@ final class LiveRun {
             unsettledAt = loop.now
         // The clients start with a new period, so that all arms meet a fault at the same moment between two registrations.
         case .starting(.agreement) where period(at: loop.now) > period(at: max(unsettledAt, stepBegan)):
-            startClients()
-            stalls.start()
+            programs.startClients()
             phase = .starting(.routes)
-        case .starting(.routes) where !clients.allSatisfy(\.hasRoute) || sharesOverlap: unsettledAt = loop.now
-        // What two members have read at the start must not count as consumed twice.
-        case .starting(.routes)
-        where scenario.clients.allSatisfy({ $0.group == nil })
-            || loop.now >= max(unsettledAt, stepBegan) + cluster.real(Self.rebalanceTime):
+        case .starting(.routes) where programs.awaitedOfClients() == nil:
             beginTime()
             phase = .faults
         default: break
@@ -238,21 +233,18 @@ final class LiveRun {
         Int((instant - stepBegan) / cluster.real(scenario.timings.heartbeat))
     }
 
-    private var sharesOverlap: Bool {
-        Dictionary(grouping: clients.filter { $0.plan.group != nil }, by: \.plan.group).values.contains { members in
-            let queues = members.flatMap { $0.queues ?? [] }
-            return Set(queues).count < queues.count
-        }
-    }
-
     private func goal(of step: StartupStep) -> String {
-        let what =
-            switch step {
-            case .nodes: "all nodes answer"
-            case .agreement: "all nodes list all brokers" + (arm.gossips ? " and agree" : "")
-            case .routes: "all clients have a route"
-            }
-        return "\(what); outputs are in \(cluster.directory)"
+        let starting = scenario.everybody.filter(states.starting.contains).map(scenario.name)
+        if !starting.isEmpty {
+            return "\(starting.joined(separator: ", ")) \(starting.count == 1 ? "is" : "are") ready"
+        }
+        return switch step {
+        case .nodes: "all nodes answer"
+        case .agreement where observer?.agrees(on: scenario.replicas.indices) == true:
+            "the next heartbeat period begins"
+        case .agreement: "all nodes list all brokers" + (arm.gossips ? " and agree" : "")
+        case .routes: programs.awaitedOfClients() ?? "the clients are ready"
+        }
     }
 
     // MARK: The schedule
@@ -276,9 +268,13 @@ final class LiveRun {
     }
 
     private func surprised(_ party: Party, _ ending: ChildProcess.Ending) {
-        let name = scenario.name(of: party)
-        let text = "\(name) exited unexpectedly: \(ending); its output is in \(cluster.directory)/\(name).log"
-        if phase == .faults { record(.note(text)) } else { fail(text) }
+        let problem = "exited unexpectedly: \(ending)"
+        if phase != .faults || essential.contains(party) { return fail(party, problem) }
+        record(.note("\(scenario.name(of: party)) \(problem); its output is in \(processes.outputs[party] ?? "")"))
+    }
+
+    private func fail(_ party: Party, _ problem: String) {
+        fail("\(scenario.name(of: party)) \(problem). \(WorkDirectory.lastLines(of: processes.outputs[party] ?? ""))")
     }
 
     // MARK: The end
@@ -300,6 +296,7 @@ final class LiveRun {
         isStopping = true
         timer.cancel()
         stalls.stop()
+        states.stop()
         stopWatching()
         calls.stop()
         processes.stop(grace: Self.grace) { [self] in
@@ -315,7 +312,6 @@ final class LiveRun {
         observer = nil
         routes?.stop()
         routes = nil
-        for client in clients { client.stop() }
-        clients = []
+        programs.stopClients()
     }
 }

@@ -12,7 +12,6 @@ import FoundationEssentials
 import Glibc
 import LocalCluster
 import Platform
-import Supervisor
 
 /// Network namespaces, for root.
 final class NamespaceGround: LiveGround {
@@ -56,7 +55,7 @@ final class NamespaceGround: LiveGround {
     static var obstacles: [String] {
         var found: [String] = []
         if geteuid() != 0 {
-            found.append("network namespaces need root")
+            found.append("network namespaces need root: run the command with sudo")
         } else if !mayMakeNamespaces {
             found.append(
                 "network namespaces need CAP_SYS_ADMIN and CAP_NET_ADMIN; a container gets them with --privileged")
@@ -251,15 +250,7 @@ final class NamespaceGround: LiveGround {
     /// Waits for it, some milliseconds: a fault is not half there.
     private func run(_ program: String, _ arguments: [String]) throws(ExperimentError) {
         unlink(log)
-        let child: ChildProcess
-        do {
-            child = try ChildProcess.start(name: program, executable: program, arguments: arguments, output: log)
-        } catch {
-            throw ExperimentError(error.description)
-        }
-        var status: Int32 = 0
-        while waitpid(child.processID, &status, 0) < 0, errno == EINTR {}
-        if status != 0 {
+        if try !WorkDirectory.run(program, arguments, output: log) {
             let line = "\(program) \(arguments.joined(separator: " "))"
             throw ExperimentError("\(line) failed: \(WorkDirectory.text(of: log))")
         }

@@ -25,18 +25,23 @@ final class StallWatch {
         (self.platform, self.onStall, threshold) = (platform, onStall, min(Self.limit, sendTimeout - Self.interval))
     }
 
-    /// Looks from now on.
-    func start() {
+    /// Looks from now on, unless it does already.
+    func start() { if due == .distantFuture { schedule() } }
+
+    private func schedule() {
         due = platform.now + Self.interval
         timer.start(at: due)
     }
 
     /// Looks no more.
-    func stop() { timer.cancel() }
+    func stop() {
+        timer.cancel()
+        due = .distantFuture
+    }
 
     private func look() {
         let late = platform.now - due
         if late >= threshold { onStall(late) }
-        start()
+        schedule()
     }
 }

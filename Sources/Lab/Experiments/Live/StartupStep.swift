@@ -6,7 +6,7 @@ enum StartupStep {
     case nodes
     /// All nodes list all brokers. With gossip they have also ended their warm-up, and agree.
     case agreement
-    /// All clients have a route.
+    /// All clients are ready: see `LivePrograms.awaitedOfClients`.
     case routes
 
     /// The real time that every step gets beyond what the timings need: a Java NameServer on a busy host starts slowly.

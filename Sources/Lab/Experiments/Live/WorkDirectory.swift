@@ -1,4 +1,7 @@
 import Glibc
+import Platform
+import Supervisor
+import TerminalText
 
 /// Files of an experiment.
 enum WorkDirectory {
@@ -65,6 +68,37 @@ enum WorkDirectory {
         let count = read(descriptor, &bytes, bytes.count)
         return String(decoding: bytes.prefix(max(count, 0)), as: UTF8.self).split(separator: "\n").joined(
             separator: "; ")
+    }
+
+    /// The last 64 KiB of a file; empty if it cannot be read.
+    static func tail(of path: String) -> String {
+        let descriptor = open(path, O_RDONLY | O_CLOEXEC)
+        guard descriptor >= 0 else { return "" }
+        defer { close(descriptor) }
+        var bytes = [UInt8](repeating: 0, count: 64 << 10)
+        let count = pread(descriptor, &bytes, bytes.count, max(0, lseek(descriptor, 0, SEEK_END) - bytes.count))
+        return String(decoding: bytes.prefix(max(count, 0)), as: UTF8.self)
+    }
+
+    /// The end of a process's output, for an error message. Thirty lines hold a Java stack trace with its cause.
+    static func lastLines(of path: String) -> String {
+        let lines = tail(of: path).split(whereSeparator: \.isNewline).suffix(30)
+        if lines.isEmpty { return "It wrote nothing to \(path)" }
+        let shown = lines.map { "    " + printable($0.prefix(300).replacing("\t", with: "    ").description) }
+        return (["The last lines of \(path):"] + shown).joined(separator: "\n")
+    }
+
+    /// Runs a program to its end, with its output in a file, and returns whether it succeeded.
+    static func run(_ program: String, _ arguments: [String], output: String) throws(ExperimentError) -> Bool {
+        let child: ChildProcess
+        do {
+            child = try ChildProcess.start(name: program, executable: program, arguments: arguments, output: output)
+        } catch {
+            throw ExperimentError(error.description)
+        }
+        var status: Int32 = 0
+        while waitpid(child.processID, &status, 0) < 0, errno == EINTR {}
+        return status == 0
     }
 
     private static func failure(_ operation: String) -> ExperimentError {

@@ -10,6 +10,22 @@ extension Scenario {
         return alike.shuffled(using: &random).firstIndex(of: client) ?? 0
     }
 
+    /// The client id by which a consumer group sorts this member.
+    func memberID(ofClient client: Int) -> String { "member-\(100 + place(ofClient: client))" }
+
+    /// The clients in the order of their start, with their times within one poll interval. A Java client polls from its start on.
+    /// Producers are spread evenly, as their models are.
+    func clientPhases(seed: UInt64) -> [(client: Int, phase: Duration)] {
+        var random = SeededGenerator(seed: seed ^ 0x434C_4945_4E54)
+        let (offset, producers) = (Double.random(in: 0..<1, using: &random), clients.count(where: \.isProducer))
+        return clients.indices.map { client in
+            let share =
+                clients[client].isProducer
+                ? (Double(place(ofClient: client)) + offset) / Double(producers) : .random(in: 0..<1, using: &random)
+            return (client, timings.routePoll * share)
+        }.sorted { $0.phase < $1.phase }
+    }
+
     /// For each replica, when it starts within its own period of registrations.
     func brokerPhases(seed: UInt64) -> [Duration] {
         var random = SeededGenerator(seed: seed ^ 0x5048_4153_4553)

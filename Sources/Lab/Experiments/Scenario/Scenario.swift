@@ -144,7 +144,7 @@ public struct Scenario: Hashable, Sendable {
 
     /// How its clients differ from RocketMQ's with every driver, a sentence each.
     package var shortcomings: [String] {
-        guard clients.contains(where: \.isForgiving) else { return [] }
+        guard realPrograms == nil, clients.contains(where: \.isForgiving) else { return [] }
         return [
             "producers without client: java are more forgiving than RocketMQ's Java producer, so fewer sends fail. "
                 + "Set client: java under clients.producers to predict real failures"
@@ -189,6 +189,6 @@ public enum Arm: String, Hashable, Sendable, CaseIterable {
     case protect
     /// Also fills gaps.
     case replicate
-    /// An Apache NameServer that the user's command starts; live driver only.
+    /// Apache's NameServer, from the user's installation or command; real processes only.
     case apache
 }

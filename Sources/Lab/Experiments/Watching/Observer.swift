@@ -23,16 +23,17 @@ public final class Observer {
     ///
     /// - Parameters:
     ///   - nodes: in the order of `scenario.nodes`.
+    ///   - areApache: whether the nodes are Apache's. They get none of Hearsay's own requests, which 4.x never answers.
     ///   - interval: between two questions to one node, in the platform's time.
     ///   - time: scenario seconds now, for the events.
     public init(
-        platform: any Platform, scenario: Scenario, nodes: [Address], interval: Duration,
+        platform: any Platform, scenario: Scenario, nodes: [Address], areApache: Bool = false, interval: Duration,
         time: @escaping () -> Double, onEvent: @escaping (HistoryEvent) -> Void
     ) {
         precondition(nodes.count == scenario.nodes.count, "\(nodes.count) addresses, \(scenario.nodes.count) nodes")
         watches = nodes.indices.map { index in
             NodeWatch(
-                platform: platform, address: nodes[index], interval: interval,
+                platform: platform, address: nodes[index], isApache: areApache, interval: interval,
                 account: NodeAccount(node: index, replicas: scenario.replicas)
             ) { onEvent(HistoryEvent(time: time(), $0)) }
         }
@@ -67,6 +68,7 @@ private final class NodeWatch {
     private let platform: any Platform
     private let interval: Duration
     private let timeout: Duration
+    private let isApache: Bool
     private let connection: RemotingConnection
     private let onEvent: (HistoryEvent.Kind) -> Void
     private var reading: NodeReading
@@ -79,10 +81,11 @@ private final class NodeWatch {
     private static let leastTimeout = Duration.seconds(1)
 
     init(
-        platform: any Platform, address: Address, interval: Duration, account: NodeAccount,
+        platform: any Platform, address: Address, isApache: Bool, interval: Duration, account: NodeAccount,
         onEvent: @escaping (HistoryEvent.Kind) -> Void
     ) {
         self.platform = platform
+        self.isApache = isApache
         self.interval = interval
         self.account = account
         self.onEvent = onEvent
@@ -103,11 +106,9 @@ private final class NodeWatch {
         timer.start(at: platform.now + interval)
         guard waiting == 0 else { return }
         reading = NodeReading(name: "", address: connection.address)
-        // Apache's NameServers know neither of the first two; the others need not be asked for their broker groups.
-        let codes = [
-            RequestCode.getNodeStatus, RequestCode.getGossipStatus, RequestCode.getAllTopicListFromNameServer,
-        ].filter { !refused.contains($0) }
-        let asked = codes.first == RequestCode.getNodeStatus ? codes : codes + [RequestCode.getBrokerClusterInfo]
+        let brokers =
+            isApache ? [RequestCode.getBrokerClusterInfo] : [RequestCode.getNodeStatus, RequestCode.getGossipStatus]
+        let asked = (brokers + [RequestCode.getAllTopicListFromNameServer]).filter { !refused.contains($0) }
         waiting = asked.count
         for code in asked { ask(code) }
     }
@@ -124,16 +125,10 @@ private final class NodeWatch {
         switch result {
         case .failure(let error): reading.error = error.description
         case .success(let answer) where answer.code == ResponseCode.success: reading.observe(answer, to: code)
-        case .success(let answer) where code == RequestCode.getBrokerClusterInfo:
+        case .success(let answer) where code == RequestCode.getBrokerClusterInfo || code == RequestCode.getNodeStatus:
             // Apache's reads its tables without a lock, and fails now and then: nothing is known then.
             reading.error = "it does not return its brokers: code \(answer.code)"
-        case .success:
-            refused.insert(code)
-            // One that refuses its status is another program: its groups are still to be asked for.
-            if code == RequestCode.getNodeStatus {
-                waiting += 1
-                ask(RequestCode.getBrokerClusterInfo)
-            }
+        case .success: refused.insert(code)
         }
         if waiting == 0 { finish() }
     }

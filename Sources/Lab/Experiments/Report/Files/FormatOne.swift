@@ -9,14 +9,6 @@ extension ExperimentResult {
             let figures = runs[index].figures.removeValue(forKey: .off)
             runs[index].figures[.stock] = figures
         }
-        scenario.arms = scenario.arms.map(renamed)
-        for index in scenario.checks.indices {
-            scenario.checks[index].arms = scenario.checks[index].arms.map(renamed)
-            guard case .atMostOf(.off, let factor) = scenario.checks[index].bound else { continue }
-            scenario.checks[index].bound = .atMostOf(.stock, factor: factor)
-            if scenario.checks[index].text.hasSuffix(" of off") {
-                scenario.checks[index].text = scenario.checks[index].text.dropLast("off".count) + "stock"
-            }
-        }
+        scenario.replace(.off, with: .stock)
     }
 }

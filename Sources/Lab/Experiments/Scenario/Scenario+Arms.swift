@@ -1,0 +1,34 @@
+extension Scenario {
+    /// The scenario as real programs run it: in real time, with the arm `apache` in place of `stock`.
+    ///
+    /// - Parameter chosen: nil for `apache` and `protect`.
+    package func running(on programs: RealPrograms, arms chosen: [Arm]?) -> Scenario {
+        var scenario = self
+        (scenario.realPrograms, scenario.timeScale, scenario.arms) = (programs, 1, chosen ?? [.apache, .protect])
+        scenario.replace(.stock, with: .apache)
+        // A figure without a value would violate its check.
+        for check in scenario.checks {
+            guard let reason = scenario.reasonNotMeasured(check.figure) else { continue }
+            scenario.checks.removeAll { $0 == check }
+            scenario.warnings.append("the check \"\(check.text)\" is skipped: \(check.figure.rawValue) \(reason)")
+        }
+        return scenario
+    }
+
+    /// Replaces an arm in the list of arms and in the checks.
+    mutating func replace(_ old: Arm, with new: Arm) {
+        func replaced(_ arms: [Arm]) -> [Arm] {
+            var seen: Set<Arm> = []
+            return arms.map { $0 == old ? new : $0 }.filter { seen.insert($0).inserted }
+        }
+        arms = replaced(arms)
+        for index in checks.indices {
+            checks[index].arms = replaced(checks[index].arms)
+            guard case .atMostOf(old, let factor) = checks[index].bound else { continue }
+            checks[index].bound = .atMostOf(new, factor: factor)
+            if checks[index].text.hasSuffix(" of \(old.rawValue)") {
+                checks[index].text = checks[index].text.dropLast(old.rawValue.count) + new.rawValue
+            }
+        }
+    }
+}
