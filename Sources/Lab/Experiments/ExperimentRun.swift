@@ -68,7 +68,12 @@ extension ExperimentResult {
 
     /// What the runs measured in an arm; of a single run just that.
     public func distribution(of figure: Figure, in arm: Arm) -> Distribution {
-        if runs.isEmpty { return Distribution(arms.filter { $0.arm == arm }.map { $0.figures[figure] }) }
-        return Distribution(runs.compactMap { $0.figures[arm] }.map { $0[figure] })
+        Distribution(sample(of: figure, in: arm).map(\.value))
+    }
+
+    /// The same values in the order of the runs, each with its seed.
+    func sample(of figure: Figure, in arm: Arm) -> Difference.Sample {
+        if runs.isEmpty { return arms.filter { $0.arm == arm }.map { (seed, $0.figures[figure]) } }
+        return runs.compactMap { run in run.figures[arm].map { (run.seed, $0[figure]) } }
     }
 }

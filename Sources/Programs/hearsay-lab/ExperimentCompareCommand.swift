@@ -9,8 +9,9 @@ struct ExperimentCompareCommand: ParsableCommand {
         abstract: "Compare the arms of one result, or several results.",
         discussion: """
             Arguments are directories that 'experiment run' wrote. With one directory, each arm is compared with the first \
-            arm. With several, each result is compared with the first result, arm by arm. With at least 5 runs on each \
-            side, a difference comes with its 99 % confidence interval. Exits with 0, or with 2 if a result cannot be read.
+            arm. With several, each result is compared with the first result, arm by arm. A difference is the mean over runs with \
+            the same seed, or the difference of the means if the seeds differ. With at least 5 runs on each side, it comes with \
+            its 95 % confidence interval. Exits with 0, or with 2 if a result cannot be read.
 
               hearsay experiment compare experiment-results/one-way-cut --arms off,protect
               hearsay experiment compare before/one-way-cut after/one-way-cut
@@ -23,6 +24,7 @@ struct ExperimentCompareCommand: ParsableCommand {
     @Option(parsing: .list, help: "Compare only these arms, separated by commas. Default: all.") var arms: String?
     @Option(help: ArgumentHelp("The HTML report to write.", valueName: "file"), completion: .file)
     var output = "comparison.html"
+    @Flag(help: "Print JSON, one object per figure and arm.") var json = false
 
     func validate() throws { _ = try armsListed(in: arms) }
 
@@ -38,7 +40,7 @@ struct ExperimentCompareCommand: ParsableCommand {
                 throw ExperimentError("\(name) has no arm \(absent.rawValue); its arms are \(list)")
             }
             if second == nil { try compare(chosen, of: results[0]) } else { try compare(results, names, chosen) }
-            printLine("report: \(output)")
+            if !json { printLine("report: \(output)") }
         } catch {
             throw failUsage(error)
         }
@@ -65,6 +67,30 @@ struct ExperimentCompareCommand: ParsableCommand {
     }
 
     private func show(_ comparison: ResultComparison, showsArms: Bool) {
-        for line in ExperimentTable.lines(comparison, showsArms: showsArms) + [""] { printLine(line) }
+        if json {
+            for row in comparison.rows { printJSON(ComparedFigure(row, of: comparison)) }
+        } else {
+            for line in ExperimentTable.lines(comparison, showsArms: showsArms) + [""] { printLine(line) }
+        }
+    }
+}
+
+/// A row of a comparison as JSON. What the row lacks is left out.
+private struct ComparedFigure: Encodable {
+    var figure: Figure
+    var arm: String
+    /// The names of the two arms or directories.
+    var baseline: String, side: String
+    var baselineMedian: Double?, median: Double?
+    /// With the bounds of its interval.
+    var difference: Double?, low: Double?, high: Double?
+    var paired: Bool?, differs: Bool?
+    var distortion: String?
+
+    init(_ row: ResultComparison.Row, of comparison: ResultComparison) {
+        (figure, arm, baseline, side) = (row.figure, row.arm.rawValue, comparison.firstName, comparison.secondName)
+        (baselineMedian, median, distortion) = (row.first, row.second, row.distortion)
+        (difference, paired, differs) = (row.difference?.size, row.difference?.isPaired, row.differs)
+        (low, high) = (row.difference?.interval?.lowerBound, row.difference?.interval?.upperBound)
     }
 }

@@ -41,6 +41,7 @@ struct ExperimentRunCommand: ParsableCommand {
             valueName: "command"))
     var apacheCommand: String?
     @Flag(help: "Print the result as JSON, one object per scenario.") var json = false
+    @Flag(help: "Print every figure, not only what clients got.") var allFigures = false
     @Flag(help: "Print no progress lines.") var quiet = false
 
     func validate() throws {
@@ -121,7 +122,7 @@ struct ExperimentRunCommand: ParsableCommand {
         if json {
             printJSON(ExperimentSummary(result, folder: folder, shortcomings: shortcomings))
         } else {
-            for line in ExperimentTable(result).lines { printLine(line) }
+            for line in ExperimentTable(result, showsAll: allFigures).lines { printLine(line) }
             for sentence in shortcomings { printLine("note: \(sentence)") }
             for sentence in result.warnings { printLine("warning: \(sentence)") }
             printLine("report: \(folder)/report.html")

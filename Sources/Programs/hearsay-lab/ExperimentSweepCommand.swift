@@ -84,7 +84,7 @@ struct ExperimentSweepCommand: ParsableCommand {
     private func report(_ sweep: Sweep, of written: Scenario, _ parts: ExperimentParts) throws {
         let axes = vary.flatMap { ["--vary", "\($0.place)=\($0.values.joined(separator: ","))"] }
         let page = SweepPage.text(
-            sweep, of: written,
+            sweep, of: written, driver: driver,
             facts: ["driver \(driver.rawValue)", "seed \(written.seed)"] + parts.environment(written)
                 + written.shortcomings + written.warnings,
             command: parts.command("sweep", axes + changes.words + option("--runs", runs)))
@@ -93,12 +93,11 @@ struct ExperimentSweepCommand: ParsableCommand {
         ] {
             try writeFile("\(parts.folder)/\(name)", text)
         }
-        var table = TextTable(
-            [.left("MEDIANS")] + sweep.axes.map { .left($0.place) } + written.arms.map { .right($0.rawValue) })
+        var table = TextTable([.left("MEDIANS")] + sweep.header.map { .right($0) } + [.left("")])
         for figure in sweep.changingFigures {
-            for (number, point) in sweep.points.enumerated() {
-                let medians = written.arms.map { figure.text(sweep.distribution(of: figure, in: $0, at: point).median) }
-                table.add([number == 0 ? figure.title : ""] + point.map(\.value) + medians)
+            let note = written.distortion(of: figure, driver: driver, environment: parts.environment(written))
+            for (number, row) in sweep.rows(of: figure).enumerated() {
+                table.add(number == 0 ? [figure.title] + row + [note ?? ""] : [""] + row + [""])
             }
         }
         for line in table.lines + ["", "report: \(parts.folder)/sweep.html"] { printLine(line) }

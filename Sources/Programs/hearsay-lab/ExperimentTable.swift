@@ -1,47 +1,64 @@
 import Experiments
 import TerminalText
 
-/// A result as lines of text: figures by arm, then verdicts.
+/// A result as lines of text: the answer, what clients got, what was a model, and the verdicts.
 struct ExperimentTable {
     let lines: [String]
 
-    init(_ result: ExperimentResult) {
-        let table = result.runs.isEmpty ? ExperimentTable.figures(result) : ExperimentTable.distributions(result)
-        let answer = ExperimentAnswer(result)
-        var lines = [result.scenario.title, ""] + answer.sentences + answer.evidence + [""] + table.lines
-        if !result.verdicts.isEmpty { lines.append("") }
-        for verdict in result.verdicts {
-            let check = result.scenario.checks[verdict.check]
-            let value = check.figure.text(verdict.value)
-            lines.append(
-                "\(verdict.held ? "held    " : "VIOLATED")  \(check.text), in \(verdict.arm.rawValue): \(value)")
-        }
-        self.lines = lines + [""]
+    /// - Parameter showsAll: also lists the figures that are otherwise only counted.
+    init(_ result: ExperimentResult, showsAll: Bool) {
+        let (answer, selection) = (ExperimentAnswer(result), FigureSelection(result))
+        let table = result.runs.isEmpty ? Self.values : Self.distributions
+        let folded = "\(selection.others.count) other figures are in the report; --all-figures prints them."
+        let paragraphs = [
+            [result.scenario.title], answer.sentences + answer.evidence,
+            (selection.clients.isEmpty ? [] : table("WHAT CLIENTS GOT", selection.clients, result).lines)
+                + selection.gaps,
+            showsAll ? table("OTHER FIGURES", selection.others, result).lines : [folded], [result.realism],
+            Self.verdicts(result),
+        ]
+        lines = paragraphs.filter { !$0.isEmpty }.flatMap { $0 + [""] }
     }
 
-    private static func figures(_ result: ExperimentResult) -> TextTable {
-        var table = TextTable([.left("")] + result.arms.map { .right($0.arm.rawValue) })
-        for figure in Figure.allCases where isShown(figure, in: result) {
-            table.add([figure.title] + result.arms.map { figure.text($0.figures[figure]) })
+    private static func values(_ title: String, _ figures: [Figure], _ result: ExperimentResult) -> TextTable {
+        var table = TextTable([.left(title)] + result.arms.map { .right($0.arm.rawValue) } + [.left("")])
+        for figure in figures {
+            let values = result.arms.map { figure.text($0.figures[figure]) }
+            table.add([figure.title] + values + [result.distortion(of: figure) ?? ""])
         }
         return table
     }
 
     /// A line per figure and arm, or one line for a figure that is equal in all arms.
-    private static func distributions(_ result: ExperimentResult) -> TextTable {
+    private static func distributions(_ title: String, _ figures: [Figure], _ result: ExperimentResult) -> TextTable {
+        let interval = result.runs.count < Difference.minimumRuns ? "" : " (95 % INTERVAL)"
         var table = TextTable([
-            .left("\(result.runs.count) RUNS"), .left("ARM"), .right("MEDIAN"), .right("P5"), .right("P95"),
-            .right("WORST"),
+            .left(title), .left("ARM"), .right("MEDIAN"), .right("P5"), .right("P95"), .right("WORST"),
+            .left(result.arms.count > 1 ? "MEAN DIFFERENCE\(interval)" : ""),
         ])
-        for figure in Figure.allCases where isShown(figure, in: result) {
+        for figure in figures {
             let isEqual = result.isEqualInAllArms(figure)
-            for (place, arm) in result.arms.enumerated() where place == 0 || !isEqual {
-                let runs = result.distribution(of: figure, in: arm.arm)
+            for (place, arm) in result.arms.map(\.arm).enumerated() where place == 0 || !isEqual {
+                let runs = result.distribution(of: figure, in: arm)
                 let shares = [0.5, 0.05, 0.95, 1].map { figure.text(runs.quantile($0)) }
-                table.add([place == 0 ? figure.title : "", isEqual ? "all" : arm.arm.rawValue] + shares)
+                // The first arm has no difference, which leaves room for the note.
+                let last = place == 0 ? result.distortion(of: figure) : result.difference(of: figure, in: arm)?.text
+                table.add([place == 0 ? figure.title : "", isEqual ? "all" : arm.rawValue] + shares + [last ?? ""])
             }
         }
         return table
+    }
+
+    private static func verdicts(_ result: ExperimentResult) -> [String] {
+        result.scenario.checks.enumerated().flatMap { index, check -> [String] in
+            if let reason = result.scenario.reasonNotMeasured(check.figure) {
+                return ["skipped   \(check.text): \(reason)"]
+            }
+            let note = result.distortion(of: check.figure).map { " (\($0))" } ?? ""
+            return result.verdicts.filter { $0.check == index }.map {
+                "\($0.held ? "held    " : "VIOLATED")  \(check.text), in \($0.arm.rawValue): \(check.figure.text($0.value))\(note)"
+            }
+        }
     }
 
     /// One table for each comparison: both medians, and the difference with its interval.
@@ -52,22 +69,15 @@ struct ExperimentTable {
         let isJudged = comparison.rows.contains { $0.differs != nil }
         var columns: [TextTable.Column] = showsArms ? [.left(""), .left("ARM")] : [.left("")]
         columns += [.right(comparison.firstName), .right(comparison.secondName)]
-        columns += isJudged ? [.left("DIFFERS"), .left("DIFFERENCE (99 % INTERVAL)")] : [.left("DIFFERENCE")]
-        var table = TextTable(columns)
+        columns += isJudged ? [.left("DIFFERS"), .left("DIFFERENCE (95 % INTERVAL)")] : [.left("DIFFERENCE")]
+        var table = TextTable(columns + [.left("")])
         for row in comparison.rows {
             var cells = showsArms ? [row.figure.title, row.arm.rawValue] : [row.figure.title]
             cells += [row.figure.text(row.first), row.figure.text(row.second)]
             if isJudged { cells.append(row.differs.map { $0 ? "yes" : "no" } ?? "–") }
-            table.add(cells + [row.difference?.text(row.figure) ?? "–"])
+            table.add(cells + [row.difference?.text ?? "–", row.distortion ?? ""])
         }
-        return table.lines + (isJudged ? [] : ["Confidence intervals need at least 5 runs on each side (--runs)."])
-    }
-
-    /// Whether a line of it says anything: that nobody ever noticed or agreed does.
-    private static func isShown(_ figure: Figure, in result: ExperimentResult) -> Bool {
-        guard result.scenario.reasonNotMeasured(figure) == nil else { return false }
-        return figure == .timeToNotice || figure == .timeToConverge
-            || result.arms.contains { $0.figures[figure] != nil }
+        return table.lines + [comparison.method]
     }
 }
 
@@ -90,6 +100,10 @@ struct ExperimentSummary: Encodable {
     private var answerFigures: [Figure]
     /// Whether the differences are more than chance.
     private var evidence: [String]
+    /// What was real, and what was a model.
+    private var realism: String
+    /// By figure, how a model distorts it.
+    private var distortions: [String: String] = [:]
     private var figures: [String: [String: Double]]
     private var verdicts: [Outcome]
     /// What the driver shows otherwise than real machines do it.
@@ -107,6 +121,11 @@ struct ExperimentSummary: Encodable {
         self.folder = folder
         let answer = ExperimentAnswer(result)
         (self.answer, answerFigures, evidence) = (answer.sentences, answer.figures, answer.evidence)
+        realism = result.realism
+        let selection = FigureSelection(result)
+        for figure in selection.clients + selection.others {
+            distortions[figure.rawValue] = result.distortion(of: figure)
+        }
         figures = [:]
         for arm in result.arms {
             figures[arm.arm.rawValue] = Dictionary(

@@ -129,7 +129,7 @@ import Testing
         }
     }
 
-    @Test func aSummaryTakesNearestRanks() throws {
+    @Test func aSummaryHasTheMedianAndNearestRanks() throws {
         let records = (1...20).map { number in
             var record = Self.emptyRecord(.killed)
             record.run = number
@@ -139,7 +139,7 @@ import Testing
         }
         let summary = try #require(DetectionSummary.of(records + [Self.emptyRecord(.hung)]).first)
         #expect(summary.fault == .killed && summary.runs == 20)
-        #expect([summary.servedMedian, summary.servedP95, summary.servedWorst] == [10, 19, 20])
+        #expect([summary.servedMedian, summary.servedP95, summary.servedWorst] == [10.5, 19, 20])
         #expect(summary.runsWithMissing == 2 && summary.missingWorst == 20 && summary.missingSum == 41)
         #expect(summary.missingUnexcused == 4 && summary.sendsFailed == nil)
     }

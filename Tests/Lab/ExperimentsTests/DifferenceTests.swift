@@ -6,44 +6,48 @@ import Testing
 
 /// The size of a difference, and the sentences and tables that report results.
 @Suite struct DifferenceTests {
-    @Test(arguments: [
-        (0, 0, false), (5, 0, false), (0, 6, true), (9, 1, true), (8, 2, false), (5_050, 4_950, false),
-        (5_200, 4_800, true),
-    ])
-    func theSignTest(less: Int, more: Int, isMoreThanChance: Bool) {
-        let seconds: [Double?] = Array(repeating: 1, count: less) + Array(repeating: nil, count: more) + [2]
-        let paired = PairedRuns(.sendsFailed, seconds.map { (2, $0) })
-        #expect((paired.less, paired.more, paired.isMoreThanChance) == (less, more, isMoreThanChance))
+    /// Runs with the seeds from `firstSeed` on.
+    private func runs(_ values: [Double?], firstSeed: UInt64 = 1) -> Difference.Sample {
+        values.enumerated().map { (firstSeed + UInt64($0), $1) }
     }
 
-    @Test(arguments: 1...20) func theSizeIsTheMedianOfAllPairs(seed: Int) throws {
-        var random = SeededGenerator(seed: UInt64(seed))
-        func draw() -> [Double] {
-            (0..<Int.random(in: 1...30, using: &random)).map { _ in Double(Int.random(in: 0...40, using: &random)) / 3 }
-        }
-        let (side, baseline) = (draw(), draw())
-        let pairs = side.flatMap { value in baseline.map { value - $0 } }.sorted()
-        let found = try #require(Difference(Distribution(side), from: Distribution(baseline)))
-        #expect(found.size == (pairs[(pairs.count - 1) / 2] + pairs[pairs.count / 2]) / 2)
-        #expect((found.interval != nil) == (min(side.count, baseline.count) >= 5))
+    /// Student's sleep data, for which R's `t.test` gives 0.700 to 2.460 paired, and -0.205 to 3.365 unpaired.
+    @Test(arguments: [(1, true, 0.700, 2.460), (11, false, -0.205, 3.365)])
+    func runsArePairedUnlessTheirSeedsDiffer(firstSeed: UInt64, isPaired: Bool, low: Double, high: Double) throws {
+        let baseline = runs([0.7, -1.6, -0.2, -1.2, -0.1, 3.4, 3.7, 0.8, 0, 2])
+        let side = runs([1.9, 0.8, 1.1, 0.1, -0.1, 4.4, 5.5, 1.6, 4.6, 3.4], firstSeed: firstSeed)
+        let found = try #require(Difference(.deadServed, side, from: baseline))
+        let interval = try #require(found.interval)
+        #expect(abs(found.size - 1.58) < 1e-9 && found.isPaired == isPaired && found.isMoreThanChance == isPaired)
+        #expect(abs(interval.lowerBound - low) < 0.001 && abs(interval.upperBound - high) < 0.001)
     }
 
-    @Test func theIntervalMissesTheTrueShiftInAboutOneOfAHundred() {
+    @Test(arguments: [5, 30], [1, 100] as [UInt64])
+    func theIntervalMissesTheTrueShiftInAboutOneOfTwenty(count: Int, firstSeed: UInt64) {
         var random = SeededGenerator(seed: 3)
-        func draw(_ range: ClosedRange<Double>) -> Distribution {
-            Distribution((0..<15).map { _ in Double.random(in: range, using: &random) })
+        func draw(_ range: ClosedRange<Double>) -> [Double?] {
+            (0..<count).map { _ in Double.random(in: range, using: &random) }
         }
         let missed = (0..<1_000).count { _ in
-            Difference(draw(7...37), from: draw(0...30))?.interval?.contains(7) != true
+            Difference(.deadServed, runs(draw(7...37), firstSeed: firstSeed), from: runs(draw(0...30)))?
+                .interval?.contains(7) != true
         }
-        #expect((1...25).contains(missed))
+        #expect((30...75).contains(missed))
     }
 
-    @Test func aDifferenceHasASignAndAUnit() {
-        let (fast, slow) = (Distribution([1, 2, 3, 4, 5]), Distribution([11, 12, 13, 14, 15]))
-        #expect(Difference(fast, from: slow)?.text(.deadServed) == "-10 s (-14 s to -6 s)")
-        #expect(Difference(Distribution([3]), from: Distribution([1]))?.text(.sendsFailed) == "+2")
-        #expect(Difference(Distribution([nil, 1]), from: slow) == nil)
+    private static let texts: [(side: [Double?], baseline: [Double?], text: String?, differs: Bool?)] = [
+        ([1, 2, 3, 4, 5], [11, 12, 13, 14, 15], "-10 s (-10 s to -10 s)", true),
+        ([1, 2, 3, 4, 5], [1, 2, 3, 4, 5, 600], "0 s (0 s to 0 s)", false),
+        ([2, 2, 2, 2, 2], [1.999, 1.999, 1.999, 1.999, 1.999], "0 s (0 s to 0 s)", false),
+        ([0, 0, 0, 0, 10], [0, 0, 0, 0, 0], "+2 s (-3.6 s to +7.6 s)", false),
+        ([3, 3, 3, 3], [1, 1, 1, 1], "+2 s", nil), ([3], [1], "+2 s", nil), ([nil, 1], [1, 2], nil, nil),
+        ([], [1], nil, nil),
+    ]
+
+    @Test(arguments: texts)
+    func theVerdictFollowsThePrintedInterval(side: [Double?], baseline: [Double?], text: String?, differs: Bool?) {
+        let found = Difference(.deadServed, runs(side), from: runs(baseline))
+        #expect(found?.text == text && found?.isMoreThanChance == differs)
     }
 
     @Test func theAnswerNamesTheValuesOfAllArms() {
@@ -74,10 +78,14 @@ import Testing
         let (ending, process) = try experiment(command + ["off,protect"])
         #expect(ending == .exit(0))
         let row = try #require(process.outputLines.first { $0.hasPrefix("Longest send outage") })
-        #expect(
-            row.split(separator: " ").dropFirst(3).joined(separator: " ") == "9.4 s 6.2 s yes -3.2 s (-3.2 s to -3.2 s)"
-        )
+        let cells = row.split(separator: " ").dropFirst(3).joined(separator: " ")
+        #expect(cells.hasPrefix("9.4 s 6.2 s yes -3.2 s (-3.2 s to -3.2 s) may be too low: "))
         #expect(text(of: directory.file("c.html"))?.contains("-3.2 s (-3.2 s to -3.2 s)") == true)
+        let json = try experiment(command + ["off,protect", "--json"]).process.outputLines
+        let failed = try #require(json.first { $0.contains("\"figure\":\"sendsFailed\"") })
+        for field in ["difference\":-4,", "low\":-4,", "high\":-4,", "differs\":true", "paired\":true"] {
+            #expect(failed.contains(field))
+        }
         for (arms, message) in [("off", "needs two arms"), ("off,stock", "has no arm stock")] {
             let refused = try experiment(command + [arms])
             #expect(refused.ending == .exit(2) && refused.process.errorText.contains(message))

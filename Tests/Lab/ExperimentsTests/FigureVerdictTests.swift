@@ -33,6 +33,13 @@ import Testing
         #expect(verdicts.map(\.held) == [false, true, false, true, false, false, false])
     }
 
+    @Test func aCheckOnTheMedianOfTwoRunsDoesNotTakeTheBetterOne() {
+        var scenario = Scenario.sample
+        scenario.checks = [Check(figure: .sendsFailed, arms: [.protect], bound: .atMost(10), text: "", quantile: 0.5)]
+        let verdicts = Verdicts.judge([8, 29].map { FigureVerdictTests.figures([.protect: $0]) }, by: scenario)
+        #expect(verdicts == [Verdict(check: 0, arm: .protect, value: 18.5, held: false)])
+    }
+
     @Test(
         arguments: [
             (Check.Bound.atMost(3), 3.0, nil, true), (.atMost(3), 3.1, nil, false), (.atMost(3), nil, nil, false),

@@ -43,6 +43,8 @@ struct ReportBrowserTests {
                 result.scenario.title, result.scenario.question, "✗ Violated: 1 of 4 checks.",
             ])
         #expect(try texts(page, "#figures thead th") == ["figure", "off", "observe", "protect", "replicate"])
+        #expect(try texts(page, "header #client-figures tbody th a") == ["Sends failed"])
+        #expect(try page.evaluate("document.querySelector('#figures').checkVisibility()") == .boolean(false))
         for figure in Figure.allCases where result.arms.contains(where: { $0.figures[figure] != nil }) {
             let cells = try texts(page, "#f-\(figure.rawValue) td")
             #expect(cells == result.arms.map { FigureTable.cell(figure, $0.figures[figure]) })
@@ -91,7 +93,7 @@ struct ReportBrowserTests {
             Self.samplePage, HTMLReport.page(ExperimentResult(runs, [ReportSample.standard, other], seed: 1)),
             HTMLReport.comparison(ReportSample.standard, ReportSample.result(seed: 8)),
         ] {
-            let page = try open(text, width: width)
+            let page = try open(text.replacing("<details class=\"folded\"", with: "<details open"), width: width)
             #expect(
                 try page.evaluate("document.documentElement.scrollWidth <= innerWidth") == .boolean(true))
         }

@@ -178,12 +178,6 @@ import Testing
                 .init(check: "falseEvictions: 0 in protect, replicate", arm: .protect, first: true, second: false)
             ])
         #expect(comparison.settings.map(\.what) == ["seed", "arms", "faults"])
-        let lines = comparison.lines
-        #expect(lines.contains("seed     7                                                             9"))
-        #expect(
-            lines.contains { $0.split(separator: " ") == ["Sends", "failed", "off", "37", "18.5", "×0.5"] })
-        #expect(
-            lines.last == "falseEvictions: 0 in protect, replicate, in protect: held in one, violated in two")
     }
 
     @Test func aResultDoesNotDifferFromItself() {
@@ -191,6 +185,5 @@ import Testing
         let comparison = ResultComparison(result, result)
         #expect(comparison.verdicts.isEmpty && comparison.settings.isEmpty)
         #expect(comparison.rows.allSatisfy { $0.ratio == 1 && $0.ratioText == "=" })
-        #expect(comparison.lines.last == "All common checks have the same verdict.")
     }
 }

@@ -135,7 +135,9 @@ import Testing
         }.sorted()
         #expect(
             columns[225]
-                == Lane.Latency(median: values[(values.count + 1) / 2 - 1], high: values.last!, count: values.count))
+                == Lane.Latency(
+                    median: (values[(values.count - 1) / 2] + values[values.count / 2]) / 2, high: values.last!,
+                    count: values.count))
     }
 
     @Test func ratesHoldAllThatGrew() throws {

@@ -76,9 +76,21 @@ func experiment(_ arguments: [String]) throws -> (ending: NodeProcess.Ending, pr
         }
         let page = try #require(text(of: folder + "sweep.html"))
         for part in [
-            "id=\"trade-off\"", "id=\"deadServed\"", "class=\"heat\"",
+            "id=\"trade-off\"", "id=\"deadServed\"", "class=\"heat\"", "Medians and differences",
             "sweep scenario.yaml --driver simulated --runs 2",
         ] { #expect(page.contains(part)) }
+    }
+
+    @Test func armsAtAPointArePairedByRun() throws {
+        var sweep = try Sweep([#require(Variation("nodes=2"))], arms: [.stock, .off], runs: 6)
+        for run in 1...6 {
+            let arms = [(Arm.stock, 10 * run), (.off, 10 * run - 2)].map {
+                ArmResult(arm: $0, history: [], figures: [.sendsFailed: Double($1)])
+            }
+            sweep.add(Sweep.Record(study: "", point: sweep.points[0], run: run, arms: arms))
+        }
+        #expect(sweep.header == ["nodes", "stock", "off", "off - stock"])
+        #expect(sweep.rows(of: .sendsFailed) == [["2", "35", "33", "-2 (-2 to -2)"]])
     }
 
     @Test func theCommandOfAResultRepeatsIt() throws {

@@ -27,8 +27,7 @@ public enum ArmFigures {
         for group in GroupStory.all(in: history, of: scenario) where group.members.contains(where: measured.contains) {
             values.merge(group.figures(until: end), uniquingKeysWith: max)
         }
-        if !scenario.clients.contains(where: \.isProducer) { values[.unread] = nil }
-        return values
+        return values.filter { scenario.reasonNotMeasured($0.key) == nil }
     }
 }
 

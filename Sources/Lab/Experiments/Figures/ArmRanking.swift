@@ -1,26 +1,29 @@
 extension ExperimentResult {
-    /// Whether there are several arms, and reports would show the same median and spread of the figure for all of them.
+    /// Whether there are several arms, and every run has the same value in all of them.
     package func isEqualInAllArms(_ figure: Figure) -> Bool {
-        let shown = arms.map { arm in
-            let runs = distribution(of: figure, in: arm.arm)
-            return [0.05, 0.5, 0.95, 1].map { figure.text(runs.quantile($0)) }
-        }
-        return arms.count > 1 && Set(shown).count == 1
+        arms.count > 1 && Set(arms.map { sample(of: figure, in: $0.arm).map { figure.text($0.value) } }).count == 1
     }
 
-    /// The arm with the lowest median, and those that the rank test cannot tell from it.
-    ///
-    /// Empty if that is all arms, and so with fewer than five runs, where the noise is unknown.
+    /// The arm that reports compare the others with: the first one to which the figure applies.
+    package func baseline(of figure: Figure) -> Arm? {
+        arms.map(\.arm).first { figure.awaitsEvent || distribution(of: figure, in: $0).quantile(0) != nil }
+    }
+
+    /// By how much an arm exceeds another one, by default the baseline. Nil if they are the same arm, or a run has no value.
+    package func difference(of figure: Figure, in arm: Arm, from other: Arm? = nil) -> Difference? {
+        guard let other = other ?? baseline(of: figure), other != arm else { return nil }
+        return Difference(figure, sample(of: figure, in: arm), from: sample(of: figure, in: other))
+    }
+
+    /// The arms that exceed no other arm by more than chance. Empty if no arm does.
     func bestArms(_ figure: Figure) -> Set<Arm> {
         // The cost and the warnings of gossip are not judged: the arm that does nothing would always win.
         if figure == .gossipBytes || figure.needsGossip { return [] }
-        let all = arms.map { (arm: $0.arm, runs: distribution(of: figure, in: $0.arm)) }
-        guard let lowest = all.map(\.runs).min(by: { ($0.median ?? .infinity) < ($1.median ?? .infinity) }) else {
-            return []
+        let judged = arms.map(\.arm).filter { distribution(of: figure, in: $0).worst != nil }
+        let best = judged.filter { arm in
+            !judged.compactMap { difference(of: figure, in: arm, from: $0) }
+                .contains { $0.size > 0 && $0.isMoreThanChance == true }
         }
-        let best = all.filter {
-            figure.text($0.runs.median) == figure.text(lowest.median) || $0.runs.differs(from: lowest) != true
-        }
-        return best.count == all.count ? [] : Set(best.map(\.arm))
+        return best.count == judged.count ? [] : Set(best)
     }
 }

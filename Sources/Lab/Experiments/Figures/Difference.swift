@@ -1,50 +1,64 @@
-/// By how much the runs of one side exceed those of another.
+/// By how much one side exceeds another on average. Every comparison of arms or results uses this method.
 ///
-/// The size is the Hodges-Lehmann estimate: the median of the differences between all pairs of runs. The interval belongs to the
-/// rank test of `Distribution.differs`.
+/// Runs with the same seed meet the same fault at the same moment, so the interval is Student's t interval of their differences. If the
+/// sides have different seeds, it is Welch's interval. If one side has more runs of the same seeds, its further runs are left out.
 public struct Difference: Hashable, Sendable {
+    /// One value for each run; nil if the run has none.
+    typealias Sample = [(seed: UInt64, value: Double?)]
+
+    /// Fewer runs too often agree by chance, which would give an interval without width.
+    package static let minimumRuns = 5
+
+    private let figure: Figure
+    package let isPaired: Bool
     /// In the figure's unit; negative if the side has less than the baseline.
-    public var size: Double
-    /// The 99 % confidence interval; nil if a side has fewer than five runs.
-    public var interval: ClosedRange<Double>?
+    public let size: Double
+    /// The 95 % confidence interval; nil if a side has fewer than `minimumRuns`.
+    public let interval: ClosedRange<Double>?
 
     /// Nil if a run has no value.
-    public init?(_ side: Distribution, from baseline: Distribution) {
-        guard [side, baseline].allSatisfy({ $0.count > 0 && $0.values.count == $0.count }) else { return nil }
-        let pairs = side.count * baseline.count
-        func ranked(_ rank: Int) -> Double { Self.difference(ranked: rank, side.values, baseline.values) }
-        size = (ranked((pairs + 1) / 2) + ranked(pairs / 2 + 1)) / 2
-        guard min(side.count, baseline.count) >= 5 else { return }
-        let deviation = (Double(pairs) * Double(side.count + baseline.count + 1) / 12).squareRoot()
-        let rank = max(1, Int(Double(pairs) / 2 - 2.576 * deviation))
-        interval = ranked(rank)...ranked(pairs + 1 - rank)
+    init?(_ figure: Figure, _ side: Sample, from baseline: Sample) {
+        let (own, others) = (side.compactMap(\.value), baseline.compactMap(\.value))
+        guard own.count == side.count, others.count == baseline.count, !own.isEmpty, !others.isEmpty else { return nil }
+        self.figure = figure
+        isPaired = zip(side, baseline).allSatisfy { $0.seed == $1.seed }
+        let means = (isPaired ? [zip(own, others).map { $0 - $1 }] : [own, others.map { -$0 }]).map(Mean.init)
+        size = means.reduce(0) { $0 + $1.value }
+        let variance = means.reduce(0) { $0 + $1.variance }
+        let freedom = variance * variance / means.reduce(0) { $0 + $1.variance * $1.variance / $1.freedom }
+        let reach = variance > 0 ? Self.student(freedom) * variance.squareRoot() : 0
+        interval = min(own.count, others.count) < Self.minimumRuns ? nil : size - reach...size + reach
+    }
+
+    /// Whether the interval, as it is printed, excludes 0; nil without an interval.
+    package var isMoreThanChance: Bool? {
+        interval.map { signed($0.lowerBound).hasPrefix("+") || signed($0.upperBound).hasPrefix("-") }
     }
 
     /// `-78 s (-85 s to -70 s)`.
-    public func text(_ figure: Figure) -> String {
-        func signed(_ value: Double) -> String {
-            let text = figure.text(abs(value))
-            guard text.contains(where: { ("1"..."9").contains($0) }) else { return figure.text(0) }
-            return (value < 0 ? "-" : "+") + text
-        }
-        return signed(size) + (interval.map { " (\(signed($0.lowerBound)) to \(signed($0.upperBound)))" } ?? "")
+    package var text: String {
+        signed(size) + (interval.map { " (\(signed($0.lowerBound)) to \(signed($0.upperBound)))" } ?? "")
     }
 
-    /// The pairwise difference of this rank, from 1. It bisects, because 10,000 runs on each side make too many pairs to sort.
-    private static func difference(ranked rank: Int, _ side: [Double], _ baseline: [Double]) -> Double {
-        var (low, high) = (side[0] - baseline[baseline.count - 1], side[side.count - 1] - baseline[0])
-        while low < high {
-            // The midpoint of two neighbouring numbers may round up to the higher one.
-            let middle = min(low / 2 + high / 2, high.nextDown)
-            var (count, first, below, above) = (0, 0, low, high)
-            for value in side {
-                while first < baseline.count, value - baseline[first] > middle { first += 1 }
-                count += baseline.count - first
-                if first < baseline.count { below = max(below, value - baseline[first]) }
-                if first > 0 { above = min(above, value - baseline[first - 1]) }
-            }
-            if count >= rank { high = below } else { low = above }
+    private func signed(_ value: Double) -> String {
+        let text = figure.text(abs(value))
+        return text.contains { ("1"..."9").contains($0) } ? (value < 0 ? "-" : "+") + text : figure.text(0)
+    }
+
+    /// The 97.5th percentile of Student's t distribution by Fisher's series, which is within 0.001 from 4 degrees of freedom on.
+    private static func student(_ freedom: Double) -> Double {
+        [1.589534, 2.555850, 2.822499, 2.372272, 1.959964].reduce(0) { $0 / freedom + $1 }
+    }
+
+    /// The mean of a sample, with the variance of that mean and its degrees of freedom.
+    private struct Mean {
+        let value: Double, variance: Double, freedom: Double
+
+        init(_ sample: [Double]) {
+            let count = Double(sample.count)
+            let mean = sample.reduce(0, +) / count
+            (value, freedom) = (mean, max(1, count - 1))
+            variance = sample.reduce(0) { $0 + ($1 - mean) * ($1 - mean) } / freedom / count
         }
-        return low
     }
 }

@@ -57,4 +57,6 @@ public enum Figure: String, Hashable, Sendable, CaseIterable, Codable {
     case longestWait
     /// Keys whose messages went to more than one queue.
     case keysMoved
+    /// Messages that waited over 10 s until a consumer group consumed them.
+    case lateMessages
 }

@@ -177,8 +177,8 @@ extension Figure {
         case .deadListed:
             Meaning(
                 "Dead broker listed", .seconds, "The time for which nodes still listed a dead broker",
-                "As deadServed, but until no route listed it. An excluded master with a slave stays listed without "
-                    + "the write bit, and consumers keep trying it.")
+                "As deadServed, but until no route listed it. An excluded broker stays listed without the write "
+                    + "bit if it is a master with a slave, or the node has no majority. Consumers keep trying it.")
         case .routeLacking:
             Meaning(
                 "Route lacks a live broker", .seconds, "The time for which a client's route lacked a live broker",
@@ -212,6 +212,10 @@ extension Figure {
                 "Longest wait", .seconds, "The longest wait of a message",
                 "The longest time from a successful send until a consumer group first consumed the message, or until the end if it still waits then."
             )
+        case .lateMessages:
+            Meaning(
+                "Waited over 10 s", .count, "The number of messages that waited over 10 s",
+                "Messages whose wait, as in longestWait, was over 10 s; the worst group counts.")
         case .keysMoved:
             Meaning(
                 "Keys moved", .count, "The number of keys that changed their queue",

@@ -5,6 +5,9 @@ struct GroupStory {
         var number: Int
     }
 
+    /// A message that waits for more seconds than this is late. A healthy group needs less than one.
+    private static let lateAfter = 10.0
+
     let name: String
     /// Indices of `Scenario.clients`.
     let members: [Int]
@@ -77,6 +80,7 @@ struct GroupStory {
             .queuesShared: queues.indices.reduce(0) { $0 + time(ofQueue: $1, until: end) { $0 > 1 } },
             .consumedTwice: Double(consumed.values.count { $0.count > 1 && $0[$0.count - 1] >= 0 }),
             .longestWait: max(0, waits.max() ?? 0),
+            .lateMessages: Double(waits.count { $0 > Self.lateAfter }),
             .unread: Double(sent.keys.count { consumed[$0] == nil }),
         ]
     }

@@ -1,6 +1,6 @@
 /// Holds figures against checks.
 public enum Verdicts {
-    /// One verdict for each check and each of its arms that was run, in their order.
+    /// One verdict for each check and each of its arms that was run, in their order. A figure that cannot be measured gets none.
     ///
     /// A figure without value counts as endless: it is more than any bound. A bound taken from another arm that was not
     /// run, or has no value there, is endless too, and holds for whatever has a value.
@@ -8,7 +8,7 @@ public enum Verdicts {
     /// - Parameter runs: at least one. A check must hold in each, or for the quantile that it names.
     public static func judge(_ runs: [[Arm: [Figure: Double]]], by scenario: Scenario) -> [Verdict] {
         scenario.checks.enumerated().flatMap { index, check in
-            check.arms.filter { runs[0][$0] != nil }.map { arm in
+            check.arms.filter { runs[0][$0] != nil && scenario.reasonNotMeasured(check.figure) == nil }.map { arm in
                 func values(_ arm: Arm) -> Distribution { Distribution(runs.map { $0[arm]?[check.figure] }) }
                 if let share = check.quantile {
                     let value = values(arm).quantile(share)

@@ -47,7 +47,7 @@ extension LiveSetting {
         }
         if scenario.clients.contains(where: { $0.group != nil }) {
             found.append(
-                "queuesUnowned, queuesShared, consumedTwice and longestWait (brokers forget a member after 120 real seconds)"
+                "queuesUnowned, queuesShared, consumedTwice, lateMessages and longestWait (brokers forget a member after 120 real seconds)"
             )
         }
         if scenario.timeScale > ClientRun.clockRateLimit {

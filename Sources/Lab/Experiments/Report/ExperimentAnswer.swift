@@ -23,32 +23,27 @@ public struct ExperimentAnswer {
             let never = groups.first { $0.text == figure.text(nil) }.map { "that never happened in \(names($0.arms))" }
             let basis = result.runs.count > 1 ? " (median of \(result.runs.count) runs)" : ""
             let clauses = values.isEmpty ? ["unbounded: that never happened"] : values + (never.map { [$0] } ?? [])
-            return "\(figure.subject)\(basis) was \(clauses.joined(separator: "; "))."
+            let distortion = result.distortion(of: figure).map { " (\($0))" } ?? ""
+            return "\(figure.subject)\(basis) was \(clauses.joined(separator: "; "))\(distortion)."
         }
     }
 
     /// Whether the differences are more than chance: for each figure, every arm against the first one.
     package var evidence: [String] {
         let count = result.runs.count
-        guard count > 1 else {
-            return ["This is one run, so a difference may be chance; --runs 10 shows whether it is."]
+        guard count >= Difference.minimumRuns else {
+            let runs = count > 1 ? "These are \(count) runs" : "This is one run"
+            return ["\(runs), so a difference may be chance; --runs 10 shows whether it is."]
         }
         return figures.compactMap { figure in
-            let arms = Self.groups(of: figure, in: result).flatMap(\.arms)
-            let clauses = arms.dropFirst().map { arm in
-                let paired = PairedRuns(
-                    figure, result.runs.map { ($0.figures[arms[0]]?[figure], $0.figures[arm]?[figure]) })
-                let parts = [(figure.unit == .count ? "fewer" : "less", paired.less), ("more", paired.more)].filter {
-                    $0.1 > 0
+            let clauses = result.arms.map(\.arm).compactMap { arm in
+                result.difference(of: figure, in: arm).map {
+                    "\(arm.rawValue) \($0.text), which \($0.isMoreThanChance == true ? "is more than" : "may be") chance"
                 }
-                if parts.isEmpty { return "\(arm.rawValue) had the same in all \(count) runs" }
-                return
-                    "\(arm.rawValue) had \(parts.map { "\($0) in \($1)" }.joined(separator: " and ")) of \(count) runs, which "
-                    + (paired.isMoreThanChance ? "is more than chance" : "may be chance")
             }
-            return clauses.isEmpty
-                ? nil
-                : "\(figure.title), against \(arms[0].rawValue) with the same seed: \(clauses.joined(separator: "; "))."
+            guard let baseline = result.baseline(of: figure), !clauses.isEmpty else { return nil }
+            return "\(figure.title), mean difference from \(baseline.rawValue) with the same seed (95 % interval): "
+                + clauses.joined(separator: "; ") + "."
         }
     }
 

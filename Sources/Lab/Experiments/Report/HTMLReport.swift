@@ -13,11 +13,13 @@ public enum HTMLReport {
             <h1>\(result.scenario.title)</h1>
             <p class="question">\(result.scenario.question)</p>
             \(ExperimentAnswer(result).html)
-            \(answer(result))
+            \(table.clients)
+            <p id="realism">\(result.realism)</p>
             <p class="facts">\(SettingSection.facts(result))</p>\(warnings)\(notes)
+            \(answer(result))
             </header>
             <main>
-            <div class="tables">\(table.checks)\(table.figureTable)</div>\
+            \(table.checks)\(table.others)\
             \(TimelineSection(result).html)\(SettingSection(result: result).html)\
             \(EvidenceSection(result).html)\(table.definitions)</main>
             """
@@ -36,12 +38,13 @@ public enum HTMLReport {
     public static func comparison(_ a: ExperimentResult, _ b: ExperimentResult) -> String { comparison([a, b]) }
 
     private static func answer(_ result: ExperimentResult) -> HTML {
-        let checks = result.scenario.checks.count
-        if checks == 0 { return "<p id=\"answer\" class=\"answer\">The scenario has no checks.</p>" }
+        if result.scenario.checks.isEmpty { return "<p id=\"answer\" class=\"answer\">The scenario has no checks.</p>" }
+        let checks = Set(result.verdicts.map(\.check)).count
+        if checks == 0 { return "<p id=\"answer\" class=\"answer\">No check applies to this run.</p>" }
         let violated = Set(result.verdicts.filter { !$0.held }.map(\.check)).count
         if violated == 0 {
             return
-                "<p id=\"answer\" class=\"answer held\">✓ Held: \(checks == 1 ? "the check" : "all \(checks) checks").</p>"
+                "<p id=\"answer\" class=\"answer held\">✓ Held: \(checks == 1 ? "the check" : "all \(checks) checks")\(checks < result.scenario.checks.count ? " that this run can judge" : "").</p>"
         }
         return
             "<p id=\"answer\" class=\"answer violated\">✗ Violated: \(violated) of \(checks) \(checks == 1 ? "check" : "checks").</p>"

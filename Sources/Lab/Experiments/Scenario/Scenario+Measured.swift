@@ -6,6 +6,8 @@ extension Scenario {
         let scope = measured == nil ? "this file" : "the part named by measure"
         func lacks(_ what: String) -> String { "needs clients, but \(scope) has no \(what)" }
         switch figure {
+        case .unanswered where realPrograms != nil:
+            return "needs modelled clients, because RocketMQ's Java client does not report a lookup without an answer"
         case .wrongAnswers, .unanswered, .routeLacking, .routeStale:
             return measuredClients.isEmpty ? lacks("clients") : nil
         case .sendsFailed, .sendFailureRate, .sendsRetried, .sendLatencyMedian, .sendLatencyP99, .longestSendOutage,
@@ -14,7 +16,7 @@ extension Scenario {
         case .unread:
             let hasBoth = clients.contains(where: \.isProducer) && producers < measuredClients.count
             return hasBoth ? nil : lacks("clients.producers and clients.consumers")
-        case .queuesUnowned, .queuesShared, .consumedTwice, .longestWait:
+        case .queuesUnowned, .queuesShared, .consumedTwice, .lateMessages, .longestWait:
             return measuredClients.contains { $0.group != nil } ? nil : lacks("consumers with client: java and a group")
         case .keysMoved: return measuredClients.contains(where: \.isKeyed) ? nil : lacks("producers with keyed: true")
         case .timeToNotice, .timeToConverge, .brokerMissing, .falseEvictions, .zombies, .routeGap, .deadServed,

@@ -144,7 +144,7 @@ public struct Scenario: Hashable, Sendable {
 
     /// How its clients differ from RocketMQ's with every driver, a sentence each.
     package var shortcomings: [String] {
-        guard clients.contains(where: \.isForgiving) else { return [] }
+        guard realPrograms == nil, clients.contains(where: \.isForgiving) else { return [] }
         return [
             "producers without client: java are more forgiving than RocketMQ's Java producer, so fewer sends fail. "
                 + "Set client: java under clients.producers to predict real failures"

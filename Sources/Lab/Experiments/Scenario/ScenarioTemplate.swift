@@ -138,7 +138,7 @@ public enum ScenarioTemplate {
         #   brokerMissing, falseEvictions, deadServed, zombies, routeGap, timeToNotice, timeToConverge, gossipBytes,
         #   divergence, alarms, wrongAnswers, unanswered, sendsFailed, sendFailureRate, sendsRetried, sendLatencyMedian,
         #   sendLatencyP99, longestSendOutage, unread, routeLacking, routeStale, sendTimeLost, deadListed,
-        #   queuesUnowned, queuesShared, consumedTwice, longestWait, keysMoved
+        #   queuesUnowned, queuesShared, consumedTwice, lateMessages, longestWait, keysMoved
 
         checks:
           - brokerMissing: 0

@@ -68,7 +68,27 @@ public struct Sweep: Sendable {
 
     /// What the runs at a point measured.
     public func distribution(of figure: Figure, in arm: Arm, at point: [Scenario.Setting]) -> Distribution {
-        Distribution(records(at: point).map { $0.figures[arm.rawValue]?[figure.rawValue] })
+        Distribution(sample(of: figure, in: arm, at: point).map(\.value))
+    }
+
+    /// At one point, all arms of a run have the same seed, so the run's number stands for it.
+    private func sample(of figure: Figure, in arm: Arm, at point: [Scenario.Setting]) -> Difference.Sample {
+        records(at: point).map { (UInt64($0.run), $0.figures[arm.rawValue]?[figure.rawValue]) }
+    }
+
+    /// The titles of the columns of `rows`.
+    package var header: [String] {
+        axes.map(\.place) + arms.map(\.rawValue) + arms.dropFirst().map { "\($0.rawValue) - \(arms[0].rawValue)" }
+    }
+
+    /// A row for each point: its values, the median of each arm, and each arm's difference from the first.
+    package func rows(of figure: Figure) -> [[String]] {
+        points.map { point in
+            let samples = arms.map { sample(of: figure, in: $0, at: point) }
+            let medians = samples.map { figure.text(Distribution($0.map(\.value)).median) }
+            let differences = samples.dropFirst().map { Difference(figure, $0, from: samples[0])?.text ?? "–" }
+            return point.map(\.value) + medians + differences
+        }
     }
 
     /// Figures whose median is not the same everywhere, as it is shown.

@@ -6,14 +6,19 @@ public struct SweepPage {
     private let sweep: Sweep
     /// Every combination of the other axes; one empty one where there are none.
     private let rows: [[Scenario.Setting]]
+    private let distortion: (Figure) -> String?
     private var axis: Variation { sweep.axes[0] }
 
     /// Charts of one figure; the heat map has all rows.
     private static let chartLimit = 12
 
     /// The page; `facts` are driver, seed, program and machine, a phrase each.
-    public static func text(_ sweep: Sweep, of scenario: Scenario, facts: [String], command: String) -> String {
-        let page = SweepPage(sweep: sweep, rows: Sweep.points(of: sweep.axes.dropFirst()))
+    public static func text(_ sweep: Sweep, of scenario: Scenario, driver: DriverKind, facts: [String], command: String)
+        -> String
+    {
+        let page = SweepPage(sweep: sweep, rows: Sweep.points(of: sweep.axes.dropFirst())) {
+            scenario.distortion(of: $0, driver: driver, environment: facts)
+        }
         let changing = scenario.answer + sweep.changingFigures.filter { !scenario.answer.contains($0) }
         let others = Figure.allCases.filter { !changing.contains($0) }.map(\.title).joined(separator: "; ")
         let evidence = EvidenceSection(
@@ -37,7 +42,8 @@ public struct SweepPage {
             <h1>\(scenario.title)</h1>
             <p class="question">\(scenario.question)</p>
             <p>\(sweep.points.count) points with \(sweep.runs) runs each, each with its own seed and fault \
-            time. Lines and cells are medians; bands reach from the 5th to the 95th percentile.</p>
+            time. Lines and cells are medians; bands reach from the 5th to the 95th percentile. Differences between arms are means \
+            of runs with the same seed, with their 95 % interval from \(Difference.minimumRuns) runs on.</p>
             <p class="facts">\(facts.joined(separator: " · "))</p>
             </header>
             <main>
@@ -109,9 +115,18 @@ public struct SweepPage {
         let maps = sweep.axes.count > 1 ? sweep.arms.map { heatMap(figure, $0) } : []
         return """
             <section id="\(figure.rawValue)"><h2>\(figure.heading)</h2><p class="note">\(figure.definition)</p>
-            \(charts(figure))<div class="panels scroll">\(maps)</div></section>
+            \(FigureTable.caveat(distortion(figure)))\(charts(figure))<div class="panels scroll">\(maps)</div>\
+            \(FigureTable.folded(table(figure), as: "Medians and differences"))</section>
 
             """
+    }
+
+    private func table(_ figure: Figure) -> HTML {
+        let heads = sweep.header.map { cell -> HTML in "<th scope=\"col\">\(cell)</th>" }
+        let lines = sweep.rows(of: figure).map { row -> HTML in
+            "<tr>\(row.map { cell -> HTML in "<td>\(cell)</td>" })</tr>"
+        }
+        return "<div class=\"scroll\"><table><thead><tr>\(heads)</tr></thead><tbody>\(lines)</tbody></table></div>"
     }
 
     private func heatMap(_ figure: Figure, _ arm: Arm) -> HTML {

@@ -53,6 +53,7 @@ struct ComparisonPage {
             <header>
             <p class="eyebrow">Hearsay experiment, arms compared</p>
             <h1>\(result.scenario.title)</h1>
+            <p>\(result.realism)</p>
             <p class="facts">\(SettingSection.facts(result))</p>
             </header>
             <main>
@@ -64,7 +65,7 @@ struct ComparisonPage {
         let word: HTML =
             result.scenario.checks.isEmpty
             ? "" : "<b class=\"\(ResultComparison.word(result.held))\">\(result.held ? "✓ held" : "✗ violated")</b> · "
-        return "<p class=\"side\"><b>\(name)</b> · \(word)\(SettingSection.facts(result))</p>\n"
+        return "<p class=\"side\"><b>\(name)</b> · \(word)\(SettingSection.facts(result)) · \(result.realism)</p>\n"
     }
 
     private var verdicts: HTML {
@@ -112,9 +113,9 @@ struct ComparisonPage {
         return """
             <h2>Figures: \(name) and \(baseline)</h2>
             \(table("figures", comparison.rows.filter { differing.contains($0.figure) }))\
-            \(FigureTable.folded(table("equal-figures", equal), count: Set(equal.map(\.figure)).count, in: "both"))
-            <p class="note">The bars are logarithmic: a quarter at the left end, four times at the right.\
-            \(HTML.when(comparison.rows.contains { $0.differs != nil }, " Values are medians. ≈ means that a rank test at 1 % finds no difference. Parentheses give the 99 % confidence interval."))</p>
+            \(FigureTable.folded(table("equal-figures", equal), as: "Figures that are equal in both (\(Set(equal.map(\.figure)).count))"))
+            <p class="note">The bars are logarithmic: a quarter at the left end, four times at the right. \
+            \(comparison.method)\(HTML.when(comparison.rows.contains { $0.differs == false }, " ≈ means that the interval includes 0."))</p>
 
             """
     }
@@ -128,13 +129,14 @@ struct ComparisonPage {
                 row.figure == last
                 ? "<th></th>"
                 : """
-                <th scope="row"><a href="#d-\(row.figure.rawValue)" title="\(row.figure.definition)">\(row.figure.title)</a></th>
+                <th scope="row"><a href="#d-\(row.figure.rawValue)" title="\(row.figure.definition)">\(row.figure.title)</a>\
+                \(FigureTable.caveat(row.distortion))</th>
                 """
             rows += """
                 <tr class="\(row.figure == last ? "more" : "")" data-figure="\(row.figure.rawValue)" data-arm="\(row.arm.rawValue)">\
                 \(head)<td class="left">\(row.arm.rawValue)</td><td>\(row.figure.text(row.first))</td>\
                 <td>\(row.figure.text(row.second))</td><td class="\(row.first == row.second ? "none" : "")">\(row.ratioText)</td>\
-                <td class="left">\(bar(row))</td><td>\(row.difference?.text(row.figure) ?? "–")</td></tr>
+                <td class="left">\(bar(row))</td><td>\(row.difference?.text ?? "–")</td></tr>
 
                 """
             last = row.figure

@@ -1,5 +1,3 @@
-import TerminalText
-
 /// Two results of an experiment, figure by figure: two seeds, live against simulated, before and after a change.
 public struct ResultComparison: Sendable {
     /// A figure of one arm that both results ran.
@@ -12,12 +10,15 @@ public struct ResultComparison: Sendable {
         public var first: Double?
         /// In the second.
         public var second: Double?
-        /// Whether the runs of both differ by more than chance; nil where there are too few.
-        public var differs: Bool?
         /// By how much the second exceeds the first; nil if a run has no value.
         public var difference: Difference?
+        /// How a model distorts the figure in one of the results.
+        package var distortion: String?
 
-        /// Whether both values are shown alike, and the rank test finds no difference.
+        /// Whether the runs of both differ by more than chance; nil where the difference has no interval.
+        public var differs: Bool? { difference?.isMoreThanChance }
+
+        /// Whether both values are shown alike, and their difference may be chance.
         var looksEqual: Bool { figure.text(first) == figure.text(second) && differs != true }
 
         /// How many times the first value the second is; nil where one is missing, or only the first is nothing. 1 where both are 0.
@@ -67,25 +68,19 @@ public struct ResultComparison: Sendable {
     /// What else differs.
     public let settings: [SettingDifference]
 
-    /// Compares.
+    /// Compares each arm that both results have. Results with one arm each are compared even if those arms differ.
     ///
     /// - Parameter names: what to call them, such as their directories; by default `A` and `B`.
     public init(_ first: ExperimentResult, _ second: ExperimentResult, names: (String, String) = ("A", "B")) {
         (firstName, secondName) = names
-        let pairs = first.arms.compactMap { one in
-            second.arms.first { $0.arm == one.arm }.map { (one, $0) }
-        }
+        let (own, others) = (first.arms.map(\.arm), second.arms.map(\.arm))
+        let pairs =
+            own.count == 1 && others.count == 1 ? [(own[0], others[0])] : own.filter(others.contains).map { ($0, $0) }
         // Without this filter, a time that one side did not measure would read "never".
         let figures = Figure.allCases.filter { figure in
             !figure.awaitsEvent || [first, second].allSatisfy { $0.scenario.reasonNotMeasured(figure) == nil }
         }
-        rows = figures.flatMap { figure in
-            pairs.compactMap { one, other -> Row? in
-                Row(
-                    figure, one.arm, first.distribution(of: figure, in: one.arm),
-                    second.distribution(of: figure, in: other.arm))
-            }
-        }
+        rows = figures.flatMap { figure in pairs.compactMap { Row(figure, $0, of: first, $1, of: second) } }
         verdicts = first.verdicts.compactMap { verdict in
             let check = first.scenario.checks[verdict.check]
             let other = second.verdicts.first { $0.arm == verdict.arm && second.scenario.checks[$0.check] == check }
@@ -98,9 +93,7 @@ public struct ResultComparison: Sendable {
     /// Compares two arms of one result.
     public init(_ first: Arm, _ second: Arm, of result: ExperimentResult) {
         (firstName, secondName) = (first.rawValue, second.rawValue)
-        rows = Figure.allCases.compactMap { figure in
-            Row(figure, second, result.distribution(of: figure, in: first), result.distribution(of: figure, in: second))
-        }
+        rows = Figure.allCases.compactMap { Row($0, first, of: result, second, of: result) }
         (verdicts, settings) = ([], [])
     }
 
@@ -136,35 +129,13 @@ public struct ResultComparison: Sendable {
         return "\(fault.text) from \(from) to \(ReportText.seconds(end / .seconds(1)))"
     }
 
-    /// For a terminal: what differs about the runs, the figures side by side, and the checks that came out differently.
-    public var lines: [String] {
-        var lines: [String] = []
-        if !settings.isEmpty {
-            var table = TextTable([.left("differs"), .left(firstName), .left(secondName)])
-            for setting in settings { table.add([setting.what, Self.cell(setting.first), Self.cell(setting.second)]) }
-            lines += table.lines + [""]
+    /// How the differences were computed, as a sentence.
+    package var method: String {
+        guard let judged = rows.compactMap(\.difference).first(where: { $0.interval != nil }) else {
+            return "Confidence intervals need at least \(Difference.minimumRuns) runs on each side (--runs)."
         }
-        var table = TextTable([
-            .left("figure"), .left("arm"), .right(firstName), .right(secondName), .right("ratio"),
-        ])
-        for row in rows {
-            table.add([
-                row.figure.title, row.arm.rawValue, row.figure.text(row.first), row.figure.text(row.second),
-                row.ratioText,
-            ])
-        }
-        lines += table.lines + [""]
-        if rows.isEmpty { lines += ["The results have no arm in common.", ""] }
-        lines += verdicts.map {
-            "\($0.check), in \($0.arm.rawValue): \(Self.word($0.first)) in \(firstName), \(Self.word($0.second)) in \(secondName)"
-        }
-        if verdicts.isEmpty { lines.append("All common checks have the same verdict.") }
-        return lines
-    }
-
-    /// A terminal has no room for more; the page shows all.
-    private static func cell(_ text: String) -> String {
-        text.isEmpty ? "–" : text.count > 60 ? text.prefix(59) + "…" : text
+        return "Values are medians. Differences are means with their 95 % interval, "
+            + (judged.isPaired ? "paired by seed." : "unpaired because the seeds differ.")
     }
 
     static func word(_ held: Bool) -> String { held ? "held" : "violated" }
@@ -172,12 +143,15 @@ public struct ResultComparison: Sendable {
 
 extension ResultComparison.Row {
     /// Nil if neither side has a median.
-    fileprivate init?(_ figure: Figure, _ arm: Arm, _ first: Distribution, _ second: Distribution) {
-        guard first.median != nil || second.median != nil else { return nil }
-        // A result of an earlier release lacks the newer figures, which is no difference.
-        let isComparable = figure.awaitsEvent || (first.median != nil && second.median != nil)
+    fileprivate init?(
+        _ figure: Figure, _ one: Arm, of first: ExperimentResult, _ other: Arm, of second: ExperimentResult
+    ) {
         self.init(
-            figure: figure, arm: arm, first: first.median, second: second.median,
-            differs: isComparable ? first.differs(from: second) : nil, difference: Difference(second, from: first))
+            figure: figure, arm: other, first: first.distribution(of: figure, in: one).median,
+            second: second.distribution(of: figure, in: other).median,
+            difference: Difference(
+                figure, second.sample(of: figure, in: other), from: first.sample(of: figure, in: one)),
+            distortion: first.distortion(of: figure) ?? second.distortion(of: figure))
+        if self.first == nil, self.second == nil { return nil }
     }
 }

@@ -1,4 +1,4 @@
-/// The tables of the page: a verdict for each check, and arm by arm every figure.
+/// The tables of the page: what clients got, a verdict for each check, and the other figures.
 struct FigureTable {
     let result: ExperimentResult
 
@@ -19,9 +19,13 @@ struct FigureTable {
                 """
             }
             let held = verdicts.allSatisfy(\.held)
+            let (style, word) =
+                verdicts.isEmpty ? ("none", "not checked") : held ? ("held", "✓ held") : ("violated", "✗ violated")
+            let note =
+                result.scenario.reasonNotMeasured(checks[index].figure) ?? result.distortion(of: checks[index].figure)
             return """
-                <tr><td class="\(held ? "held" : "violated")">\(held ? "✓ held" : "✗ violated")</td>\
-                <td class="left"><code>\(checks[index].text)</code><div class="outcomes">\(outcomes)</div></td></tr>
+                <tr><td class="\(style)">\(word)</td>\
+                <td class="left"><code>\(checks[index].text)</code><div class="outcomes">\(outcomes)</div>\(Self.caveat(note))</td></tr>
 
                 """
         }
@@ -42,13 +46,6 @@ struct FigureTable {
 
     // MARK: Figures
 
-    /// Figures that at least one run has.
-    private var figures: [Figure] {
-        Figure.allCases.filter { figure in
-            arms.contains { result.distribution(of: figure, in: $0).quantile(0) != nil }
-        }
-    }
-
     /// Of several runs: where nine of ten lie, and the worst.
     private func spread(_ figure: Figure, _ arm: Arm) -> HTML {
         let runs = result.distribution(of: figure, in: arm)
@@ -59,24 +56,29 @@ struct FigureTable {
         return HTML.when(least != worst, "<div class=\"spread\">\(low) to \(high)\(beyond)</div>")
     }
 
-    var figureTable: HTML {
-        let equal = figures.filter(result.isEqualInAllArms)
-        let missing = Figure.allCases.filter { !figures.contains($0) }.map(\.title)
+    /// What clients got, and how to read the cells.
+    var clients: HTML {
+        let selection = FigureSelection(result)
         return """
-            <section><h2>Figures</h2>
-            \(table("figures", figures.filter { !equal.contains($0) }))\
-            \(Self.folded(table("equal-figures", equal), count: equal.count, in: "all arms"))
-            <p class="note">Times are in scenario time.\(runsNote)\(bestNote)\
-            \(missing.isEmpty ? "" : " No arm has a value for: \(missing.joined(separator: ", ")).")</p></section>
-
+            <section id="clients"><h2>What clients got</h2>
+            \(table("client-figures", selection.clients))
+            <p class="note">\(selection.gaps.map { $0 + " " }.joined())Times are in scenario time.\(runsNote)\(differenceNote)</p></section>
             """
     }
 
-    /// A table of `count` equal figures, which the reader can open.
-    static func folded(_ table: HTML, count: Int, in sides: String) -> HTML {
-        let subject = count == 1 ? "1 figure is" : "\(count) figures are"
-        return HTML.when(
-            count > 0, "<details class=\"equal\"><summary>\(subject) equal in \(sides)</summary>\(table)</details>")
+    var others: HTML {
+        let figures = FigureSelection(result).others
+        return Self.folded(table("figures", figures), as: "Other figures (\(figures.count))")
+    }
+
+    /// A table that the reader can open; nothing for an empty one.
+    static func folded(_ table: HTML, as summary: String) -> HTML {
+        HTML.when(!table.text.isEmpty, "<details class=\"folded\"><summary>\(summary)</summary>\(table)</details>")
+    }
+
+    /// Why a value cannot be taken as it stands.
+    static func caveat(_ text: String?) -> HTML {
+        HTML.when(text != nil, "<div class=\"caveat\">\(text ?? "")</div>")
     }
 
     private func table(_ id: String, _ figures: [Figure]) -> HTML {
@@ -92,23 +94,27 @@ struct FigureTable {
         let cells = arms.map { arm -> HTML in
             let value = result.distribution(of: figure, in: arm).median
             let isBest = best.contains(arm)
+            let difference = result.runs.count > 1 ? result.difference(of: figure, in: arm) : nil
             return """
                 <td data-arm="\(arm.rawValue)" class="\(value == nil ? "none" : isBest ? "best" : "")"\
-                \(HTML.when(isBest, " title=\"best\""))>\(Self.cell(figure, value))\(spread(figure, arm))</td>
+                \(HTML.when(isBest, " title=\"best\""))>\(Self.cell(figure, value))\(spread(figure, arm))\
+                \(HTML.when(difference != nil, "<div class=\"spread\">Δ \(difference?.text ?? "")</div>"))</td>
                 """
         }
         return """
             <tr id="f-\(figure.rawValue)"><th scope="row"><a href="#d-\(figure.rawValue)" \
-            title="\(figure.definition)">\(figure.title)</a>\(Self.unit(figure))</th>\(cells)</tr>
+            title="\(figure.definition)">\(figure.title)</a>\(Self.unit(figure))\
+            \(Self.caveat(result.distortion(of: figure)))</th>\(cells)</tr>
 
             """
     }
 
-    private var bestNote: String {
-        guard arms.count > 1 else { return "" }
-        return result.runs.count < 5
-            ? " No arm is marked as best, because it takes 5 runs (--runs) to tell a difference from noise."
-            : " A dot marks the best arms where a rank test at 1 % finds the others worse."
+    private var differenceNote: String {
+        guard arms.count > 1, result.runs.count > 1 else { return "" }
+        return " Δ is the mean difference from the first arm with the same seed"
+            + (result.runs.count < Difference.minimumRuns
+                ? "; its interval takes \(Difference.minimumRuns) runs."
+                : ", with its 95 % interval. If such an interval finds an arm worse than another, a dot marks the best ones.")
     }
 
     private var runsNote: String {

@@ -272,10 +272,9 @@ struct ArmLanes {
     }
 
     private static func latency(_ values: [Double]) -> Lane.Latency? {
-        if values.isEmpty { return nil }
-        let sorted = values.sorted()
-        func quantile(_ share: Double) -> Double { sorted[Int((Double(sorted.count) * share).rounded(.up)) - 1] }
-        return Lane.Latency(median: quantile(0.5), high: quantile(0.99), count: sorted.count)
+        let all = Distribution(values)
+        guard let median = all.median, let high = all.quantile(0.99) else { return nil }
+        return Lane.Latency(median: median, high: high, count: all.count)
     }
 
     private func reads(of clients: Set<Int>, _ name: String, order: Int) -> Lane {

@@ -1,0 +1,67 @@
+// How far a result can be trusted: which parts of the run were models, and which figures those models distort.
+
+extension ExperimentResult {
+    /// One line on what was real and what was a model.
+    package var realism: String {
+        let ran = arms.map(\.arm)
+        var real: [String] = []
+        var models: [String] = []
+        if ran.contains(where: { $0 != .apache }) {
+            real.append(driver == .simulated ? "the code of Hearsay's nodes" : "Hearsay's nodes")
+        }
+        if ran.contains(.apache) { real.append("Apache's NameServer") }
+        if let programs = scenario.realPrograms {
+            real.append("the brokers and clients of RocketMQ \(programs.rocketMQ) on Java \(programs.java)")
+        } else {
+            models += ["brokers"] + (scenario.clients.isEmpty ? [] : ["clients"])
+        }
+        switch driver {
+        case .simulated: models += ["network", "time"]
+        case .live: models.append("network faults (proxies on loopback)")
+        case .netns: real.append("the kernel's network")
+        }
+        if ran.contains(.stock) { models.append("Apache's NameServer (stock is Hearsay with its removal rule)") }
+        return "Real: \(real.joined(separator: ", ")). "
+            + (models.isEmpty ? "Nothing was a model." : "Models: \(models.joined(separator: ", ")).")
+    }
+
+    /// How a model or the time scale distorts the figure, as a phrase that stands beside its value. Nil if none is known to.
+    package func distortion(of figure: Figure) -> String? {
+        scenario.distortion(of: figure, driver: driver, environment: environment)
+    }
+}
+
+extension Scenario {
+    /// As `ExperimentResult.distortion`.
+    ///
+    /// - Parameter environment: includes the driver's shortcomings, which name the figures that `timeScale` distorts.
+    package func distortion(of figure: Figure, driver: DriverKind, environment: [String]) -> String? {
+        guard realPrograms == nil else { return nil }
+        let loss = "a stand-in broker loses its messages when it restarts"
+        let producers = clients.indices.filter { measures(.client($0)) }.map { clients[$0] }
+        switch figure {
+        case .unread where restartsBroker: return "may be too high: \(loss)"
+        case .consumedTwice, .lateMessages, .longestWait:
+            if restartsBroker { return "may be too low: \(loss)" }
+        case .sendsFailed, .sendFailureRate, .longestSendOutage, .sendTimeLost:
+            if producers.contains(where: \.isForgiving) { return "may be too low: a producer lacks client: java" }
+            if producers.contains(where: \.isProxy) { return "may be too low: a real proxy fails for longer" }
+        case .sendLatencyMedian, .sendLatencyP99:
+            if driver == .simulated { return "too low: the simulator has no CPU time" }
+        default: break
+        }
+        let scaled = environment.first { $0.hasPrefix("timeScale ") }?.split { !$0.isLetter && !$0.isNumber }
+        return scaled?.contains(figure.rawValue[...]) == true ? "may be distorted by timeScale \(timeScale)" : nil
+    }
+
+    private var restartsBroker: Bool {
+        faults.contains { planned in
+            switch planned.fault {
+            case .move: true
+            case .kill(let parties, _), .stop(let parties), .powerLoss(let parties):
+                planned.end ?? duration < duration && replicas.indices.contains { parties.contains(.broker($0)) }
+            default: false
+            }
+        }
+    }
+}
