@@ -80,6 +80,13 @@ import Testing
         #expect(try #require(figures[.longestWait]) < 30)
     }
 
+    @Test(arguments: [(2, 60.0), (3, 34)])
+    func aNodeWithoutAMajorityStillListsADeadBroker(nodes: Int, listed: Double) throws {
+        let text = "duration: 61s\nnodes: \(nodes)\nbrokers: [{group: a}, {group: b}]\n"
+        let figures = try figures(read(text + "faults: [{at: 1s, powerLoss: b and ns-2}]"), .protect)
+        #expect(try abs(#require(figures[.deadServed]) - 34) < 3 && abs(#require(figures[.deadListed]) - listed) < 3)
+    }
+
     @Test func aDLedgerGroupTakesSendsOnlyWithAMajority() throws {
         let text = """
             duration: 30s

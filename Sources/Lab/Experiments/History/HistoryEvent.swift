@@ -77,7 +77,7 @@ public struct HistoryEvent: Hashable, Sendable {
         case protected
         /// It knows it from a peer only.
         case learned
-        /// It has excluded this master, and routes list it without the write bit because its slave cannot replace it.
+        /// It has excluded this broker, but routes list it read-only: its slave cannot replace it, or the node has no majority.
         case excluded
 
         /// Whether the node counts the broker as alive.

@@ -67,6 +67,12 @@ struct NodeAccount {
             {
                 sight = .excluded
             }
+            // A node without a majority keeps every excluded broker in its routes.
+            if case .aside? = entry?.sight, let peers = reading.gossip?.peers,
+                2 * peers.count(where: \.connected) < peers.count
+            {
+                sight = .excluded
+            }
             guard sights[index] != sight else { continue }
             sights[index] = sight
             events.append(.sight(node: node, broker: index, sight))
