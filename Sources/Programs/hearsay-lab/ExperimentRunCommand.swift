@@ -52,6 +52,7 @@ struct ExperimentRunCommand: ParsableCommand {
                 + "replaces stock. Default arms: apache and protect.", valueName: "dir"), completion: .directory)
     var rocketMQ: String?
     @Flag(help: "Print the result as JSON, one object per scenario.") var json = false
+    @Flag(help: "Print every figure, not only what clients got.") var allFigures = false
     @Flag(help: "Print no progress lines.") var quiet = false
 
     func validate() throws {
@@ -168,7 +169,7 @@ struct ExperimentRunCommand: ParsableCommand {
         if json {
             printJSON(ExperimentSummary(result, folder: folder, shortcomings: shortcomings))
         } else {
-            for line in ExperimentTable(result).lines { printLine(line) }
+            for line in ExperimentTable(result, showsAll: allFigures).lines { printLine(line) }
             for sentence in shortcomings { printLine("note: \(sentence)") }
             for sentence in result.warnings { printLine("warning: \(sentence)") }
             printLine("report: \(folder)/report.html")
