@@ -167,6 +167,8 @@ let package = Package(
         // Lab: processes and the links between them; and the same nodes, brokers and clients in virtual time (never EventLoop).
         module(
             "Lab/LocalCluster", ["Basics", "Platform", "Supervisor", "ClusterConfiguration", "ClusterPage"]),
+        // Models of RocketMQ's Java producer and push consumer.
+        module("Lab/JavaClient", ["Basics", "Platform", "Remoting", "RemotingTransport", "RouteClient"]),
         // What a NameServer may answer, by docs/internals/protocol.md alone.
         module("Lab/Oracle", ["Basics", "Remoting"]),
         module(
@@ -182,7 +184,7 @@ let package = Package(
             [
                 "Basics", "Platform", "Remoting", "RemotingTransport", "EventLoop", "NameServerCore", "NameServerNode",
                 "Serving", "BrokerAgent", "RouteClient", "ClusterConfiguration", "TerminalText", "ClusterView",
-                "ClusterPage", "Supervisor", "LocalCluster", "Simulator", "AccessControl", "NodeReport",
+                "ClusterPage", "Supervisor", "LocalCluster", "Simulator", "AccessControl", "NodeReport", "JavaClient",
             ], resources: ["report.css", "report.js"].map { .embedInCode("Report/Assets/\($0)") }),
         // Everything that a socket or a file brings in, under fire; with libFuzzer, or in small with the tests.
         module(

@@ -1,4 +1,5 @@
 import Basics
+import JavaClient
 
 /// What producers and consumers went through.
 struct ClientFigures {

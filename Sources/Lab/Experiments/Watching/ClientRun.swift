@@ -1,6 +1,7 @@
 // One client of an experiment: what it was told about routes, and what became of each message.
 
 import Basics
+import JavaClient
 import Platform
 import Remoting
 import RouteClient
@@ -231,9 +232,9 @@ public final class ClientRun {
     private func startMember(asking nodes: [Address]) {
         let (route, phase) = (javaRoute(asking: nodes), Double.random(in: 0..<1, using: &random))
         let member = JavaConsumer(
-            platform: platform, route: route, plan: plan, clientID: "member-\(100 + scenario.place(ofClient: client))",
-            clockRate: clockRate,
-            seed: random.next()
+            platform: platform, route: route, group: plan.group ?? "",
+            readsFromSlaves: plan.role == .consumer(readsFromSlaves: true),
+            clientID: "member-\(100 + scenario.place(ofClient: client))", clockRate: clockRate, seed: random.next()
         ) { [clockRate, timeScale] in $0 * clockRate / timeScale }
         member.onQueues = { [unowned self] queues in
             hasRoute = true

@@ -7,10 +7,10 @@ import RouteClient
 ///
 /// Members do not talk to each other. Each one takes the queues of its own route, asks a random broker of that route for the
 /// group's members, and computes its share. So members with different routes leave queues unread, and read others twice.
-final class JavaConsumer {
+package final class JavaConsumer {
     /// Called when its queues change, and after its first rebalance.
-    var onQueues: (([MessageQueue]) -> Void)?
-    var onMessage: ((StoredMessage) -> Void)?
+    package var onQueues: (([MessageQueue]) -> Void)?
+    package var onMessage: ((StoredMessage) -> Void)?
 
     /// The reading of one queue. It ends when `readers` no longer has it.
     private final class Reader {
@@ -30,8 +30,8 @@ final class JavaConsumer {
 
     private let platform: any Platform
     private let route: JavaRoute
-    private let plan: Scenario.Client
     private let group: String
+    private let readsFromSlaves: Bool
     private let clientID: String
     /// How many times faster than a broker's clock its own runs.
     private let clockRate: Int
@@ -50,16 +50,17 @@ final class JavaConsumer {
     /// - Parameters:
     ///   - clientID: members take their shares in the order of these.
     ///   - scaled: turns scenario time into that of `platform`.
-    init(
-        platform: any Platform, route: JavaRoute, plan: Scenario.Client, clientID: String, clockRate: Int, seed: UInt64,
-        scaled: @escaping (Duration) -> Duration
+    package init(
+        platform: any Platform, route: JavaRoute, group: String, readsFromSlaves: Bool, clientID: String,
+        clockRate: Int, seed: UInt64, scaled: @escaping (Duration) -> Duration
     ) {
-        (self.platform, self.route, self.plan, self.clockRate, self.scaled) = (platform, route, plan, clockRate, scaled)
-        (group, self.clientID, random) = (plan.group ?? "", clientID, SeededGenerator(seed: seed))
+        (self.platform, self.route, self.clockRate, self.scaled) = (platform, route, clockRate, scaled)
+        (self.group, self.readsFromSlaves, self.clientID) = (group, readsFromSlaves, clientID)
+        random = SeededGenerator(seed: seed)
     }
 
     /// Joins the group. Its regular heartbeats follow its polls by a second, as both count from the start of a Java client.
-    func start(firstPoll: Duration) {
+    package func start(firstPoll: Duration) {
         nextHeartbeat = platform.now + firstPoll + scaled(.seconds(1))
         commitTimer.start(at: platform.now + scaled(Self.commitPeriod))
         route.fetch { [weak self] _ in
@@ -69,7 +70,7 @@ final class JavaConsumer {
     }
 
     /// Ends it at once. Brokers see its connections close.
-    func close() {
+    package func close() {
         (isClosed, onQueues, onMessage) = (true, nil, nil)
         for reader in readers.values { reader.retry?.cancel() }
         readers = [:]
@@ -83,7 +84,7 @@ final class JavaConsumer {
         heartbeatTimer.start(at: nextHeartbeat)
         route.forgetOfflineBrokers()
         let request = BrokerRequests.heartbeat(
-            clientID: clientID, group: group, topic: plan.topic, start: .first, wallTime: platform.wallTime)
+            clientID: clientID, group: group, topic: route.topic, start: .first, wallTime: platform.wallTime)
         for address in route.addresses.values.flatMap(\.values).sorted() { call(request, at: address) { _ in } }
     }
 
@@ -101,7 +102,7 @@ final class JavaConsumer {
         guard let data = route.data, let asked = data.brokerDatas.randomElement(using: &random),
             let address = asked.brokerAddrs[0] ?? asked.brokerAddrs.values.sorted().randomElement(using: &random)
         else { return }
-        let queues = QueueDerivation.subscribeQueues(of: plan.topic, in: data)
+        let queues = QueueDerivation.subscribeQueues(of: route.topic, in: data)
         call(BrokerRequests.consumerList(group: group), at: address) { [self] answer in
             // Without the list of members, it keeps its queues.
             guard let answer, answer.code == ResponseCode.success,
@@ -131,7 +132,7 @@ final class JavaConsumer {
     private func read(_ queue: MessageQueue) {
         guard let reader = readers[queue] else { return }
         let replicas = route.addresses[queue.brokerName] ?? [:]
-        let slave = plan.role == .consumer(readsFromSlaves: true) ? replicas.min { $0.key < $1.key }?.value : nil
+        let slave = readsFromSlaves ? replicas.min { $0.key < $1.key }?.value : nil
         guard let address = replicas[0] ?? slave, let source = Address(address) else { return retry(queue, reader) }
         let request = reader.offset.map {
             BrokerRequests.pull(

@@ -6,13 +6,14 @@ import RouteClient
 /// The route of one topic, as RocketMQ's 5.x Java client fetches and keeps it (protocol.md 7.1, 7.2, 7.4).
 ///
 /// A lookup asks one node. If it fails, the client keeps its route, and only the next lookup goes to the next node.
-final class JavaRoute {
-    typealias Answer = Result<TopicRouteData, RouteClientError>
+package final class JavaRoute {
+    package typealias Answer = Result<TopicRouteData, RouteClientError>
 
     /// Called with the result of each lookup of the topic, and the node that answered it.
-    var onAnswer: ((Answer, Address?) -> Void)?
+    package var onAnswer: ((Answer, Address?) -> Void)?
+    let topic: String
     /// The route last received.
-    private(set) var data: TopicRouteData?
+    package private(set) var data: TopicRouteData?
     /// The writable queues of `data`.
     private(set) var queues: [MessageQueue] = []
     /// The client's one table of addresses, by group and id. A group that has left the route stays until `forgetOfflineBrokers`.
@@ -24,7 +25,6 @@ final class JavaRoute {
     private static let timeout = Duration.seconds(3)
 
     private let platform: any Platform
-    private let topic: String
     private let pollInterval: Duration
     private let nodes: [JavaConnection]
     private var current = 0
@@ -34,13 +34,13 @@ final class JavaRoute {
     private lazy var timer = platform.makeTimer { [weak self] in self?.poll() }
 
     /// - Parameter nameServers: at least one, in the order in which they are tried.
-    init(platform: any Platform, topic: String, nameServers: [Address], pollInterval: Duration) {
+    package init(platform: any Platform, topic: String, nameServers: [Address], pollInterval: Duration) {
         (self.platform, self.topic, self.pollInterval) = (platform, topic, pollInterval)
         nodes = nameServers.map { JavaConnection(platform: platform, address: $0) }
     }
 
     /// Fetches the route now, and polls from `phase` (0 up to 1) of the poll interval on.
-    func start(phase: Double) {
+    package func start(phase: Double) {
         nextPoll = platform.now + pollInterval * phase
         timer.start(at: nextPoll)
         fetch { _ in }

@@ -10,8 +10,8 @@ import RouteClient
 ///
 /// Java keeps the position of the round robin for each thread. The application is modelled as a cached thread pool: a send takes
 /// the thread that became idle last, or a new one.
-final class JavaProducer {
-    typealias Completion = (Result<Delivery, SendFailure>) -> Void
+package final class JavaProducer {
+    package typealias Completion = (Result<Delivery, SendFailure>) -> Void
 
     /// One thread of the application.
     private struct Sender {
@@ -41,7 +41,7 @@ final class JavaProducer {
     private var brokers: [JavaConnection] = []
     private var isClosed = false
 
-    init(platform: any Platform, route: JavaRoute, avoidsFaults: Bool, seed: UInt64) {
+    package init(platform: any Platform, route: JavaRoute, avoidsFaults: Bool, seed: UInt64) {
         (self.platform, self.route) = (platform, route)
         faults = avoidsFaults ? FaultTable() : nil
         random = SeededGenerator(seed: seed)
@@ -49,19 +49,19 @@ final class JavaProducer {
     }
 
     /// Closes all connections and the route. Sends that are under way do not call back.
-    func close() {
+    package func close() {
         isClosed = true
         route.close()
         for broker in brokers { broker.close() }
     }
 
     /// A keyed producer goes through so many keys in turn.
-    static let keyCount = 100
+    package static let keyCount = 100
 
-    static func key(of message: Int) -> Int { message % keyCount }
+    package static func key(of message: Int) -> Int { message % keyCount }
 
     /// Looks the route up first only if it has no writable queue.
-    func send(_ message: OutgoingMessage, key: Int? = nil, completion: @escaping Completion) {
+    package func send(_ message: OutgoingMessage, key: Int? = nil, completion: @escaping Completion) {
         var policy = SendPolicy()
         policy.attemptTimeout = policy.timeout
         let attempts = SendAttempts(policy: policy, startedAt: platform.now)

@@ -3,30 +3,34 @@ import Platform
 import RouteClient
 
 /// A message that a broker has accepted.
-struct Delivery {
-    var queue: MessageQueue
+package struct Delivery {
+    package var queue: MessageQueue
     /// nil if the client does not say.
-    var address: Address?
+    package var address: Address?
     /// 1 if the first attempt succeeded.
-    var attempts: Int
+    package var attempts: Int
+
+    package init(queue: MessageQueue, address: Address? = nil, attempts: Int) {
+        (self.queue, self.address, self.attempts) = (queue, address, attempts)
+    }
 }
 
 /// Sends messages each at its time, whether or not earlier ones were answered; latency counts from that time, so a stall is
 /// seen by every message that it delays (no coordinated omission).
-final class OpenLoop {
+package final class OpenLoop {
     /// Sends the message with this number, and calls back at most once.
-    typealias Transmit = (Int, @escaping (Result<Delivery, SendFailure>) -> Void) -> Void
+    package typealias Transmit = (Int, @escaping (Result<Delivery, SendFailure>) -> Void) -> Void
 
     /// The number of each message, how it ended, and how long after its intended time.
-    var onEnd: ((Int, Result<Delivery, SendFailure>, Duration) -> Void)?
+    package var onEnd: ((Int, Result<Delivery, SendFailure>, Duration) -> Void)?
     /// While it is set, every message fails at once with this reason.
-    var refusal: RouteClientError?
+    package var refusal: RouteClientError?
 
     private let platform: any Platform
     private let interval: Double
     private let transmit: Transmit
     private let startedAt: Instant
-    private(set) var started = 0
+    package private(set) var started = 0
     private let seed: UInt64
     private var underWay = 0
     private var isStopped = false
@@ -39,7 +43,7 @@ final class OpenLoop {
     /// - Parameters:
     ///   - rate: messages a second of the platform's time, above 0.
     ///   - phase: 0 up to 1: which part of the interval passes before the first one.
-    init(platform: any Platform, rate: Double, phase: Double, seed: UInt64, transmit: @escaping Transmit) {
+    package init(platform: any Platform, rate: Double, phase: Double, seed: UInt64, transmit: @escaping Transmit) {
         precondition(rate > 0, "a rate of \(rate)")
         self.platform = platform
         (self.transmit, self.seed) = (transmit, seed)
@@ -47,10 +51,10 @@ final class OpenLoop {
         startedAt = platform.now + .nanoseconds(Int64(phase * interval))
     }
 
-    func start() { timer.start(at: due(0)) }
+    package func start() { timer.start(at: due(0)) }
 
     /// Starts no more, and tells nothing any more.
-    func stop() {
+    package func stop() {
         onEnd = nil
         isStopped = true
         timer.cancel()
