@@ -105,10 +105,17 @@ import Testing
         #expect(!FileManager.default.fileExists(atPath: rocketMQ.directory.file("out")))
     }
 
+    @Test func routeFiguresAreAbsentOnlyWithAutomaticDrain() throws {
+        for figure in [Figure.routeLacking, .routeStale] {
+            #expect(ArmFigures.compute([], of: try scenario([]), arm: .protect)[figure] == 0)
+            #expect(ArmFigures.compute([], of: try scenario(["probes.drainAfter=8s"]), arm: .protect)[figure] == nil)
+        }
+    }
+
     @Test func apacheTakesThePlaceOfStock() throws {
         let scenario = try scenario([], arms: [.stock, .apache, .off])
         #expect(scenario.arms == [.apache, .off])
-        #expect(scenario.checks.map(\.arms) == [[.apache, .off], [.protect]])
+        #expect(scenario.checks.map(\.arms) == [[.apache, .off], [.protect], [.apache, .off, .protect]])
         #expect(
             scenario.checks[1].bound == .atMostOf(.apache, factor: 1) && scenario.checks[1].text.hasSuffix("of apache"))
         expect(scenario.warnings, "is skipped: unanswered")

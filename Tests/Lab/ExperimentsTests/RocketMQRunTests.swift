@@ -21,6 +21,7 @@ import Testing
         #expect(result.verdicts.map(\.arm) == [.apache, .protect])
         #expect(result.command?.hasSuffix("--rocketmq '\(rocketMQ.home)'") == true)
         let report = try #require(text(of: "\(rocketMQ.results)/report.html"))
+        #expect(report.contains("Nothing was a model."))
         for text in [process.outputLines.joined(separator: "\n"), report] {
             #expect(
                 text.contains("RocketMQ 5.5.1") && text.contains("Java 17.0.99") && !text.contains("lower timeScale"))

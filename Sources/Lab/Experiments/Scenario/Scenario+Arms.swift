@@ -6,10 +6,8 @@ extension Scenario {
         var scenario = self
         (scenario.realPrograms, scenario.timeScale, scenario.arms) = (programs, 1, chosen ?? [.apache, .protect])
         scenario.replace(.stock, with: .apache)
-        // A figure without a value would violate its check.
         for check in scenario.checks {
             guard let reason = scenario.reasonNotMeasured(check.figure) else { continue }
-            scenario.checks.removeAll { $0 == check }
             scenario.warnings.append("the check \"\(check.text)\" is skipped: \(check.figure.rawValue) \(reason)")
         }
         return scenario

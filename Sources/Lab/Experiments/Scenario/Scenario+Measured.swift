@@ -8,6 +8,9 @@ extension Scenario {
         switch figure {
         case .unanswered where realPrograms != nil:
             return "needs modelled clients, because RocketMQ's Java client does not report a lookup without an answer"
+        case .routeLacking where realPrograms != nil && drainAfter != nil,
+            .routeStale where realPrograms != nil && drainAfter != nil:
+            return "needs modelled clients, because the real ones do not report which groups of a route are drained"
         case .wrongAnswers, .unanswered, .routeLacking, .routeStale:
             return measuredClients.isEmpty ? lacks("clients") : nil
         case .sendsFailed, .sendFailureRate, .sendsRetried, .sendLatencyMedian, .sendLatencyP99, .longestSendOutage,

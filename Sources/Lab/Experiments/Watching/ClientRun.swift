@@ -234,7 +234,7 @@ public final class ClientRun {
         let member = JavaConsumer(
             platform: platform, route: route, group: plan.group ?? "",
             readsFromSlaves: plan.role == .consumer(readsFromSlaves: true),
-            clientID: "member-\(100 + scenario.place(ofClient: client))", clockRate: clockRate, seed: random.next()
+            clientID: scenario.memberID(ofClient: client), clockRate: clockRate, seed: random.next()
         ) { [clockRate, timeScale] in $0 * clockRate / timeScale }
         member.onQueues = { [unowned self] queues in
             hasRoute = true
