@@ -52,8 +52,9 @@ import Testing
         let (measured, simulated) = (try measured(row), try simulated(scenario, arm))
         try #require(measured.count == 30 && simulated.count == 30)
         for figure in [\Loss.failed, \.lastFailedS] {
-            let medians = [measured, simulated].map { losses in
-                losses.map { $0[keyPath: figure] }.sorted()[14...15].reduce(0, +) / 2
+            let medians = [measured, simulated].map { (losses: [Loss]) -> Double in
+                let sorted: [Double] = losses.map { $0[keyPath: figure] }.sorted()
+                return (sorted[14] + sorted[15]) / 2
             }
             #expect(abs(medians[1] - medians[0]) <= medians[0] / 5, "measured and simulated: \(medians)")
         }

@@ -25,7 +25,8 @@ struct GossipObserveTests {
         }
         // SYN, SYN-ACK, ACK for each of three pairs once a second, and the handshakes: no frame of any other kind.
         #expect(cluster.framesByKind.keys.allSatisfy { (1...5).contains($0) })
-        #expect((3 * 3 * 50...3 * 3 * 76).contains(cluster.frames), "\(cluster.frames) frames")
+        let perSecond = 3 * 3
+        #expect((perSecond * 50...perSecond * 76).contains(cluster.frames), "\(cluster.frames) frames")
     }
 
     @Test("a broker that is gone while it is asked about, and back before the next exchange, is reported")

@@ -7,7 +7,8 @@ import Testing
 struct WireSizeTests {
     @Test("varints are as long as said")
     func varints() {
-        let values = (0..<64).flatMap { [UInt64(1) << UInt64($0), (UInt64(1) << UInt64($0)) - 1] } + [.max]
+        let powers: [UInt64] = (0..<64).map { (bit: UInt64) in 1 << bit }
+        let values = powers + powers.map { $0 - 1 } + [UInt64.max]
         for value in values {
             #expect(WireSize.varint(value) == WireBytes.varint(value).count, "\(value)")
             var output = ByteWriter()
