@@ -24,12 +24,15 @@ SOURCES := Package.swift Sources Tests bench scripts
 COMMIT := $(shell git describe --always --dirty --exclude '*' 2>/dev/null || echo unknown)
 # deploy/link/whole reads a file that only the native build system writes.
 # Line tables are all that deploy/package/where needs, and full debug information takes longer to build.
-RELEASE := env HEARSAY_COMMIT=$(COMMIT) swift build --build-system native -c release --static-swift-stdlib \
+RELEASE = env HEARSAY_COMMIT=$(COMMIT) HEARSAY_QUICK=$(QUICK) swift build --build-system native -c release --static-swift-stdlib \
     -Xswiftc -gline-tables-only
 TEST = scripts/test $(if $(ONLY),--filter "$$ONLY") $(if $(LIMIT),--limit $(LIMIT))
 
 .PHONY: run build programs test check api bench compare experiments sweep package rehearse clean sanitize fuzz format lint install install-package
 
+# Optimising the commands would be over a third of a new user's wait. Every other target optimises them, and that is not undone.
+QUICK :=
+run: QUICK := $(if $(wildcard .build/release/hearsay-lab .build/release/hearsay-bench),,1)
 run: install
 	@test -x .build/release/hearsay || echo "The first build takes 5 to 15 minutes on two cores. Later ones compile only what changed."
 	@scripts/quiet "building hearsay" $(RELEASE) --product hearsay

@@ -15,6 +15,9 @@ let strict: [SwiftSetting] = [
 /// The test targets that scripts/test wants, with commas between, or `all`. nil in every other build.
 let wantedTests = Context.environment["HEARSAY_TESTS"]
 
+/// Set by the first `make run`, which does not optimise the commands and the demo. The node is optimised as always.
+let isQuick = Context.environment["HEARSAY_QUICK"] == "1"
+
 /// The modules in which the tests spend most of their time. For the others, optimising takes longer than it saves.
 let busyInTests = [
     "Basics", "Remoting", "Platform", "RemotingTransport", "NameServerCore", "GossipCore", "NameServerNode",
@@ -30,6 +33,9 @@ func optimisation(_ path: String) -> [SwiftSetting] {
     }
     // No heartbeat, registration or lookup passes through these, and -Osize compiles faster.
     let isCold = path.hasPrefix("Tools/") || path.hasPrefix("Programs/")
+    if isQuick, isCold || ["Lab/LocalCluster", "Lab/JavaClient", "Lab/Demo"].contains(path) {
+        return [.unsafeFlags(["-Onone"], .when(configuration: .release))]
+    }
     return isCold ? [.unsafeFlags(["-Osize"], .when(configuration: .release))] : []
 }
 
@@ -41,11 +47,9 @@ func name(_ path: String) -> String { String(path.split(separator: "/").last!) }
 
 /// A library module of ours, by its place below Sources; imports may only point at what is listed here (`make check` proves it),
 /// and what is listed only at the same folder or those before it (`layers`).
-func module(
-    _ path: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = [], resources: [Resource]? = nil
-) -> Target {
+func module(_ path: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = []) -> Target {
     .target(
-        name: name(path), dependencies: dependencies, path: "Sources/" + path, exclude: exclude, resources: resources,
+        name: name(path), dependencies: dependencies, path: "Sources/" + path, exclude: exclude,
         swiftSettings: strict + optimisation(path))
 }
 
@@ -98,6 +102,7 @@ let package = Package(
         .target(
             name: "CCommandLine", path: "Sources/C/CCommandLine",
             cSettings: [.define("COMMIT", to: Context.environment["HEARSAY_COMMIT"] ?? "unknown")]),
+        .target(name: "CAssets", path: "Sources/C/CAssets"),
         .target(name: "CUniversalHash", path: "Sources/C/CUniversalHash"),
 
         // Protocol: values, and RocketMQ's bytes.
@@ -153,14 +158,8 @@ let package = Package(
             "Tools/ClusterPage",
             [
                 "Basics", "ProblemCatalogue", "Platform", "Remoting", "RemotingTransport", "HTTPServer",
-                "NameServerCore", "NameServerNode", "ClusterView", "NodeReport",
-            ],
-            resources: [
-                "page.html", "page.css", "en.json", "zh-CN.json", "charts.js", "clients.js",
-                "details.js", "events.js", "keyvalues.js", "kinds.js", "language.js", "matrix.js", "members.js",
-                "nodes.js", "page.js", "problems.js", "requests.js", "stream.js", "switches.js", "topics.js",
-                "traffic.js", "verdict.js", "views.js", "words.js", "sentences.js", "events.zh-CN.json",
-            ].map { .embedInCode("Assets/\($0)") }),
+                "NameServerCore", "NameServerNode", "ClusterView", "NodeReport", "CAssets",
+            ], exclude: ["Assets"]),
         module(
             "Tools/Migration", ["Basics", "Platform", "Remoting", "RemotingTransport", "TerminalText", "ClusterView"]),
 
@@ -185,10 +184,8 @@ let package = Package(
                 "Basics", "Platform", "Remoting", "RemotingTransport", "EventLoop", "NameServerCore", "NameServerNode",
                 "Serving", "BrokerAgent", "RouteClient", "ClusterConfiguration", "TerminalText", "ClusterView",
                 "ClusterPage", "Supervisor", "LocalCluster", "Simulator", "AccessControl", "NodeReport", "JavaClient",
-            ],
-            resources: ["Report/Assets/report.css", "Report/Assets/report.js", "RocketMQ/LabClient.java"].map {
-                .embedInCode($0)
-            }),
+                "CAssets",
+            ], exclude: ["Report/Assets", "RocketMQ/LabClient.java"]),
         // Everything that a socket or a file brings in, under fire; with libFuzzer, or in small with the tests.
         module(
             "Lab/FuzzTargets",

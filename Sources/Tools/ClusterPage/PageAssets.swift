@@ -1,45 +1,30 @@
+import CAssets
 import HTTPServer
 
-/// What a browser loads, from the files in Assets, which are compiled in.
+/// What a browser loads, from the files in Assets. Sources/C/CAssets/Console.c lists them and compiles them in.
 enum PageAssets {
-    static let page = asset(PackageResources.page_html, "text/html; charset=utf-8")
+    static let page = asset(files(".html")["page"] ?? [], "text/html; charset=utf-8")
 
     /// The texts of each language, as JSON. They are served as JavaScript modules, so that they load with the scripts.
-    static let texts = [
-        "events.zh-CN": PackageResources.events_zh_CN_json,
-        "problems.zh-CN": LineEncoder.chineseTemplates,
-        "en": PackageResources.en_json, "zh-CN": PackageResources.zh_CN_json,
-    ]
+    static let texts = files(".json").merging(["problems.zh-CN": LineEncoder.chineseTemplates]) { file, _ in file }
 
     /// Style and scripts by their names below `/page`.
     static let parts: [String: HTTPResponse] = {
-        let scripts = [
-            "charts": PackageResources.charts_js,
-            "clients": PackageResources.clients_js,
-            "details": PackageResources.details_js,
-            "events": PackageResources.events_js,
-            "keyvalues": PackageResources.keyvalues_js,
-            "kinds": PackageResources.kinds_js,
-            "language": PackageResources.language_js,
-            "matrix": PackageResources.matrix_js,
-            "members": PackageResources.members_js,
-            "nodes": PackageResources.nodes_js,
-            "page": PackageResources.page_js,
-            "problems": PackageResources.problems_js,
-            "requests": PackageResources.requests_js,
-            "sentences": PackageResources.sentences_js,
-            "stream": PackageResources.stream_js,
-            "switches": PackageResources.switches_js,
-            "topics": PackageResources.topics_js,
-            "traffic": PackageResources.traffic_js,
-            "verdict": PackageResources.verdict_js,
-            "views": PackageResources.views_js,
-            "words": PackageResources.words_js,
-        ].merging(texts.mapValues { Array("export default ".utf8) + $0 }) { script, _ in script }
-        var parts = ["page.css": asset(PackageResources.page_css, "text/css; charset=utf-8")]
+        let scripts = files(".js").merging(texts.mapValues { Array("export default ".utf8) + $0 }) { file, _ in file }
+        var parts = ["page.css": asset(files(".css")["page"] ?? [], "text/css; charset=utf-8")]
         for (name, bytes) in scripts { parts["\(name).js"] = asset(bytes, "text/javascript; charset=utf-8") }
         return parts
     }()
+
+    /// The files with this suffix, by their names without it.
+    private static func files(_ suffix: String) -> [String: [UInt8]] {
+        var (files, entry) = ([String: [UInt8]](), hearsay_console_assets())
+        while let name = entry.pointee.name.map({ String(cString: $0) }), let text = entry.pointee.text {
+            if name.hasSuffix(suffix) { files[String(name.dropLast(suffix.count))] = Array(String(cString: text).utf8) }
+            entry += 1
+        }
+        return files
+    }
 
     /// Nothing but what this server serves is loaded or run, nothing is sent elsewhere, and nobody may frame the page, where its
     /// switches could be clicked unseen.

@@ -1,3 +1,5 @@
+import CAssets
+
 /// The report as one HTML file that needs nothing else: no network, no library. Every browser of the last two years shows it.
 public enum HTMLReport {
     /// The page of one result.
@@ -60,13 +62,13 @@ public enum HTMLReport {
         <link rel="icon" href="data:,">
         <title>\(title)</title>
         <style>
-        \(HTML(trusted: String(decoding: PackageResources.report_css, as: UTF8.self)))
+        \(HTML(trusted: String(cString: hearsay_report_style())))
         </style>
         </head>
         <body>
         \(body)
         <script>
-        \(HTML(trusted: String(decoding: PackageResources.report_js, as: UTF8.self)))
+        \(HTML(trusted: String(cString: hearsay_report_script())))
         </script>
         </body>
         </html>

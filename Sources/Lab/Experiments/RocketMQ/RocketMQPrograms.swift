@@ -1,4 +1,5 @@
 import Basics
+import CAssets
 import EventLoop
 import Glibc
 import LocalCluster
@@ -28,8 +29,7 @@ final class RocketMQPrograms: LivePrograms {
     func prepare() throws(ExperimentError) {
         if run.scenario.clients.isEmpty { return }
         try WorkDirectory.make(commands.classes)
-        let source = String(decoding: PackageResources.LabClient_java, as: UTF8.self)
-        try WorkDirectory.write(source, to: commands.clientSource)
+        try WorkDirectory.write(String(cString: hearsay_lab_client()), to: commands.clientSource)
         let (setpriv, log) = (RocketMQInstallation.setpriv, "\(run.cluster.directory)/javac.log")
         guard try WorkDirectory.run(setpriv.program, setpriv.arguments + commands.compilation, output: log) else {
             throw ExperimentError(

@@ -34,6 +34,11 @@ public struct CallerReport: Encodable, Sendable {
         public var ageMillis: Int64 = 0
 
         fileprivate var role: String { isMonitor ? " (monitor)" : isProxy ? " (proxy)" : "" }
+
+        fileprivate var order: (String, String, Int32, String, String, Int) {
+            let tls: Int = if let usesTLS { usesTLS ? 2 : 1 } else { 0 }
+            return (address, language, version, view ?? "", role, tls)
+        }
     }
 
     /// By address.
@@ -73,13 +78,7 @@ public struct CallerReport: Encodable, Sendable {
                 isProxy: connection.isProxy == true, isMonitor: connection.isMonitor == true,
                 usesTLS: connection.usesTLS)
         }
-        clients = connections.map(Self.client).sorted {
-            ($0.address, $0.language, $0.version, $0.view ?? "", $0.role, $0.usesTLS.map { $0 ? 2 : 1 } ?? 0)
-                < (
-                    $1.address, $1.language, $1.version, $1.view ?? "", $1.role,
-                    $1.usesTLS.map { $0 ? 2 : 1 } ?? 0
-                )
-        }
+        clients = connections.map(Self.client).sorted { $0.order < $1.order }
         let never = nodes.dropFirst().reduce(Set(nodes.first?.unasked ?? [])) { $0.intersection($1.unasked) }
         knownForMillis = nodes.map(\.uptimeMillis).min() ?? 0
         notes =
