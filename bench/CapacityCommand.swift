@@ -42,11 +42,12 @@ struct CapacityCommand: ParsableCommand {
             for file in json { try TextFile.prepare(file) }
             let servers = try programs.open(server.isEmpty ? ["hearsay"] : server, gossip: gossip.mode)
             defer { for server in servers { server.stop() } }
-            let reports = servers.map { Report(server: $0.label, command: programWords) }
+            let reports = servers.map { Report(of: $0) }
             let prefixes = servers.count == 2 ? ["A: ", "B: "] : [""]
-            for (prefix, server) in zip(prefixes, servers) {
+            for (prefix, (server, report)) in zip(prefixes, zip(servers, reports)) {
                 printText(
                     "\(prefix)server \(server.label) at \(server.address); load average \(MachineFacts.loadAverage)")
+                printText(prefix + report.versions)
             }
             let results = try capacity.measure(servers, progress: printText)
             for (prefix, result) in zip(prefixes, results) {

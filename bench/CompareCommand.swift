@@ -6,8 +6,9 @@ struct CompareCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "compare", abstract: "Compare two result files, B against A, for each workload.",
         discussion: """
-            Ratios are computed per repetition, which is most meaningful for files written by `pair`. If the ranges of \
-            A and B overlap, the difference may be noise.
+            Percentiles, and their ratios, are those of all requests. Other ratios, and all ranges, are computed per \
+            repetition, which is most meaningful for files written by `pair`. If the ranges of A and B overlap, the \
+            difference may be noise.
             """)
 
     @Argument(help: "Results of `run`, `pair`, `limits` or `micro`.", completion: .file) var files: [String]

@@ -51,8 +51,10 @@ struct GossipCommand: ParsableCommand {
             }
             let parts = parts.isEmpty ? Part.usual : parts
             // A missing program is reported before the other parts have taken minutes.
-            if parts.contains(where: \.startsNodes) { _ = try hearsay }
-            try report(parts)
+            let origin =
+                parts.contains(where: \.startsNodes) ? try Report(ofNodesOf: Program(hearsay)) : Report(of: nil)
+            if !json { printText(origin.versions) }
+            try report(parts, serverVersion: origin.serverVersion)
         }
     }
 
@@ -63,12 +65,12 @@ struct GossipCommand: ParsableCommand {
         }
     }
 
-    private func report(_ parts: [Part]) throws {
+    private func report(_ parts: [Part], serverVersion: String?) throws {
         var isReached = true
         do {
             for part in parts {
                 for section in try measure(part) {
-                    show(section)
+                    show(section, serverVersion: part.startsNodes ? serverVersion : nil)
                     isReached = isReached && section.goals.allSatisfy(\.isReached)
                 }
             }
@@ -107,8 +109,8 @@ struct GossipCommand: ParsableCommand {
         }
     }
 
-    private func show(_ section: BenchSection) {
-        if json { return printLine(String(decoding: section.json, as: UTF8.self)) }
+    private func show(_ section: BenchSection, serverVersion: String?) {
+        if json { return printLine(String(decoding: section.json(serverVersion: serverVersion), as: UTF8.self)) }
         printText(section.title)
         for line in section.tables(width: outputWidth - 2).joined() { printLine("  " + line) }
         for goal in section.goals {
@@ -142,9 +144,11 @@ extension BenchSection {
     }
 
     /// The section as one JSON object.
-    fileprivate var json: [UInt8] {
+    fileprivate func json(serverVersion: String?) -> [UInt8] {
         JSONWriter.object(.legacy) { json in
             json.member("name", name)
+            json.member("version", softwareVersion)
+            if let serverVersion { json.member("serverVersion", serverVersion) }
             json.member("rows", rows) { json, row in
                 json.object { json in
                     for (column, cell) in zip(columns, row) {

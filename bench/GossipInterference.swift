@@ -23,6 +23,7 @@ final class GossipInterference {
             "Route lookups of one of three nodes, \(brokers) brokers of which \(differing) differ (\(rounds) rounds, alternating)",
             columns: [
                 "gossip", "p50 us", "p99 us", "p99 ratio to off, median", "resident MiB", "B per broker more than off",
+                "p99 ratio to off",
             ])
         let modes = ["off", "observe", "replicate"]
         let fleet = BrokerFleet(count: brokers, topics: Self.topics)
@@ -41,38 +42,40 @@ final class GossipInterference {
         // Differences are known, reported and, where they may be, learned by then.
         sleep(10)
         let resident = clusters.map { $0.residentBytes(0) }
-        var (p50, p99) = ([[Double]](repeating: [], count: 3), [[Double]](repeating: [], count: 3))
+        // By mode and round.
+        var times = [[Sample]](repeating: [], count: modes.count)
         for _ in 0..<rounds {
             for index in modes.indices {
-                let times = try latencies(of: clusters[index].addresses[0], count: lookups)
-                p50[index].append(times[times.count / 2])
-                p99[index].append(times[times.count * 99 / 100])
+                times[index].append(try latencies(of: clusters[index].addresses[0], count: lookups))
             }
         }
+        let all = times.map { Sample($0.flatMap(\.values)) }
         withExtendedLifetime(held) {}
         for (index, mode) in modes.enumerated() {
-            let ratios = zip(p99[index], p99[0]).map { $0 / $1 }
+            let ratios = zip(times[index], times[0]).map { $0.quantile(0.99) / $1.quantile(0.99) }
+            let p99 = all[index].quantile(0.99)
+            let ratio = p99 / all[0].quantile(0.99)
             let more = Double(resident[index] - resident[0]) / Double(brokers)
             section.add(
-                .text(mode), .tenths(median(p50[index])), .tenths(median(p99[index])), .hundredths(median(ratios)),
-                .tenths(Double(resident[index]) / 1_048_576), .count(Int(more)))
+                .text(mode), .tenths(all[index].quantile(0.5)), .tenths(p99), .hundredths(median(ratios)),
+                .tenths(Double(resident[index]) / 1_048_576), .count(Int(more)), .hundredths(ratio))
             if index > 0 {
-                section.goal("G8 p99 of lookups against off, \(mode)", median(ratios), atMost: 1.02)
+                section.goal("G8 p99 of lookups against off, \(mode)", ratio, atMost: 1.02)
             }
         }
         let room = Double(resident[1] - resident[0] - 262_144) / Double(brokers)
         section.goal("G8 memory per broker beyond 256 KB, observe, B", room, atMost: 150)
         section.notes = [
-            "Sequential lookups on one connection, \(lookups) per round; each round's p99 is compared with "
-                + "gossip off in the same round. Memory includes the stored registrations (\(Self.topics) topics per "
-                + "broker)."
+            "Sequential lookups on one connection, \(lookups) per round. The percentiles are those of all lookups, "
+                + "except in the column of the median, which compares each round with gossip off in the same round. "
+                + "Memory includes the stored registrations (\(Self.topics) topics per broker)."
         ]
         return section
     }
 
     private func median(_ values: [Double]) -> Double { values.sorted()[values.count / 2] }
 
-    private func latencies(of address: Address, count: Int) throws(PlatformError) -> [Double] {
+    private func latencies(of address: Address, count: Int) throws(PlatformError) -> Sample {
         let connection = BlockingConnection(to: address)
         var times: [Double] = []
         for lookup in 0..<count {
@@ -83,6 +86,6 @@ final class GossipInterference {
             }
             times.append(Double(monotonicNanoseconds() - begin) / 1_000)
         }
-        return times.sorted()
+        return Sample(times)
     }
 }

@@ -1,5 +1,6 @@
 import Arguments
 import Glibc
+import Load
 import TerminalText
 
 /// `hearsay-bench`: figures of a NameServer that anyone can repeat.
@@ -9,11 +10,33 @@ struct HearsayBench: ParsableCommand {
         commandName: "hearsay-bench",
         abstract: "Benchmark a Hearsay node, or any running RocketMQ NameServer.",
         discussion: "Without a subcommand it runs the quick set of `run` on a Hearsay node, which takes two minutes.",
-        subcommands: [
-            CapacityCommand.self, RunCommand.self, SweepCommand.self, PairCommand.self, CompareCommand.self,
-            PlotCommand.self,
-            LimitsCommand.self, MicroCommand.self, GossipCommand.self, SoakCommand.self,
+        version: softwareVersion,
+        groupedSubcommands: [
+            CommandGroup(
+                name: "Measure a NameServer",
+                subcommands: [
+                    CapacityCommand.self, RunCommand.self, SweepCommand.self, PairCommand.self, CompareCommand.self,
+                    PlotCommand.self,
+                ]),
+            CommandGroup(
+                name: "Check Hearsay's own performance goals",
+                subcommands: [LimitsCommand.self, MicroCommand.self, GossipCommand.self, SoakCommand.self]),
         ], defaultSubcommand: RunCommand.self)
+}
+
+extension Report {
+    /// The empty results of this command line. The server is asked for its version.
+    init(of server: ServerUnderTest?) {
+        self.init(server: server?.label ?? "", command: programWords)
+        (version, serverVersion) = (softwareVersion, server?.readVersion())
+    }
+
+    /// The empty results of a command that starts nodes of this program by itself.
+    init(ofNodesOf program: Program) throws(LoadError) {
+        let node = try ServerUnderTest.node(program)
+        defer { node.stop() }
+        self.init(of: node)
+    }
 }
 
 /// One decimal.

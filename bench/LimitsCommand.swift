@@ -29,18 +29,19 @@ struct LimitsCommand: ParsableCommand {
             limits.rounds = rounds
             limits.length = .seconds(seconds)
             limits.scale = scale
-            var figures: [LimitFigure] = []
             guard rounds > 0, seconds > 0, scale > 0, scale <= 1 else {
                 throw LoadError(.usage, "out of range: --rounds \(rounds) --seconds \(seconds) --scale \(scale)")
             }
+            var report = try Report(ofNodesOf: limits.node)
+            printText(report.versions)
             printLine("load average \(MachineFacts.loadAverage); \(rounds) rounds of \(tenths(seconds)) s")
             for part in parts.isEmpty ? Limits.Part.allCases : parts {
                 let measured = try limits.measure(part)
-                figures += measured
+                report.figures += measured
                 for figure in measured { printText(figure.line) }
-                if let json { try Report(figures: figures, command: programWords).write(json) }
+                if let json { try report.write(json) }
             }
-            if figures.contains(where: { $0.isReached == false }) { throw ExitCode(1) }
+            if report.figures.contains(where: { $0.isReached == false }) { throw ExitCode(1) }
         }
     }
 }

@@ -10,32 +10,39 @@ struct MeasurementTable {
     private var isEmpty = true
 
     /// Prints a title, the median, lowest and highest of the repetitions, and the notes.
+    ///
+    /// The latencies in the row `median` are those of all requests. Scripts find that row by its name.
     mutating func print(_ measurement: Measurement) {
-        if isEmpty { printLine(line("", Self.columns.map(\.0))) }
+        if isEmpty {
+            printLine("a workload's first row has the latencies of all requests, the others those of one repetition")
+            printLine(line("", Self.columns.map(\.0)))
+        }
         isEmpty = false
         printText(measurement.name)
         let capacity = measurement.capacityPerSecond.map { "; capacity \($0.short)/s" } ?? ""
         printText(" " + measurement.pacing + capacity)
-        var median = cells(measurement, \.median)
+        var median = cells(measurement, \.median, \.overall)
         if measurement.isNearCeiling { median[0] += "*" }
         median += [
             measurement.residentBytes.map { (Double($0) / 1_048_576).decimals(1) } ?? "-", "\(measurement.wrong)",
         ]
         printLine(line(" median", median))
         if measurement.repetitions.count > 1 {
-            printLine(line(" lowest", cells(measurement, \.lowest)))
-            printLine(line(" highest", cells(measurement, \.highest)))
+            printLine(line(" lowest", cells(measurement, \.lowest, \.repetitions.lowest)))
+            printLine(line(" highest", cells(measurement, \.highest, \.repetitions.highest)))
         }
         let nodes = measurement.nodeMicroseconds.map(\.median.short)
         if !nodes.isEmpty { printText("    CPU US of each node: \(nodes.joined(separator: ", "))") }
         for note in measurement.notes { printText("    " + note) }
     }
 
-    private func cells(_ measurement: Measurement, _ value: (Spread) -> Double) -> [String] {
+    private func cells(_ measurement: Measurement, _ value: (Spread) -> Double, _ latency: (Percentile) -> Double)
+        -> [String]
+    {
         let costs = [measurement.perSecond, measurement.cpuMicroseconds, measurement.generatorMicroseconds]
         let latencies =
             measurement.isSaturated
-            ? ["-", "saturated", "-", "-"] : [50, 99, 99.9, 100].map { value(measurement.latency($0)).short }
+            ? ["-", "saturated", "-", "-"] : [50, 99, 99.9, 100].map { latency(measurement.latency($0)).short }
         return costs.map { value($0).short } + latencies
     }
 

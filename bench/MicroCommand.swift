@@ -18,13 +18,14 @@ struct MicroCommand: ParsableCommand {
             guard rounds > 0, (1...Fleet.topicLimit).contains(size) else {
                 throw LoadError(.usage, "out of range: --rounds \(rounds) --size \(size)")
             }
-            var figures: [LimitFigure] = []
+            var report = Report(of: nil)
+            printText(softwareVersion)
             for part in parts.isEmpty ? MicroBenchmark.allCases : parts {
                 let figure = part.run(size: size, rounds: rounds)
                 printText(figure.line)
-                figures.append(figure)
+                report.figures.append(figure)
             }
-            if let json { try Report(figures: figures, command: programWords).write(json) }
+            if let json { try report.write(json) }
         }
     }
 }

@@ -33,8 +33,9 @@ struct PairCommand: ParsableCommand {
             let opened = try programs.open(servers, gossip: gossip.mode)
             defer { for server in opened { server.stop() } }
             if let pinning = try programs.pinning { try pinning.pinLoad() }
-            var reports = opened.map { Report(server: $0.label, command: programWords) }
+            var reports = opened.map { Report(of: $0) }
             printText("A: \(opened[0].label)   B: \(opened[1].label)   load average \(reports[0].machine.loadAverage)")
+            printText("A: \(reports[0].versions)   B: \(reports[1].versions)")
             for workload in workload {
                 let settings = try fleet.settings(
                     workload == .fleet ? workload.usualFleet : Fleet(spread: workload == .hit ? 2 : 1))

@@ -9,10 +9,11 @@ struct RunCommand: ParsableCommand {
         discussion: """
             The load is an open loop: requests are sent on schedule whether or not responses arrive, and latency is \
             measured from the scheduled time. The rate is --rate, or half of the measured capacity. The table shows \
-            the median, lowest and highest of the repetitions. CPU US is the server's CPU time per response, and \
-            LOAD US is the load generator's. A rate near the load generator's own \
-            limit is marked with *. In a cluster, a broker's request goes to every node and counts when all have answered, and \
-            lookups are spread over the nodes. The exit status is 1 if a response was wrong or missing, or p99 is above --bound.
+            the median, lowest and highest of the repetitions, but the latencies in the row median are those of all \
+            requests. CPU US is the server's CPU time per response, and LOAD US is the load generator's. A rate near the \
+            load generator's own limit is marked with *. In a cluster, a broker's request goes to every node and counts \
+            when all have answered, and lookups are spread over the nodes. The exit status is 1 if a response was \
+            wrong or missing, or p99 is above --bound.
             """)
 
     /// What can be measured.
@@ -45,8 +46,9 @@ struct RunCommand: ParsableCommand {
             for path in [json, hgrm.map { $0 + "/.hgrm" }] { try TextFile.prepare(path) }
             let server = try target.open()
             defer { server.stop() }
-            var report = Report(server: server.label, command: programWords)
+            var report = Report(of: server)
             printLine("server \(server.label) at \(server.address); load average \(report.machine.loadAverage)")
+            printText(report.versions)
             if let start = server.startMilliseconds { printLine("start to first answer: \(tenths(start)) ms") }
             printLine(
                 "these brokers answer no probes, which take about half of a node's CPU time at rest in protect"

@@ -111,7 +111,7 @@ struct PaceOptions: ParsableArguments {
     /// Exits with 1 if the p99 of all repetitions together is above `--bound`.
     func checkBound(_ measurements: [Measurement]) throws {
         guard let bound,
-            let slow = measurements.first(where: { $0.isSaturated || $0.overallP99 > bound * 1_000 })
+            let slow = measurements.first(where: { $0.isSaturated || $0.latency(99).overall > bound * 1_000 })
         else { return }
         printLine("p99 of '\(slow.name)' is above --bound \(bound) ms")
         throw ExitCode(1)

@@ -47,12 +47,15 @@ struct SweepCommand: ParsableCommand {
             var curve = Curve(
                 over == .rate ? workload.title(steps[0].settings) : "\(workload.rawValue), by \(over.rawValue)",
                 over: over)
-            var report = Report(server: "", command: programWords)
+            var report = Report(of: nil)
             var table = MeasurementTable()
             for step in steps {
                 let server = try target.open()
                 defer { server.stop() }
-                report.server = server.label
+                if report.measurements.isEmpty {
+                    report = Report(of: server)
+                    printText(report.versions)
+                }
                 try pace.session(server, target.programs).measure(workload.plan(step.settings), at: step.paces) {
                     measured throws(LoadError) in
                     var found = measured.measurement

@@ -52,14 +52,17 @@ import Testing
             "bin/hearsay": "#!/bin/sh\necho commit abcdefg\n",
             "bin/hearsay-bench": "#!/bin/sh\nfor last; do :; done\ncat figures >\"$last\"\n\(end)\n",
             "figures": """
-            {"figures": [{"name": "x", "unit": "ms", "value": {"values": [1, 3, 4]}, "goal": {"limit": 2, "isAtLeast": false}}]}
+            {"figures": [{"name": "x", "unit": "ms", "value": {"values": [1, 3, 4]}, "goal": {"limit": 2, "isAtLeast": false}},
+            {"name": "p99", "unit": "ms", "value": {"values": [1, 1, 9]}, "overall": 8, "goal": {"limit": 2, "isAtLeast": false}}]}
             """,
         ])
         let prepare = "chmod +x bin/*; echo 'def busy_cores(): return \(busy)' >>scripts/measuring/host.py; "
         let (ending, said) = try checkout.run(prepare + script("benchmarks --programs bin --measure scale"))
         #expect(ending == .exit(refusal == nil ? 0 : 1) && said.contains(refusal ?? "scale took"), "\(said)")
         let page = try #require(text(of: checkout.directory.file("bench/results/README.md")))
-        let rows = "| x (ms) | 3.00 (1.00–4.00) | at most 2, **missed** |\n\nCommit `abcdefg`"
+        let rows =
+            "| x (ms) | 3.00 (1.00–4.00) | at most 2, **missed** |\n"
+            + "| p99 (ms) | 8.00 (1.00–9.00) | at most 2, **missed** |\n\nCommit `abcdefg`"
         #expect(page.contains(rows) == (refusal == nil))
     }
 }

@@ -86,15 +86,17 @@ extension BenchSection.Cell: ExpressibleByStringLiteral, ExpressibleByStringInte
 }
 
 /// The values of many trials.
-struct Sample {
-    private(set) var values: [Double] = []
+package struct Sample {
+    package private(set) var values: [Double]
+
+    package init(_ values: [Double] = []) { self.values = values }
 
     mutating func add(_ value: Double) { values.append(value) }
     var mean: Double { values.reduce(0, +) / Double(Swift.max(1, values.count)) }
     var max: Double { values.max() ?? 0 }
 
     /// The value that a share of `quantile` does not exceed.
-    func quantile(_ quantile: Double) -> Double {
+    package func quantile(_ quantile: Double) -> Double {
         guard !values.isEmpty else { return 0 }
         let sorted = values.sorted()
         return sorted[Swift.min(sorted.count - 1, Int((quantile * Double(sorted.count)).rounded(.up)) - 1)]

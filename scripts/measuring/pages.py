@@ -13,9 +13,10 @@ def number(value: float, digits: int = 3) -> str:
     return f"{value:,.{places}f}"
 
 
-def spread(values: list[float], digits: int = 3) -> str:
-    """The median, and the range if there is one."""
-    middle, low, high = (number(value, digits) for value in (median(values), min(values), max(values)))
+def spread(values: list[float], digits: int = 3, result: float | None = None) -> str:
+    """The result, which is the median by default, and the range if there is one."""
+    result = median(values) if result is None else result
+    middle, low, high = (number(value, digits) for value in (result, min(values), max(values)))
     return middle if low == high else f"{middle} ({low}–{high})"
 
 

@@ -62,8 +62,5 @@ struct VersionCommand: ParsableCommand {
     }
 }
 
-/// Program name and version, as shown by `--version` and in a node's status. Packages, images and the chart take it from here.
-package let softwareVersion = "hearsay 0.3.0"
-
 /// nil unless `make` built the program in a clone of the repository.
 let knownCommit = programCommit == "unknown" ? nil : programCommit

@@ -53,6 +53,16 @@ struct HostileServerTests {
         #expect(error?.description.contains(server.address.description) == true)
     }
 
+    @Test(arguments: [
+        (#"{"software":"hearsay 9.1"}"#, "hearsay 9.1"), (#"{"software":"a\u001b[2J"}"#, nil), ("{}", nil), ("", nil),
+    ])
+    func onlyAPlainVersionIsRecorded(status: String, version: String?) throws {
+        let server = try ServerUnderTest.limit(
+            Program(ProductsDirectory.executable("limit-server")), canned: Array(status.utf8))
+        defer { server.stop() }
+        #expect(server.readVersion() == version)
+    }
+
     @Test("answers with a wrong opaque, code or body are counted, not believed")
     func wrongAnswers() throws {
         let limit = try ServerUnderTest.limit(

@@ -1,6 +1,8 @@
 import TestSupport
 import Testing
 
+@testable import Load
+
 @Suite("hearsay-bench alone in a directory, outside a checkout", .serialized)
 struct InstalledProgramTests {
     private static let products = String(ProductsDirectory.executable("hearsay").dropLast("/hearsay".count))
@@ -37,6 +39,21 @@ struct InstalledProgramTests {
     @Test func virtualTimeNeedsNoOtherProgram() throws {
         let (ending, text) = try bench("gossip convergence --convergence-nodes 2 --trials 3", ["PATH": "/nowhere"])
         #expect(ending == .exit(0) && text.contains("G3 2 nodes") && !text.contains("G3 3 nodes"), "\(text)")
+    }
+
+    @Test func resultsNameTheVersion() throws {
+        let node = try NodeProcess(ProductsDirectory.executable("hearsay"), arguments: ["--version"])
+        let version = try node.line(within: .seconds(600)) { $0 }
+        #expect(try bench("--version", [:]).1 == version)
+        let directory = TemporaryDirectory()
+        let (_, text) = try bench(Self.run + " --json " + directory.file("run.json"), ["PATH": Self.products])
+        let report = try Report.read(directory.file("run.json"))
+        #expect(text.contains("\n\(version)\n") && report.version == version && report.serverVersion == version)
+    }
+
+    @Test func theHelpListsOurOwnGoalsApart() throws {
+        let group = try bench("--help", [:]).1.split(separator: "\n").drop { !$0.hasSuffix("own performance goals:") }
+        #expect(group.compactMap { $0.firstMatch(of: #/^  ([a-z]+) /#)?.1 } == ["limits", "micro", "gossip", "soak"])
     }
 
     @Test func itsNodesIgnoreTheSettingsOfTheHost() throws {

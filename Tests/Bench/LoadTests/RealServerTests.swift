@@ -44,7 +44,7 @@ struct RealServerTests {
                 #expect(measurement.repetitions.count == 2)
                 // A machine that stands still for some milliseconds may answer all of it later, but it answers.
                 #expect(measurement.repetitions.reduce(0) { $0 + $1.due } > 0, "\(plan.name)")
-                #expect(measurement.latency(50).highest > 0)
+                #expect(measurement.latency(50).overall > 0)
                 #expect(measurement.cpuMicroseconds.values.allSatisfy { $0 > 0 })
                 #expect(measurement.generatorMicroseconds.values.count == measurement.cpuMicroseconds.values.count)
                 #expect(measurement.generatorMicroseconds.values.allSatisfy { $0 > 0 })

@@ -7,8 +7,6 @@ final class Exchange {
     private let endpoint: Endpoint
     private let descriptor: Int32
 
-    /// How long an answer may take.
-    private static let limit = timeval(tv_sec: 10, tv_usec: 0)
     /// The largest answer that is kept.
     private static let sizeLimit = 64 << 20
 
@@ -31,11 +29,12 @@ final class Exchange {
         return try exchange.answer()
     }
 
-    init(_ endpoint: Endpoint) throws(LoadError) {
+    /// - Parameter seconds: how long an answer may take.
+    init(_ endpoint: Endpoint, seconds: Int = 10) throws(LoadError) {
         descriptor = try endpoint.connect(0)
         self.endpoint = endpoint
         _ = fcntl(descriptor, F_SETFL, 0)
-        var limit = Self.limit
+        var limit = timeval(tv_sec: seconds, tv_usec: 0)
         for option in [SO_RCVTIMEO, SO_SNDTIMEO] {
             setsockopt(descriptor, SOL_SOCKET, option, &limit, socklen_t(MemoryLayout<timeval>.size))
         }

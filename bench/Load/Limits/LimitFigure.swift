@@ -4,8 +4,10 @@ public struct LimitFigure: Codable, Sendable {
     public var name: String
     /// Of the value: `µs`, `ratio`, `B`.
     public var unit: String
-    /// Medians count.
+    /// Of each repetition.
     public var value: Spread
+    /// For a percentile, that of all requests together. Older files do not have it.
+    package var overall: Double?
     /// Nil: only shown.
     public var goal: Goal?
     /// What else one wants to know of it.
@@ -27,6 +29,22 @@ public struct LimitFigure: Codable, Sendable {
         self.detail = detail
     }
 
+    /// A percentile of latencies, in milliseconds.
+    package init(_ name: String, _ percentile: Percentile, detail: String = "") {
+        self.init(name, percentile.repetitions, "ms", detail: detail)
+        overall = percentile.overall
+    }
+
+    /// What is shown and held against the goal: a percentile of all requests, or else the median of the repetitions.
+    package var result: Double { overall ?? value.median }
+
+    /// Whether it is a percentile from an older file, which has only the value of each repetition. Only its name shows that.
+    var lacksOverall: Bool {
+        overall == nil && value.values.count > 1
+            && (name.hasPrefix("p99 of ")
+                || [", median", ", p99", "slowest lookup meanwhile"].contains(where: name.hasSuffix))
+    }
+
     /// The same with a lower bound.
     public func atLeast(_ limit: Double) -> LimitFigure { bounded(Goal(limit: limit, isAtLeast: true)) }
     /// The same with an upper bound.
@@ -40,7 +58,7 @@ public struct LimitFigure: Codable, Sendable {
 
     /// Nil without a goal.
     public var isReached: Bool? {
-        goal.map { $0.isAtLeast ? value.median >= $0.limit : value.median <= $0.limit }
+        goal.map { $0.isAtLeast ? result >= $0.limit : result <= $0.limit }
     }
 }
 
@@ -55,7 +73,7 @@ extension LimitFigure {
         let verdict = isReached.map { $0 ? "reached " : "MISSED  " } ?? "        "
         let bound = goal.map { ", \($0.isAtLeast ? "at least" : "at most") \($0.limit.short)" } ?? ""
         let spread = value.values.count > 1 ? " (\(value.lowest.short) to \(value.highest.short))" : ""
-        let text = "\(verdict)\(name): \(value.median.short) \(unit)\(spread)\(bound)"
+        let text = "\(verdict)\(name): \(result.short) \(unit)\(spread)\(bound)"
         return detail.isEmpty ? text : text + "\n          " + detail
     }
 }

@@ -13,11 +13,11 @@ extension Limits {
             defer { server.stop() }
             let plan = Self.besideRegistrations(topics: topics, changed: changed)
             let reading = try alternation.run([Arm("node", server, plan)])[0].measurement
-            let detail = "slowest \((reading.latency(100).highest / 1_000).short) ms\(wrongText([reading]))"
+            let detail = "slowest \((reading.latency(100).overall / 1_000).short) ms\(wrongText([reading]))"
             figures.append(
                 LimitFigure(
                     "p99 of lookups beside registrations of \(topics.grouped) topics, \(name)",
-                    Spread(reading.latency(99).values.map { $0 / 1_000 }), "ms", detail: detail
+                    reading.latency(99).divided(by: 1_000), detail: detail
                 ).atMost(2))
         }
         return figures

@@ -76,9 +76,8 @@ extension Array where Element == IdleConnections.Reading {
     public var figures: [LimitFigure] {
         let count = map(\.count).max() ?? 0
         let wrong = reduce(0) { $0 + $1.wrong }
-        let p99 = Spread(map { Double($0.lookups.quantile(0.99)) / 1e6 })
         let lookups = LimitFigure(
-            "p99 of lookups beside \(count.grouped) idle connections", p99, "ms",
+            "p99 of lookups beside \(count.grouped) idle connections", Percentile(99, of: map(\.lookups)),
             detail: wrong == 0 ? "" : LimitFigure.wrongText(wrong, reasons: flatMap(\.reasons)))
         let bytes = Spread(compactMap(\.bytesPerConnection))
         guard !bytes.values.isEmpty else { return [lookups] }

@@ -35,15 +35,14 @@ public struct Measured {
                     cpuMicroseconds: answered > 0 ? outcome.cpu(index).map { $0 / 1_000 / Double(answered) } : nil,
                     residentBytes: outcome.usages[index + 1]?.residentBytes,
                     lateness: Double(interval.lateness) / 1_000,
-                    latencies: Measurement.percentiles.map {
-                        Double(interval.latencies.quantile($0 / 100)) / 1_000
-                    },
+                    latencies: Self.percentiles(of: interval.latencies),
                     generatorMicroseconds: answered > 0
                         ? Double(outcome.generatorTimes[index]) / 1_000 / Double(answered) : nil,
                     nodeMicroseconds: answered > 0 && !outcome.nodeTimes.isEmpty
                         ? outcome.nodeTimes.map { Double($0) / 1_000 / Double(answered) } : nil))
             latencies.add(interval.latencies)
         }
+        measurement.latencies = Self.percentiles(of: latencies)
         measurement.distribution = PercentileDistribution(latencies).steps.map {
             Measurement.Point(percentile: $0.percentile, value: Double($0.value) / 1_000)
         }
@@ -54,6 +53,10 @@ public struct Measured {
             note("\(Self.latePrefix) up to \((late / 1_000).short) ms late")
         }
         if outcome.isOverloaded { note("overloaded: more requests were pending than the generator can track") }
+    }
+
+    private static func percentiles(of latencies: Histogram) -> [Double] {
+        Measurement.percentiles.map { Double(latencies.quantile($0 / 100)) / 1_000 }
     }
 
     /// Adds what was found out beside the runs.

@@ -37,7 +37,7 @@ public struct Measurement: Codable, Sendable {
         public var value: Double
     }
 
-    /// Which percentiles `Repetition.latencies` holds.
+    /// Which percentiles `latencies` and `Repetition.latencies` hold.
     public static let percentiles = [50, 90, 99, 99.9, 100]
     /// Above this share of its ceiling a result says as much about the generator as about the server.
     public static let ceilingShare = 0.7
@@ -54,6 +54,8 @@ public struct Measurement: Codable, Sendable {
     public var bodyBytes: Int
     /// In order.
     public var repetitions: [Repetition] = []
+    /// Microseconds of all requests together, one for each of `percentiles`. Older files do not have it.
+    package var latencies: [Double]?
     /// All repetitions together.
     public var distribution: [Point] = []
     /// The most answers per second, however many requests are on their way; nil when that was not looked at.
@@ -93,11 +95,15 @@ public struct Measurement: Codable, Sendable {
     public var wrong: Int { repetitions.reduce(0) { $0 + $1.wrong + $1.unanswered } }
 
     /// Microseconds; `percentile` is one of `percentiles`.
-    public func latency(_ percentile: Double) -> Spread {
-        guard let index = Self.percentiles.firstIndex(of: percentile) else { return Spread([]) }
-        return Spread(repetitions.map { $0.latencies[index] })
+    ///
+    /// For an older file, that of all requests is the next step of its distribution, such as p99.06, but at most that of its
+    /// slowest repetition.
+    package func latency(_ percentile: Double) -> Percentile {
+        guard let index = Self.percentiles.firstIndex(of: percentile) else {
+            preconditionFailure("p\(percentile) is not recorded")
+        }
+        let each = Spread(repetitions.compactMap { $0.latencies.dropFirst(index).first })
+        let step = distribution.first { $0.percentile >= percentile }.map { min($0.value, each.highest) }
+        return Percentile(overall: latencies?.dropFirst(index).first ?? step ?? .nan, repetitions: each)
     }
-
-    /// The p99 of all repetitions together, in microseconds. The median of their own p99 would hide a pause in one of them.
-    package var overallP99: Double { distribution.first { $0.percentile >= 99 }?.value ?? latency(99).median }
 }

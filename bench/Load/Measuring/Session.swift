@@ -118,7 +118,7 @@ public struct Session {
         func isGood(_ result: Measured) -> Bool {
             let found = result.measurement
             return result.latencies.count > 0 && found.wrong == 0 && !found.isSaturated
-                && found.overallP99 <= bound / .microseconds(1)
+                && found.latency(99).overall <= bound / .microseconds(1)
         }
         var search = KneeSearch(ceiling: capacity)
         while let rate = search.next {

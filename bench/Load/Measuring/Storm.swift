@@ -118,6 +118,7 @@ extension Storm {
         let what = "\(fleet.brokers) × \(fleet.topics.grouped) topics\(title)"
         let wrong = readings.reduce(0) { $0 + $1.wrong }
         let speed = spread { reading in reading.cpuSeconds.map { Double(reading.bodyBytes) / 1e6 / $0 } }
+        let lookups = readings.map(\.lookups)
         var figures = [
             LimitFigure(
                 "storm, \(what): all routable", spread(\.routableSeconds), "s",
@@ -125,8 +126,8 @@ extension Storm {
                     "registered after \(spread(\.registeredSeconds).median.short) s; \(speed.median.short) MB of bodies per CPU second"
                     + (wrong == 0 ? "" : "; " + LimitFigure.wrongText(wrong, reasons: readings.flatMap(\.reasons)))),
             LimitFigure(
-                "storm, \(what): slowest lookup meanwhile", spread { Double($0.lookups.maximum) / 1e6 }, "ms",
-                detail: "p99 \(spread { Double($0.lookups.quantile(0.99)) / 1e6 }.median.short) ms; "
+                "storm, \(what): slowest lookup meanwhile", Percentile(100, of: lookups),
+                detail: "p99 \(Percentile(99, of: lookups).overall.short) ms; "
                     + "the generator itself was late by \(spread { Double($0.lateness) / 1e6 }.highest.short) ms at most"
             ).atMost(slowestLookup),
         ]

@@ -20,7 +20,7 @@ public struct Visibility {
         changed = max(1, settings.changedTopics)
     }
 
-    /// Median and 99th percentile of each repetition.
+    /// Median and 99th percentile of all changes.
     public func figures(_ server: ServerUnderTest, _ phases: Phases) throws(LoadError) -> [LimitFigure] {
         let endpoint = try Endpoint(server.address)
         let (broker, client) = (try Exchange(endpoint), try Exchange(endpoint))
@@ -51,10 +51,10 @@ public struct Visibility {
             repetitions.append(times)
         }
         repetitions.removeFirst()
-        return [("median", 0.5), ("p99", 0.99)].map { name, share in
+        return [("median", 50.0), ("p99", 99)].map { name, percentile in
             LimitFigure(
                 "until a client sees \(changed.grouped) of \(fleet.topics.grouped) topics changed, \(name)",
-                Spread(repetitions.map { Double($0.quantile(share)) / 1e6 }), "ms",
+                Percentile(percentile, of: repetitions),
                 detail: "\(repetitions.reduce(0) { $0 + $1.count }.grouped) changes")
         }
     }

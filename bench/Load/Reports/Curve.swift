@@ -22,15 +22,19 @@ public struct Curve {
     public init(_ title: String, over axis: Axis) { (self.title, self.axis) = (title, axis) }
 
     /// A line for each repetition of each point; times in microseconds, latencies empty where it was saturated.
+    ///
+    /// The columns that begin with `all` have the percentiles of all requests of the point.
     public var csv: String {
-        var text = "\(axis.rawValue),repetition,capacity,due,answered,wrong,saturated,cpu,p50,p90,p99,p999,max\n"
+        var text = "\(axis.rawValue),repetition,capacity,due,answered,wrong,saturated,cpu,p50,p90,p99,p999,max,"
+        text += "allP50,allP90,allP99,allP999,allMax\n"
         for (value, found) in points {
+            let overall = Measurement.percentiles.map { found.latency($0).overall }
             for (number, one) in found.repetitions.enumerated() {
                 let counts: [Double?] = [
                     value, Double(number + 1), found.capacityPerSecond, Double(one.due) / one.seconds, one.perSecond,
                     Double(one.wrong + one.unanswered), found.isSaturated ? 1 : 0,
                 ]
-                let times = [one.cpuMicroseconds] + one.latencies.map { found.isSaturated ? nil : $0 }
+                let times = [one.cpuMicroseconds] + (one.latencies + overall).map { found.isSaturated ? nil : $0 }
                 text +=
                     (counts.map { $0?.decimals(0) ?? "" } + times.map { $0?.decimals(2) ?? "" }).joined(separator: ",")
                     + "\n"
@@ -42,10 +46,15 @@ public struct Curve {
     /// Latency and CPU time, and capacity where the axis changes it.
     public var svg: String {
         func line(_ name: String, _ values: (Measurement) -> Spread) -> CurvePanel.Line {
-            (name, points.map { ($0.value, values($0.measurement)) }.filter { $0.1.lowest > 0 })
+            let spreads = points.map { (x: $0.value, y: values($0.measurement)) }
+            return (name, spreads.filter { $0.y.lowest > 0 }.map { ($0.x, $0.y.median, $0.y) })
         }
-        let latencies = [50, 99].map { percentile in
-            line("p\(percentile)") { $0.isSaturated ? Spread([]) : $0.latency(Double(percentile)) }
+        let latencies = [50, 99].map { percentile -> CurvePanel.Line in
+            let found = points.filter { !$0.measurement.isSaturated }.map {
+                (x: $0.value, y: $0.measurement.latency(Double(percentile)))
+            }
+            let drawn = found.filter { $0.y.overall > 0 && $0.y.repetitions.lowest > 0 }
+            return ("p\(percentile)", drawn.map { ($0.x, $0.y.overall, $0.y.repetitions) })
         }
         var panels = [
             CurvePanel(
@@ -60,7 +69,8 @@ public struct Curve {
         panels.removeAll { $0.gaps.isEmpty && $0.lines[0].points.isEmpty }
         var canvas = Canvas(
             width: CurvePanel.width, height: 90 + Double(panels.count) * CurvePanel.height, title: title,
-            subtitle: "Median of the repetitions, with a band from lowest to highest; all axes are logarithmic")
+            subtitle: "Latency of all requests, otherwise medians; band: lowest to highest repetition; logarithmic axes"
+        )
         for (number, panel) in panels.enumerated() {
             panel.draw(over: points.map(\.value), top: 70 + Double(number) * CurvePanel.height, &canvas)
         }

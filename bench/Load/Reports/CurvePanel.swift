@@ -3,7 +3,7 @@ import Glibc
 /// Lines with their bands, over two logarithmic axes.
 struct CurvePanel {
     /// All values are above zero.
-    typealias Line = (name: String, points: [(x: Double, y: Spread)])
+    typealias Line = (name: String, points: [(x: Double, y: Double, band: Spread)])
 
     static let (width, height) = (760.0, 240.0)
     private static let (left, right, below) = (110.0, 60.0, 40.0)
@@ -17,7 +17,7 @@ struct CurvePanel {
 
     func draw(over values: [Double], top: Double, _ canvas: inout Canvas) {
         guard let first = values.first, let last = values.last else { return }
-        let all = lines.flatMap(\.points).flatMap(\.y.values)
+        let all = lines.flatMap(\.points).flatMap(\.band.values)
         let low = Glibc.floor(log10(all.min() ?? 1))
         let high = max(low + 1, Glibc.ceil(log10(all.max() ?? 1)))
         let bottom = top + Self.height - Self.below
@@ -43,14 +43,15 @@ struct CurvePanel {
         for (number, line) in lines.enumerated() {
             let style = SeriesStyle.of(number)
             let band =
-                line.points.map { place($0.x, $0.y.lowest) } + line.points.reversed().map { place($0.x, $0.y.highest) }
+                line.points.map { place($0.x, $0.band.lowest) }
+                + line.points.reversed().map { place($0.x, $0.band.highest) }
             canvas.add("<polygon points='\(band.joined())' fill='\(style.color)' opacity='.15'/>")
             canvas.add(
-                "<polyline points='\(line.points.map { place($0.x, $0.y.median) }.joined())' fill='none' "
+                "<polyline points='\(line.points.map { place($0.x, $0.y) }.joined())' fill='none' "
                     + "stroke='\(style.color)' stroke-width='2' stroke-dasharray='\(style.dashes)'/>")
-            for point in line.points { canvas.add(style.marked(x(point.x), y(point.y.median))) }
+            for point in line.points { canvas.add(style.marked(x(point.x), y(point.y))) }
             if let end = line.points.last {
-                canvas.text(x(end.x) + 10, y(end.y.median) + 4, line.name, color: style.color)
+                canvas.text(x(end.x) + 10, y(end.y) + 4, line.name, color: style.color)
             }
         }
     }

@@ -73,7 +73,7 @@ struct LatencyPlot {
             "<path d='\(path.joined(separator: " "))' fill='none' stroke='\(style.color)' stroke-width='2' "
                 + "stroke-dasharray='\(style.dashes)'/>")
         for percentile in [50, 90, 99, 99.9] {
-            guard let point = points.last(where: { $0.percentile <= percentile }) else { continue }
+            guard let point = points.first(where: { $0.percentile >= percentile }) else { continue }
             canvas.add(style.marked(x(point.percentile), y(point.value)))
         }
     }
@@ -92,7 +92,7 @@ struct LatencyPlot {
             : "closed loop, depth \(Int(measurement.pace))"
         canvas.text(
             Self.left + 50, place,
-            "\(entry.name): \(pace), p99 \(Self.time(measurement.latency(99).median)), \(measurement.wrong) wrong")
+            "\(entry.name): \(pace), p99 \(Self.time(measurement.latency(99).overall)), \(measurement.wrong) wrong")
     }
 
     /// How many nines of the distribution were sampled.

@@ -36,7 +36,7 @@ struct RatePlot {
             canvas.add(
                 "<rect x='\(Self.left.decimals(0))' y='\((place - 10).decimals(1))' width='12' height='12' "
                     + "fill='\(SeriesStyle.of(index).color)'/>")
-            canvas.text(Self.left + 20, place, "\(entry.name): \(entry.report.server)")
+            canvas.text(Self.left + 20, place, "\(entry.name): \(entry.report.server); \(entry.report.versions)")
         }
         return canvas.svg
     }

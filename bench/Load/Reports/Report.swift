@@ -11,16 +11,14 @@ public struct Report: Codable, Sendable {
     public var command: [String]
     /// What was measured: for people.
     public var server = ""
+    /// Of the program that measured, as in `hearsay 0.3.0`. Older files do not have it.
+    package var version: String?
+    /// Of the server, or of a cluster's first node; nil unless it reported one, as Hearsay does.
+    package var serverVersion: String?
     /// Of `run`.
     public var measurements: [Measurement] = []
     /// Of `limits` and `micro`.
     public var figures: [LimitFigure] = []
-
-    /// Puts figures together.
-    public init(figures: [LimitFigure], command: [String]) {
-        self.figures = figures
-        self.command = command
-    }
 
     /// Nothing measured yet.
     public init(server: String, command: [String]) {
@@ -30,7 +28,14 @@ public struct Report: Codable, Sendable {
 
     /// For people: whom, when and where.
     public var summary: String {
-        "\(server.isEmpty ? "" : server + ", ")\(machine.date), \(machine.processor), \(machine.cores) cores, load average \(machine.loadAverage)"
+        "\(server.isEmpty ? "" : server + ", ")\(machine.date), \(machine.processor), \(machine.cores) cores, load average \(machine.loadAverage); \(versions)"
+    }
+
+    /// For people: which versions were measured, and measured with.
+    package var versions: String {
+        guard let version else { return "version not recorded" }
+        guard let serverVersion else { return "measured with \(version)" }
+        return serverVersion == version ? version : "\(serverVersion), measured with \(version)"
     }
 
     /// Files of other programs are not read to their end.

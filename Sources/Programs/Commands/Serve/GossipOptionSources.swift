@@ -1,3 +1,4 @@
+import Arguments
 import Basics
 import ClusterConfiguration
 import GossipCore
