@@ -81,15 +81,46 @@ struct ApacheComparisonTests {
             isDead
             ? [.powerLoss(.broker(0), restartAfter: nil)]
             : (0..<3).map { .partition(.broker(0), .node($0), for: 150_000_000_000) }
-        func ledger(until seconds: Int) -> [Int] {
-            var options = SimulationOptions(cluster: cluster)
-            options.stopAt = .seconds(seconds)
-            options.script = { for fault in faults { $0.at(80, fault) } }
-            let ledger = Simulation(options).run().ledger
+        func sums(until seconds: Int) -> [Int] {
+            let ledger = ledger(cluster, until: seconds, faults.map { (80, $0) })
             return [ledger.betterSeconds, ledger.worseSeconds(.unreachable)]
         }
-        let added = zip(ledger(until: 150), ledger(until: 80)).map(-)
+        let added = zip(sums(until: 150), sums(until: 80)).map(-)
         #expect(abs(added[isDead ? 0 : 1] - 3 * 2 * 36) <= 12 && added[isDead ? 1 : 0] == 0, "\(added)")
+    }
+
+    private func ledger(_ cluster: ClusterOptions, until seconds: Int, _ faults: [(Double, Fault)] = []) -> HarmLedger {
+        var options = SimulationOptions(cluster: cluster)
+        options.stopAt = .seconds(seconds)
+        options.script = { for (time, fault) in faults { $0.at(time, fault) } }
+        let result = Simulation(options).run()
+        #expect(result.violation == nil)
+        return result.ledger
+    }
+
+    private func harm(_ ledger: HarmLedger) -> Int { IntendedDifference.allCases.map(ledger.worseSeconds).reduce(0, +) }
+
+    /// Each node refuses TBW102 for its first 65 s, and the first broker registers within 3 s.
+    @Test(arguments: [(2, 1), (3, 12)]) func aQuietStartCountsOnceForEachNode(nodes: Int, brokers: Int) {
+        var cluster = ClusterOptions(seed: 1)
+        (cluster.mode, cluster.nodes, cluster.brokers) = (.protect, nodes, brokers)
+        cluster.traits = [.gateUnknownTopics, .views, .zones]
+        let ledger = ledger(cluster, until: 80)
+        #expect((nodes * 60...nodes * 66).contains(harm(ledger)) && ledger.betterSeconds == 0, "\(ledger)")
+    }
+
+    /// A node restarts at 100 s and waits 65 s for a killed master. It refuses TBW102, which has the queues of all other masters.
+    /// One of those loses power at 135 s, and the refusal hides its queues, which Apache's rule still offers.
+    @Test(arguments: [4, 12]) func aRefusalCountsOnceAndIsNoGain(brokers: Int) {
+        var cluster = ClusterOptions(seed: 1)
+        (cluster.nodes, cluster.brokers) = (1, brokers)
+        let faults: [(Double, Fault)] = [
+            (100, .kill(.node(0), restartAfter: 0)), (100, .kill(.broker(0), restartAfter: nil)),
+            (135, .powerLoss(.broker(3), restartAfter: nil)),
+        ]
+        let (before, after) = (ledger(cluster, until: 135, faults), ledger(cluster, until: 155, faults))
+        #expect((19...21).contains(harm(after) - harm(before)), "\(before), \(after)")
+        #expect(after.betterSeconds == before.betterSeconds)
     }
 
     /// A row that no run needs would only hide faults.

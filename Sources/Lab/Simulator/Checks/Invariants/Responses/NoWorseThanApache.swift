@@ -56,7 +56,7 @@ final class NoWorseThanApache: Invariant {
             let routes = RouteComparison(server, shadow, on: node.host, cluster, after: comparisons[node.index]?.routes)
             comparisons[node.index] = (node.starts, routes)
         }
-        var entries: Set<HarmLedger.Entry> = []
+        var entries = HarmLedger.Entries()
         defer { ledger.add(entries, nanoseconds: cluster.world.time - comparedAt) }
         for difference in comparisons[node.index]?.routes.differences(at: node, topics: history.topics) ?? [] {
             let (topic, broker) = (difference.topic, difference.broker)
@@ -64,15 +64,14 @@ final class NoWorseThanApache: Invariant {
             let facts = Situation(cluster: cluster, history: history, node: node, broker: broker)
             let cause = Diagnosis(facts: facts, server: server, difference: difference)
             let working = facts.isSiteCut ? 0 : history.workingQueues(topic, at: broker, difference.use)
-            let gain = HarmLedger.Entry(broker: broker.index, use: difference.use)
-            if difference.helps(working: working), !entries.contains(gain), !cause.isByOrder { entries.insert(gain) }
+            if difference.helps(working: working) { entries.addGain(difference, unless: cause.isByOrder) }
             guard difference.harms(working: working) else { continue }
             let (row, reason) = judge(cause.claim, difference)
             guard let row else {
                 traceRoutes(of: difference)
                 return "\(difference.text(at: node, working: working)); \(reason)"
             }
-            entries.insert(.init(broker: broker.index, use: difference.use, row: row))
+            entries.addHarm(difference, row: row)
         }
         return nil
     }
