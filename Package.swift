@@ -315,6 +315,7 @@ let package = Package(
             [
                 "Basics", "Platform", "Remoting", "RemotingTransport", "EventLoop", "NameServerCore", "NameServerNode",
                 "GossipCore", "BrokerAgent", "RouteClient", "Simulator", "TestSupport", "hearsay", "hearsay-lab",
+                "ClusterConfiguration", "ClusterSettings",
             ]),
         tests(
             "Lab/ExperimentsTests",

@@ -10,14 +10,33 @@ import Testing
         #expect(!said.contains(" in 777"), "\(said)")
     }
 
-    /// The program runs 20 times, so the committed row has 2,000 s, and 2,320 s are within the tolerance.
+    @Test func aFifthOfTheSeedsHasTheSettingsOfInit() throws {
+        let checkout = try Checkout(["program": "#!/bin/sh\necho \"$@\" >>calls\n"])
+        let run = try checkout.run("chmod +x program && HEARSAY=./program scripts/sweep --first 1 --rounds 1")
+        #expect(run.ending == .exit(0))
+        #expect(
+            text(of: checkout.directory.file("calls")) == """
+                simulate --mode=protect --seed 1 --seeds 10
+                simulate --init-settings --seed 11 --seeds 10
+                simulate --mode=replicate --seed 21 --seeds 20
+                simulate --mode=off --seed 41 --seeds 5
+                simulate --mode=observe --seed 46 --seeds 5
+
+                """)
+    }
+
+    /// The program runs 25 times, so both committed rows have 2,500 s. From 2,130 s to 2,870 s is within the tolerance.
     @Test(arguments: [
-        ("echo worse drain 116 s", true), ("echo worse drain 1 s", true), ("echo worse drain 117 s", false),
-        ("echo worse handover 7 s", false), ("echo worse drain 100 s; exit 1", false), ("true", false),
+        ("echo worse drain 114 s; echo better all 86 s", true), ("echo worse drain 1 s; echo better all 999 s", true),
+        ("echo worse drain 115 s; echo better all 100 s", false),
+        ("echo worse drain 100 s; echo better all 85 s", false),
+        ("echo worse handover 5 s; echo better all 100 s", false), ("echo worse drain 100 s", false),
+        ("echo better all 100 s; exit 1", false), ("true", false),
     ])
-    func theLedgerFailsWhenARowRises(program: String, passes: Bool) throws {
+    func theLedgerFailsWhenARowGetsWorse(program: String, passes: Bool) throws {
         let checkout = try Checkout([
-            ".ci/ledger.txt": "", "before": "#!/bin/sh\necho worse drain 100 s\n", "after": "#!/bin/sh\n\(program)\n",
+            ".ci/ledger.txt": "", "before": "#!/bin/sh\necho worse drain 100 s; echo better all 100 s\n",
+            "after": "#!/bin/sh\n\(program)\n",
         ])
         #expect(
             try checkout.run("chmod +x before after && HEARSAY=./before scripts/ledger --update").ending == .exit(0))

@@ -32,9 +32,14 @@ struct SimulateCommand: ParsableCommand {
     ) var brokers: Int?
     @Flag(help: "Give each broker its own timeout, from 10 s to 5 min, and a matching heartbeat period.")
     var ownTimeouts = false
+    @Flag(help: "Give the nodes the settings of hearsay init instead of random ones. The seed chooses the same faults.")
+    var initSettings = false
     @Option(help: "Number of clients that poll routes.") var clients = 2
     @Option(help: "How long faults are injected.") var duration = TimeArgument(.seconds(1_200))
-    @Option(help: "The gossip mode. Default: off; observe with --degree; all modes with --scenario.")
+    @Option(
+        help:
+            "The gossip mode. Default: off; protect with --init-settings; observe with --degree; all modes with --scenario."
+    )
     var mode: GossipMode?
     @Option(
         help:
@@ -71,13 +76,15 @@ struct SimulateCommand: ParsableCommand {
         guard degree.map({ $0 >= 2 && $0.isMultiple(of: 2) && $0 <= 64 }) ?? true else {
             throw ValidationError("--degree must be an even number, 2 to 64")
         }
-        guard scenario == nil || (seeds == nil && only == nil && !trace && !strict) else {
+        guard scenario == nil || (seeds == nil && only == nil && !trace && !strict && !initSettings) else {
             throw ValidationError("--scenario can be combined only with --mode, --seed, --long and --json")
         }
         _ = try faultNumbers()
     }
 
-    private var playedMode: GossipMode { mode ?? (degree == nil ? .off : .observe) }
+    private var playedMode: GossipMode {
+        mode ?? (initSettings ? ClusterOptions.initMode : degree == nil ? .off : .observe)
+    }
 
     private func faultNumbers() throws -> Set<Int>? {
         guard let only else { return nil }
@@ -96,10 +103,11 @@ struct SimulateCommand: ParsableCommand {
             (cluster.degree, cluster.nameServersPerBroker, cluster.hasShadows) = (degree, min(nodes, 5), false)
         }
         let (duration, numbers, isDrawn) = (duration.duration, try faultNumbers(), brokers == nil && degree == nil)
-        return { [cluster] seed in
+        return { [cluster, initSettings] seed in
             var cluster = cluster
             cluster.seed = seed
             if isDrawn { cluster.drawWorld() }
+            if initSettings { cluster.useInitSettings() }
             var options = SimulationOptions(cluster: cluster)
             (options.duration, options.only) = (duration, numbers)
             return options
@@ -235,10 +243,11 @@ struct SimulateCommand: ParsableCommand {
     /// The one line that runs this again.
     private func reproduction(_ seed: UInt64, _ result: SimulationResult, numbers: [Int]? = nil) -> String {
         let chosen = numbers.map { $0.map(String.init).joined(separator: ",") } ?? only
+        let flags = [(ownTimeouts, " --own-timeouts"), (strict, " --strict"), (initSettings, " --init-settings")]
         return
             "hearsay simulate --seed \(seed) --nodes \(nodes)\(brokers.map { " --brokers \($0)" } ?? "") --clients \(clients) --duration "
             + "\(duration.defaultValueDescription) --mode \(playedMode.name)"
-            + (ownTimeouts ? " --own-timeouts" : "") + (strict ? " --strict" : "")
+            + flags.filter(\.0).map(\.1).joined()
             + (degree.map { " --degree \($0)" } ?? "")
             + (chosen.map { " --only \($0)" } ?? "")
     }

@@ -50,6 +50,14 @@ import Testing
         #expect(sweep.lines.last?.hasPrefix("5 seeds from 1, 0 failed") == true, "\(sweep.lines)")
     }
 
+    /// Seed 16 draws `gateUnknownTopics`, which `hearsay init` does not set.
+    @Test func initSettingsReplaceTheDrawnOnes() throws {
+        let run = ["--mode=protect", "--init-settings"]
+        let lines = try run.map { try simulate("--seed", "16", "--duration", "10s", "--json", $0).lines.joined() }
+        #expect(lines.map { $0.contains("gateUnknownTopics") } == [true, false])
+        #expect(lines[1].contains("--mode protect --init-settings"))
+    }
+
     @Test func anIntendedDifferenceIsNamed() throws {
         let run = try simulate("--seed", "3209", "--mode", "observe", "--json", "--strict")
         #expect(run.ending == .exit(0))
@@ -60,7 +68,7 @@ import Testing
 
     @Test(arguments: [
         ["--nodes", "0"], ["--seeds", "2", "--trace"], ["--only", "a"], ["--mode", "loud"],
-        ["--strict", "--degree", "2"],
+        ["--strict", "--degree", "2"], ["--scenario", "quiet", "--init-settings"],
     ])
     func refusesWrongUsage(arguments: [String]) throws {
         let process = try NodeProcess(

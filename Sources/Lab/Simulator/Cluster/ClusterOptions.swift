@@ -16,6 +16,8 @@ public struct ClusterOptions: Sendable {
     public var nomads = 0
     /// What else the world has; see `drawWorld`.
     public var traits: Set<Trait> = []
+    /// The drawn traits that `useInitSettings` has removed. They still count when the faults are drawn.
+    var removedTraits: Set<Trait> = []
     /// Clients that pull routes.
     public var clients = 2
     /// Topics of each broker group, besides RocketMQ's own.
@@ -77,14 +79,20 @@ public struct ClusterOptions: Sendable {
     /// Whether invariant 39 compares the nodes with Apache's rule.
     package var comparesWithApache: Bool { hasShadows && !hasExactShadows }
 
-    /// What a node is told at its start.
-    func options(of node: SimulatedNode, peers: [Int], isShadow: Bool) -> NodeOptions {
-        var setup = NodeSetup(name: node.host.name)
+    /// The settings that a node would have in a cluster.yaml, except for `drawnProperties`.
+    package func setup(name: String, afterReloads reloads: Int, isShadow: Bool) -> NodeSetup {
+        var setup = NodeSetup(name: name)
         (setup.timings.heartbeat, setup.timings.scan, setup.timings.expiry) = (heartbeat, scan, timeout)
         (setup.gossip.mode, setup.gossip.label) = (isShadow ? .off : GossipConfiguration.Mode(mode), "simulated")
         setup.removesAsStock = isShadow && !hasExactShadows
         applyTraits(to: &setup)
-        setup.views = views(afterReloads: node.reloads)
+        setup.views = views(afterReloads: reloads)
+        return setup
+    }
+
+    /// What a node is told at its start.
+    func options(of node: SimulatedNode, peers: [Int], isShadow: Bool) -> NodeOptions {
+        let setup = setup(name: node.host.name, afterReloads: node.reloads, isShadow: isShadow)
         let names = setup.gossip.discovery == nil ? peers.map { SimulatedNode.name($0) } : []
         var options = node.options(setup, properties: drawnProperties, peers: names.map { ($0, $0) })
         applyTraits(to: &options)

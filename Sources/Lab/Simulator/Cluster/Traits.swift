@@ -84,6 +84,13 @@ public enum Trait: String, CaseIterable, Sendable {
         (.notifyMinBrokerIdChanged, true), (.needWaitForService, true),
     ]
 
+    /// Those that change a setting of the nodes.
+    fileprivate static let settings = Set(
+        properties.map(\.trait) + [
+            .replicateKeyValues, .replicatePermissions, .twoWitnesses, .applyUnregister, .gateUnknownTopics,
+            .tightLimits, .discovery, .storedSettings, .refusals, .noProbes, .views, .drainAfter,
+        ])
+
     /// One of so many worlds has it; what hides other things is rare.
     fileprivate var rarity: Int {
         switch self {
@@ -111,6 +118,17 @@ extension ClusterOptions {
         hasOwnTimeouts = hasOwnTimeouts || traits.contains(.ownTimeouts)
     }
 
+    /// The gossip mode that `hearsay init` writes.
+    package static let initMode = GossipMode.protect
+
+    /// Gives the nodes the settings that `hearsay init` writes, except for the mode. Call it after `drawWorld`.
+    ///
+    /// The brokers and the faults remain those of the seed. `InitSettingsTests` compares the result with a file of `hearsay init`.
+    package mutating func useInitSettings() {
+        removedTraits.formUnion(traits.intersection(Trait.settings))
+        traits.subtract(Trait.settings)
+    }
+
     /// What was drawn, in words.
     public var worldText: String {
         (["\(brokers) brokers", "\(nomads) nomads"] + Trait.allCases.filter(traits.contains).map(\.rawValue)).joined(
@@ -128,7 +146,8 @@ extension ClusterOptions {
     /// `probes.drainAfter`: below or above the 10 s after which a broker is suspect.
     var drainAfter: Duration? { traits.contains(.drainAfter) ? .seconds(has(.drainAfter, 0) ? 8 : 20) : nil }
 
-    var drawnProperties: PropertiesText {
+    /// Section `nameserver` of a cluster.yaml.
+    package var drawnProperties: PropertiesText {
         var text = PropertiesText()
         for (trait, value) in Trait.properties where traits.contains(trait) { text[trait.rawValue] = "\(value)" }
         return text

@@ -12,6 +12,8 @@ public struct FaultSchedule {
     /// Some runs are quiet and some are hostile, and some keep to few kinds of faults: the combinations that break
     /// things differ, and a run with everything at once hides many of them.
     public static func drawn(_ options: ClusterOptions, duration: Duration) -> [ScheduledFault] {
+        var options = options
+        options.traits.formUnion(options.removedTraits)
         var schedule = FaultSchedule(options, duration)
         return schedule.draw()
     }
