@@ -7,9 +7,11 @@ import Platform
 final class ParentWatch {
     /// How soon it is noticed.
     static let interval = Duration.milliseconds(500)
+    /// The variable in which a parent gives its process id. Without it, a child misses a parent that ends while the child starts.
+    static let variable = "EXIT_WITH_PARENT_PID"
 
     private let platform: any Platform
-    private let parent = getppid()
+    private let parent = environment(variable).flatMap { pid_t($0) } ?? getppid()
     private let onGone: () -> Void
     private lazy var timer = platform.makeTimer { [weak self] in self?.look() }
 

@@ -91,6 +91,7 @@ final class RunSession {
         loop.onSignal(SIGCHLD) { [weak self] in self?.processes.childEnded() }
         processes.onSwitched = { [weak self] in self?.poller.note($0.description) }
         processes.onTrouble = { [weak self] in self?.troubled($0) }
+        setenv(ParentWatch.variable, "\(getpid())", 1)
         try processes.startNodes()
         screen.enter()
         poller.onRound = { [weak self] events in self?.show(events) }
