@@ -88,7 +88,10 @@ struct PageSwitchTests {
         let headline = "ns-1 receives no heartbeats from broker-a:0 (read-only there)"
         try expectShown(page, "#differences .warning .what span:first-child", ["▲ \(headline)"])
         try expectShown(page, "#verdict-text", [headline])
-        try expectShown(page, ".card.differs .name", PageCluster.nodeNames)
+        try expectShown(page, ".card.differs .name", ["ns-1"])
+        try expectShown(page, "#rows .tag:not(:empty)", ["no sends via ns-1", "no sends via ns-1"])
+        try page.wait(
+            for: "ns-1 still gives broker-a to consumers; Apache's NameServer would have removed it ", in: "#kept li")
 
         // And why, by the keyboard.
         try page.evaluate("document.querySelector(\"\(cell)\").focus()")

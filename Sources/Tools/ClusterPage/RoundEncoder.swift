@@ -92,6 +92,7 @@ struct RoundEncoder: Sendable {
         let verdict = Verdict(model)
         let areGroupsNew = take(verdict.problems, verdict.differences)
         let (nodes, topics) = (ClusterStatus.nodes(of: model), model.topicsInUse)
+        let (kept, sound) = (KeptBrokers.all(brokers, nodes: model.nodes.map(\.name)), model.soundNodes)
         func event(isWhole: Bool) -> [UInt8] {
             JSONWriter.object { json in
                 json.member("t", milliseconds(now))
@@ -104,7 +105,10 @@ struct RoundEncoder: Sendable {
                     json.member("causeCount", verdict.causes.count)
                 }
                 if let topics { json.member("topicsInUse", [topics.count, topics.healthy]) { $0.add($1) } }
-                json.member("nodes", zip(nodes, model.nodes)) { Self.add($1.0, $1.1, to: &$0) }
+                if !kept.isEmpty { json.member("kept", kept) { $0.add(encoding: $1) } }
+                json.member("nodes", zip(nodes, model.nodes)) {
+                    Self.add($1.0, $1.1, isSound: sound.contains($1.0.name), to: &$0)
+                }
                 encode(isWhole ? wholeChange : change, &json)
                 if isWhole || areDifferencesNew { encodeDifferences(model.differences, now, &json) }
                 if isWhole || areFindingsNew { encodeFindings(model.findings, now, &json) }
@@ -244,7 +248,9 @@ struct RoundEncoder: Sendable {
 
     // MARK: Nodes
 
-    private static func add(_ node: ClusterStatus.Node, _ polled: ClusterModel.Node, to json: inout JSONWriter) {
+    private static func add(
+        _ node: ClusterStatus.Node, _ polled: ClusterModel.Node, isSound: Bool, to json: inout JSONWriter
+    ) {
         json.object { json in
             json.member("name", node.name)
             json.member("address", node.address)
@@ -270,7 +276,7 @@ struct RoundEncoder: Sendable {
                 json.member("otherSources", unlessEmpty: Array((status.otherSources ?? []).prefix(3)))
                 if let views = status.views { json.member("views", views.map(\.name)) }
             }
-            json.member("differs", node.differsFrom ?? [])
+            json.member("differs", isSound ? [] : node.differsFrom ?? [])
             json.member("peers", node.peers) { json, peer in
                 json.object { json in
                     json.member("name", peer.name)

@@ -47,6 +47,7 @@ import Testing
             lines == [
                 "Hearsay  demo   2 of 2 nodes up   2 brokers   Ctrl-C stops everything",
                 "NOT OK: ns-2 receives no heartbeats from broker-a:0",
+                "GOSSIP: ns-2 still gives broker-a to consumers; Apache's NameServer would have removed it 10 s ago",
                 "NODE  ADDRESS         STATE    GOSSIP     UP  BROKERS  TOPICS  REGISTRATIONS/S  LOOKUPS/S",
                 "ns-1  127.0.0.1:9876  ready    protect  12 s        2       7              0.0        0.0",
                 "ns-2  127.0.0.1:9877  warming  protect  12 s        2       7              0.0        0.0",

@@ -1,6 +1,6 @@
 // Brokers × nodes. Only the rows that can be seen have elements, so that ten thousand brokers cost what forty cost.
 
-import { hasText, number, short, t } from "./language.js";
+import { hasText, listed, number, short, t } from "./language.js";
 import { clock, find, keep, make, mark, say } from "./words.js";
 
 const rowHeight = 34;
@@ -246,14 +246,21 @@ export const draw = () => {
   drawStrip(now);
 };
 
+/// The text of a broker's badge. It names the nodes for which it holds, unless it holds for all that respond.
+const badge = (key, holds) => {
+  const names = nodes.filter(holds).map((node) => node.name);
+  if (!names.length) return "";
+  return names.length === nodes.filter((node) => node.up).length ? t(key) : t(`${key}At`, { nodes: listed(names) });
+};
+
 const drawRow = (element, index, now) => {
   const row = shown[index];
   mark(element, "aria-rowindex", index + 2);
   const [head, clusterName, role, address, topics] = element.children;
   const [name, id, tag] = head.children;
-  const reasons = nodes.flatMap((node) => (node.obstacles ?? []).filter(({ broker, kind }) => broker === row.name && hasText(`obstacle.${kind}`))
-    .map(({ broker, kind }) => `${node.name}: ${t(`obstacle.${kind}`, { broker })}`)).join("\n");
-  say(tag, drained.has(row.name) ? t("cell.drained") : reasons && t("cell.noSends"));
+  const obstacles = (node) => (node.obstacles ?? []).filter(({ broker, kind }) => broker === row.name && hasText(`obstacle.${kind}`));
+  const reasons = nodes.flatMap((node) => obstacles(node).map(({ broker, kind }) => `${node.name}: ${t(`obstacle.${kind}`, { broker })}`)).join("\n");
+  say(tag, badge("cell.drained", (node) => node.drained?.includes(row.name)) || badge("cell.noSends", (node) => obstacles(node).length));
   mark(tag, "title", reasons);
   say(name, row.name);
   say(id, `:${row.id}`);

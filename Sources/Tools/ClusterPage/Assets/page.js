@@ -58,6 +58,7 @@ const takeRound = (round) => {
   matrix.take(round, problems.take(round));
   matrix.summarize();
   verdict.take(round, problems.translate);
+  verdict.showKept(round.kept);
   verdict.showTopics(round.topicsInUse);
   events.take(round);
   topics.take(round);

@@ -59,9 +59,10 @@ const resolvedCard = (line) => ({
 export const take = (round) => {
   const before = state.differenceGroups;
   for (const name of Object.keys(state)) state[name] = round[name] ?? state[name];
+  const hasReturned = (line) => state.differenceGroups.some((now) => now.cause === line.cause && `${now.there} ${now.members}` === `${line.there} ${line.members}`);
   // A full state can come from a restarted server, which has another clock.
   resolved = round.whole ? [] : [...round.differenceGroups ? findResolved(before, round) : [], ...resolved]
-    .filter((line) => round.t - line.at < resolvedLife).slice(0, resolvedLimit);
+    .filter((line) => round.t - line.at < resolvedLife && !hasReturned(line)).slice(0, resolvedLimit);
   const problems = state.problemGroups.map((line) => ({ ...line, ...kinds.problem(line), look: line.level, time: duration(line) }));
   const differences = state.differenceGroups.map((line) => ({ ...line, ...kinds.difference(line), look: line.level, time: duration(line) }));
   // The list with the most harmful card comes first, and notices never stand above a difference.

@@ -1,7 +1,7 @@
 // The line at the top of every view that sums up the cluster, and the sign in the tab's title.
 
-import { t } from "./language.js";
-import { find, mark, say } from "./words.js";
+import { listed, short, t } from "./language.js";
+import { find, keep, make, mark, say } from "./words.js";
 
 const show = (look, sign, text) => {
   mark(find("verdict"), "class", `verdict ${look}`);
@@ -26,6 +26,16 @@ export const showTopics = ([count, healthy] = []) => {
   find("in-use").hidden = count === undefined;
   mark(find("in-use-text"), "class", healthy < count && "bad");
   say(find("in-use-text"), count ? t("topics.inUse", { count, healthy }) : t("topics.noneInUse"));
+};
+
+/// Says which brokers the nodes serve only because of gossip, as `KeptBrokers.sentence` does.
+export const showKept = (lines = []) => {
+  find("kept").hidden = !lines.length;
+  keep(find("kept"), [...lines.keys()], (index) => index, () => make("li"), (element, index) => {
+    const { nodes, broker, count, overdueMillis: overdue } = lines[index];
+    const apache = t(overdue === undefined ? "kept.learned" : overdue < 0 ? "kept.due" : "kept.overdue", { count, time: short(Math.abs(overdue ?? 0)) });
+    say(element, t("kept.gives", { count: nodes.length, nodes: listed(nodes), brokers: count > 1 ? t("count.brokers", { count }) : broker, apache }));
+  });
 };
 
 export const lose = () => show("lost", "⚠", t("verdict.lost"));

@@ -140,6 +140,13 @@ public struct ClusterModel: Sendable {
         return opponents.mapValues { names in order.filter(names.contains) }
     }
 
+    /// The nodes that receive all heartbeats, if the nodes differ only in that others do not; otherwise none.
+    package var soundNodes: Set<String> {
+        let serious = differences.filter { $0.problem.level != .notice }
+        guard !serious.isEmpty, serious.allSatisfy({ $0.cause == .noHeartbeats }) else { return [] }
+        return Set(nodes.map(\.name)).subtracting(serious.flatMap(\.there))
+    }
+
     /// What has happened since polling began, one line per cause, the oldest first. Each call merges up to 2,000 events.
     public var eventGroups: [EventGroup] {
         var grouper = EventGrouper(nodes: nodes.map(\.name))

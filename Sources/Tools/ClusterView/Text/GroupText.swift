@@ -24,6 +24,12 @@ struct GroupText {
         return palette.paint(verdict.sentence(within: width), colour)
     }
 
+    /// One sentence for the brokers that some nodes serve only because of gossip, up to `limit` of them.
+    func gossip(_ model: ClusterModel) -> [String] {
+        KeptBrokers.all(model.brokers, nodes: model.nodes.map(\.name)).prefix(limit)
+            .flatMap { wrapped("GOSSIP: \($0.sentence)", to: width, indent: 2) }.map { palette.paint($0, .green) }
+    }
+
     /// The sections that are not empty, each after a blank line.
     func sections(_ problems: [ProblemGroup], _ differences: [DifferenceGroup]) -> [String] {
         let found = problems.map {

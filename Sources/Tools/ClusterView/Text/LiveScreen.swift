@@ -39,9 +39,9 @@ public struct LiveScreen: Sendable {
     public func lines(_ model: ClusterModel) -> [String] {
         let verdict = Verdict(model)
         let place = page.map { ["Cut links and kill processes in a browser: \($0)"] } ?? []
-        var lines =
-            [header(model)] + place + [GroupText(palette: palette, width: width).line(verdict)]
-            + nodeTable(model, limit: max(Self.nodeRows, height / 6)) + [""]
+        let text = GroupText(palette: palette, width: width, limit: 1)
+        var lines = [header(model)] + place + [text.line(verdict)] + text.gossip(model)
+        lines += nodeTable(model, limit: max(Self.nodeRows, height / 6)) + [""]
         // Two blank lines and a title stand between the table and the events.
         let room = height - lines.count - 3 - Self.eventLines
         let alarms = alarms(verdict, within: room - Self.brokerRows - 2)
@@ -56,8 +56,9 @@ public struct LiveScreen: Sendable {
     /// A few plain lines for a log: all but the events.
     public func summary(_ model: ClusterModel) -> [String] {
         let verdict = Verdict(model)
+        let gossip = GroupText(palette: palette, width: width, limit: Self.alarmLimit).gossip(model)
         return
-            ([header(model), verdict.sentence(within: width)] + nodeTable(model)
+            ([header(model), verdict.sentence(within: width)] + gossip + nodeTable(model)
             + BrokerTable(palette: palette).lines(model)
             + alarms(verdict, limit: Self.alarmLimit, hasAdvice: true))
             .map { cut(printable($0)) }

@@ -23,7 +23,7 @@ extension ClusterStatus {
         }
         let text = GroupText(palette: palette, width: width)
         lines += text.sections(problemGroups, differenceGroups)
-        lines += ["", text.line(judged)]
+        lines += [""] + text.gossip(model) + [text.line(judged)]
         return lines.map(printable)
     }
 
