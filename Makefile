@@ -1,4 +1,4 @@
-# make run          run the cluster of cluster.yaml on this host, with a live view
+# make run          run the demo; with CONFIG=cluster.yaml, run that cluster on this host instead, with a live view
 # make build        build all programs into .build/release
 # make test         run all tests; ONLY=GossipCore selects a module or a filter, LIMIT=60 is the timeout per test in seconds
 # make check        run the linters, and check imports and the API
@@ -13,7 +13,7 @@
 # make sanitize, make fuzz SECONDS=60, make format, make lint
 
 MAKEFLAGS += --no-print-directory
-CONFIG ?= cluster.yaml
+CONFIG ?=
 SECONDS ?= 60
 ARGS ?=
 LIVE ?= one-way-cut
@@ -33,7 +33,7 @@ TEST = scripts/test $(if $(ONLY),--filter "$$ONLY") $(if $(LIMIT),--limit $(LIMI
 run: install
 	@test -x .build/release/hearsay || echo "The first build takes 5 to 15 minutes on two cores. Later ones compile only what changed."
 	@scripts/quiet "building hearsay" $(RELEASE) --product hearsay
-	@exec .build/release/hearsay run --config $(CONFIG)
+	@exec .build/release/hearsay $(if $(CONFIG),run --config $(CONFIG),demo)
 
 build: programs
 	@scripts/quiet "building hearsay-bench" $(RELEASE) --product hearsay-bench

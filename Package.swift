@@ -157,7 +157,8 @@ let package = Package(
             ],
             resources: [
                 "page.html", "page.css", "en.json", "zh-CN.json", "charts.js", "clients.js",
-                "details.js", "events.js", "keyvalues.js", "kinds.js", "language.js", "matrix.js", "members.js",
+                "demo.js", "details.js", "events.js", "keyvalues.js", "kinds.js", "language.js", "matrix.js",
+                "members.js",
                 "nodes.js", "page.js", "problems.js", "requests.js", "stream.js", "switches.js", "topics.js",
                 "traffic.js", "verdict.js", "views.js", "words.js", "sentences.js", "events.zh-CN.json",
             ].map { .embedInCode("Assets/\($0)") }),
@@ -169,6 +170,14 @@ let package = Package(
             "Lab/LocalCluster", ["Basics", "Platform", "Supervisor", "ClusterConfiguration", "ClusterPage"]),
         // Models of RocketMQ's Java producer and push consumer.
         module("Lab/JavaClient", ["Basics", "Platform", "Remoting", "RemotingTransport", "RouteClient"]),
+        // The cluster, the clients and the story of `hearsay demo`.
+        module(
+            "Lab/Demo",
+            [
+                "Basics", "Platform", "Remoting", "RouteClient", "NodeReport", "ClusterView", "ClusterPage",
+                "LocalCluster",
+                "JavaClient",
+            ]),
         // What a NameServer may answer, by docs/internals/protocol.md alone.
         module("Lab/Oracle", ["Basics", "Remoting"]),
         module(
@@ -203,7 +212,7 @@ let package = Package(
                 "Basics", "Platform", "Remoting", "RemotingTransport", "EventLoop", "NameServerCore",
                 "NameServerNode", "HTTPServer", "ClusterPage", "GossipCore", "AccessControl", "SecureTransport",
                 "BrokerAgent", "RouteClient", "ClusterConfiguration", "TerminalText", "ClusterView", "Migration",
-                "Supervisor", "LocalCluster", "Arguments", "NodeReport", "ProblemCatalogue", "Doctor",
+                "Supervisor", "LocalCluster", "Arguments", "NodeReport", "ProblemCatalogue", "Doctor", "Demo",
             ]),
         program("hearsay", ["Arguments", "Commands"]),
         program(
@@ -262,6 +271,7 @@ let package = Package(
         tests("Node/GossipCoreTests", ["Basics", "Serving", "GossipCore"]),
         // CI runs the program Fuzz of the tests' build.
         tests("Lab/FuzzTests", ["FuzzTargets", "Fuzz"], exclude: ["Corpus"]),
+        tests("Lab/DemoTests", ["Basics", "ClusterPage", "Demo"]),
         tests("Lab/OracleTests", ["Basics", "Remoting", "Oracle", "TestSupport"], exclude: ["Captures"]),
         tests("Bench/GossipBenchTests", ["GossipBench"]),
         tests("Machine/HTTPServerTests", ["Basics", "Platform", "EventLoop", "HTTPServer", "TestSupport"]),

@@ -152,12 +152,12 @@ import Testing
 }
 
 /// The processes that `pid` started and that it has not buried yet, in the order of their start.
-private func processes(startedBy pid: pid_t) -> [pid_t] {
+func processes(startedBy pid: pid_t) -> [pid_t] {
     (text(of: "/proc/\(pid)/task/\(pid)/children") ?? "").split(separator: " ").compactMap { pid_t($0) }
 }
 
 /// Whether there is such a process; one that has ended and whom nobody buried does not run.
-private func isRunning(_ pid: pid_t) -> Bool {
+func isRunning(_ pid: pid_t) -> Bool {
     guard let line = text(of: "/proc/\(pid)/stat"), let name = line.lastIndex(of: ")") else { return false }
     let state = line[name...].dropFirst(2).first
     return state != "Z" && state != "X"

@@ -17,6 +17,10 @@ public final class SwitchedCluster: PageSwitches {
     public var onSwitched: ((PageSwitch) -> Void)?
     /// Called after every change of `positions`.
     public var onChange: (() -> Void)?
+    /// Whether nodes start without gossip and remove brokers as Apache's NameServer does, whatever the file says.
+    package var usesApacheRule = false
+    /// By how much the processes shorten the timeouts that the file cannot set.
+    package var timeScale = 1
 
     private let platform: any Platform
     private let setting: Setting
@@ -109,10 +113,10 @@ public final class SwitchedCluster: PageSwitches {
     /// Processes that run now.
     public var runningCount: Int { supervisor.children.count { $0.ending == nil } }
 
-    /// Starts all nodes. They get the complete list of broker groups, and are ready as soon as those have registered.
+    /// Starts the nodes that do not run. They get the complete list of broker groups, and are ready as soon as those have registered.
     public func startNodes() throws(PlatformError) {
         let groups = members.compactMap(\.replica).filter { $0.id == 0 }.map { "--broker-group=\($0.group)" }
-        for member in members where member.replica == nil { try start(member, with: groups) }
+        for member in members where member.replica == nil && member.state == .down { try start(member, with: groups) }
     }
 
     /// Starts all brokers.
@@ -135,7 +139,8 @@ public final class SwitchedCluster: PageSwitches {
     private func start(_ member: Member, with more: [String] = []) throws(PlatformError) {
         try processes.start(
             member.name, name: member.fileName, executable: setting.executable,
-            arguments: arguments(member) + more + ["--exit-with-parent"], output: "\(setting.logs)/\(member.fileName)")
+            arguments: arguments(member) + more + ["--exit-with-parent", "--time-scale", "\(timeScale)"],
+            output: "\(setting.logs)/\(member.fileName)")
     }
 
     private func arguments(_ member: Member) -> [String] {
@@ -148,7 +153,8 @@ public final class SwitchedCluster: PageSwitches {
             let probes = brokerPorts.flatMap { broker, address in
                 links.address(member.name, to: broker).map { probeDetour(to: address, through: $0) } ?? []
             }
-            return ["serve", "--config", setting.file, "--node", member.name] + detours + probes
+            let rule = usesApacheRule ? ["--set", "gossip.mode=off", "--stock-removal"] : []
+            return ["serve", "--config", setting.file, "--node", member.name] + detours + probes + rule
         }
         let list = nodes.map { "\(links.address(member.name, to: $0.name) ?? $0.listen)" }.joined(separator: ",")
         return [
@@ -214,6 +220,13 @@ public final class SwitchedCluster: PageSwitches {
                 try start(member)
             } catch {
                 return error.description
+            }
+        case .gossip(let isOn):
+            usesApacheRule = !isOn
+            for node in setting.cluster.nodes {
+                processes.end(node.name, with: SIGTERM) { [self] in
+                    do { try startNodes() } catch { onTrouble?("\(error)") }
+                }
             }
         }
         return nil

@@ -18,7 +18,10 @@ package func commandList(
         version: softwareVersion,
         groupedSubcommands: [
             CommandGroup(
-                name: "Run", subcommands: [ServeCommand.self, InitCommand.self, CheckCommand.self, RunCommand.self]),
+                name: "Run",
+                subcommands: [
+                    DemoCommand.self, ServeCommand.self, InitCommand.self, CheckCommand.self, RunCommand.self,
+                ]),
             CommandGroup(
                 name: "Inspect",
                 subcommands: [

@@ -4,7 +4,7 @@
 //             ◀── events ───────── PageWatch ◀── ClusterPoller (only while somebody watches)
 //             ◀── topics, routes, clients, history ── PageQuestions
 //             ◀── key-values ───── KeyValueListing (readers on this host only)
-//             ── switches ───────▶ PageSwitches (`hearsay run` only)
+//             ── switches ───────▶ PageSwitches (`hearsay run` and `hearsay demo` only)
 //
 // It is whole in itself: no other server is asked for anything, and it works through this one port.
 

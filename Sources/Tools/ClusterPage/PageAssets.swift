@@ -16,6 +16,7 @@ enum PageAssets {
         let scripts = [
             "charts": PackageResources.charts_js,
             "clients": PackageResources.clients_js,
+            "demo": PackageResources.demo_js,
             "details": PackageResources.details_js,
             "events": PackageResources.events_js,
             "keyvalues": PackageResources.keyvalues_js,

@@ -25,6 +25,10 @@ struct PageControl {
     func state() -> [UInt8] {
         let positions = switches.positions
         return JSONWriter.object { json in
+            if let demo = positions.demo {
+                json.key("demo")
+                json.add(encoding: demo)
+            }
             json.member("parties", positions.parties) { json, party in
                 json.object { json in
                     json.member("name", party.name)
@@ -94,6 +98,8 @@ struct PageControl {
         case "resume": process(PageSwitch.resume)
         case "kill": process(PageSwitch.kill)
         case "restart": process(PageSwitch.restart)
+        case "gossipOn" where positions.demo != nil: .success(.gossip(true))
+        case "gossipOff" where positions.demo != nil: .success(.gossip(false))
         default: .failure(Fault(text: "the parameter do must be cut, heal, healAll, pause, resume, kill or restart"))
         }
     }

@@ -16,6 +16,8 @@ public enum PageSwitch: Hashable, Sendable {
     case kill(String)
     /// It is started again.
     case restart(String)
+    /// All nodes restart, with gossip or under Apache's rule. Only `hearsay demo` offers it.
+    case gossip(Bool)
 }
 
 extension PageSwitch: CustomStringConvertible {
@@ -29,10 +31,12 @@ extension PageSwitch: CustomStringConvertible {
         case .resume(let name): "fault injection: resumed \(name)"
         case .kill(let name): "fault injection: killed \(name)"
         case .restart(let name): "fault injection: started \(name)"
+        case .gossip(let isOn): "turned gossip \(isOn ? "on" : "off")"
         }
     }
 
-    var facts: EventFacts {
+    /// nil if the nodes' own events report the change.
+    var facts: EventFacts? {
         switch self {
         case .cut(let from, let to): .linkCut(from: from, to: to)
         case .heal(let from, let to): .linkRestored(from: from, to: to)
@@ -41,6 +45,7 @@ extension PageSwitch: CustomStringConvertible {
         case .resume(let name): .processResumed(name: name)
         case .kill(let name): .processKilled(name: name)
         case .restart(let name): .processStarted(name: name)
+        case .gossip: nil
         }
     }
 }
@@ -89,6 +94,8 @@ public struct SwitchPositions: Hashable, Sendable {
     public var links: [Link] = []
     /// Those that are.
     public var cuts: [Link] = []
+    /// nil except in `hearsay demo`.
+    package var demo: DemoReport?
 
     /// Nothing to switch.
     public init() {}

@@ -56,7 +56,7 @@ final class PageWatch {
     }
 
     /// Adds an event to the next round.
-    func note(_ change: PageSwitch) { poller?.note(change.description, change.facts) }
+    func note(_ change: PageSwitch) { if let facts = change.facts { poller?.note(change.description, facts) } }
 
     func stop() {
         poller?.stop()

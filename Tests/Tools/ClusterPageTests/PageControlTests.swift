@@ -52,6 +52,8 @@ private final class Recorder: PageSwitches {
         ([("do", "cut"), ("from", "ns-1"), ("to", "ns-1")], nil), ([("do", "kill")], nil),
         ([("do", "kill"), ("process", "init")], nil), ([("do", "kill"), ("process", "1")], nil),
         ([("do", "reboot"), ("process", "ns-1")], nil), ([], nil),
+        // Only the demo has this switch.
+        ([("do", "gossipOff")], nil),
     ]
 
     @Test(arguments: Self.changes.indices) func takesWhatThereIs(index: Int) throws {

@@ -57,7 +57,9 @@ struct RunCommand: ParsableCommand {
         return [address]
     }
 
-    func run() throws {
+    func run() throws { try run(demo: nil) }
+
+    func run(demo: DemoScreen?) throws {
         ProgramOutput.neverWait()
         if config == Self.usualFile, access(config, F_OK) != 0, let shipped = installedPath("demonstration.yaml") {
             throw failUsage(
@@ -70,7 +72,7 @@ struct RunCommand: ParsableCommand {
         do {
             let loop = try EventLoop()
             let session = try RunSession(
-                loop: loop, cluster: cluster, command: self, pages: pages, sign: try signing.signer())
+                loop: loop, cluster: cluster, command: self, pages: pages, sign: try signing.signer(), demo: demo)
             try session.start()
             loop.run()
             if session.failed { throw ExitCode(1) }

@@ -2,6 +2,7 @@ import Basics
 import ClusterConfiguration
 import ClusterPage
 import ClusterView
+import Demo
 import EventLoop
 import Glibc
 import LocalCluster
@@ -27,6 +28,7 @@ final class RunSession {
     private let page: PageServer?
     private let poller: ClusterPoller
     private let screen: ClusterScreen
+    private let demo: (story: Story, screen: DemoScreen)?
     private let startedAt: Instant
     private var brokersStarted = false
     private var isStopping = false
@@ -35,8 +37,10 @@ final class RunSession {
     /// - Parameters:
     ///   - pages: where the page may be, the first free address wins; none for no page.
     ///   - sign: signs what the screen and the page ask; nil = it is not signed.
+    ///   - demo: replaces the usual screen in `hearsay demo`.
     init(
-        loop: EventLoop, cluster: ClusterConfiguration, command: RunCommand, pages: [Address], sign: RequestSigner?
+        loop: EventLoop, cluster: ClusterConfiguration, command: RunCommand, pages: [Address], sign: RequestSigner?,
+        demo: DemoScreen?
     ) throws(PlatformError) {
         self.loop = loop
         startedAt = loop.now
@@ -53,7 +57,8 @@ final class RunSession {
             setting: .init(
                 executable: ownExecutable(), file: command.config, cluster: played, logs: command.logs,
                 hasLinks: !pages.isEmpty))
-        page = try Self.page(loop, cluster, processes, at: pages, sign)
+        self.demo = demo.map { [processes] in (Story(platform: loop, cluster: processes), $0) }
+        page = try Self.page(loop, cluster, self.demo?.story ?? processes, at: pages, sign)
         let client = ClusterClient(
             platform: loop, nodes: cluster.nodes.map { ($0.name, $0.listen) }, timeout: Self.pollInterval, sign: sign)
         poller = ClusterPoller(client, cluster: cluster.name, tellsFirstSight: true)
@@ -65,7 +70,7 @@ final class RunSession {
     /// Opens the page at the first of these addresses that is free. An only one that is not is an error; of several nobody asked
     /// for, none is needed.
     private static func page(
-        _ loop: EventLoop, _ cluster: ClusterConfiguration, _ processes: SwitchedCluster, at addresses: [Address],
+        _ loop: EventLoop, _ cluster: ClusterConfiguration, _ processes: any PageSwitches, at addresses: [Address],
         _ sign: RequestSigner?
     ) throws(PlatformError) -> PageServer? {
         var site = PageSite(cluster: cluster.name, server: "hearsay run") { cluster.nodes.map { ($0.name, $0.listen) } }
@@ -121,13 +126,18 @@ final class RunSession {
     private func troubled(_ text: String) {
         guard !isStopping else { return }
         failed = true
-        poller.note(text)
+        guard let demo else { return poller.note(text) }
+        printError("hearsay: \(text)")
+        if demo.story.report.step != .ended { stop() }
     }
 
     private func show(_ events: [ClusterModel.Event]) {
         if isStopping { return }
         startBrokersWhenNodesAreUp()
-        screen.show(poller.model, events, now: loop.now)
+        guard let demo else { return screen.show(poller.model, events, now: loop.now) }
+        demo.story.advance(poller.model)
+        demo.screen.show(demo.story.report, page: screen.page)
+        if demo.screen.exitsAtEnd, demo.story.report.step == .ended { stop() }
     }
 
     private func stop() {

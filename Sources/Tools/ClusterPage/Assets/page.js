@@ -1,6 +1,7 @@
 // The entry point: connects the stream and the navigation to the parts of the page.
 
 import * as clients from "./clients.js";
+import * as demo from "./demo.js";
 import * as details from "./details.js";
 import * as events from "./events.js";
 import * as keyValues from "./keyvalues.js";
@@ -44,6 +45,7 @@ const takeHello = (greeting) => {
 
 const takeSwitches = (positions) => {
   switches.take(positions);
+  demo.show(positions.demo);
   nodes.show(latest?.nodes ?? []);
   matrix.draw();
 };

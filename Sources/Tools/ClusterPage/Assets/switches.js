@@ -1,4 +1,4 @@
-// `hearsay run` only: links that can be cut, processes that can be paused, killed and started again.
+// `hearsay run` and `hearsay demo` only: links that can be cut, processes that can be paused, killed and started again.
 
 import { t } from "./language.js";
 import { find, keep, make, mark, say } from "./words.js";
@@ -96,3 +96,4 @@ export const take = (now) => {
 };
 
 find("heal").addEventListener("click", () => change({ do: "healAll" }));
+find("gossip").addEventListener("click", (event) => change({ do: event.target.value }));

@@ -1,0 +1,66 @@
+import Basics
+import JavaClient
+import Platform
+import Remoting
+import RouteClient
+
+/// A producer that asks the second node, and a consumer group whose nth member asks the nth node.
+///
+/// Their periods are divided by the demo's speed. Their timeouts are not, so that a busy host makes no send fail.
+final class DemoClients {
+    /// nil while nothing is counted.
+    var tally: Tally?
+    let sends: OpenLoop
+
+    /// Messages a second: at normal speed, as many as all producers of the experiment send.
+    private static let rate = Double(6 * DemoCluster.speed)
+    private static let pollInterval = Duration.seconds(30) / DemoCluster.speed
+
+    private var members: [(route: JavaRoute, consumer: JavaConsumer, queues: [MessageQueue])] = []
+
+    init(platform: any Platform, nodes: [Address]) {
+        func route(asking node: Address) -> JavaRoute {
+            let route = JavaRoute(
+                platform: platform, topic: DemoCluster.topic, nameServers: [node], pollInterval: Self.pollInterval)
+            route.start(phase: 0.5)
+            return route
+        }
+        let producer = JavaProducer(platform: platform, route: route(asking: nodes[1]), avoidsFaults: false, seed: 0)
+        sends = OpenLoop(platform: platform, rate: Self.rate, phase: 0, seed: 0) {
+            producer.send(OutgoingMessage(topic: DemoCluster.topic, body: Array("\($0)".utf8)), completion: $1)
+        }
+        sends.onEnd = { [unowned self] message, result, _ in
+            tally?.sent(message, isAccepted: (try? result.get()) != nil, now: platform.now)
+        }
+        sends.start()
+        for (index, route) in nodes.map(route).enumerated() {
+            let consumer = JavaConsumer(
+                platform: platform, route: route, group: "billing", readsFromSlaves: false,
+                clientID: "member-\(index + 1)", clockRate: 1, seed: UInt64(index), scaled: { $0 / DemoCluster.speed })
+            consumer.onQueues = { [unowned self] in members[index].queues = $0 }
+            consumer.onMessage = { [unowned self] in
+                if let message = Int(String(decoding: $0.body, as: UTF8.self)) {
+                    tally?.consumed(message, now: platform.now)
+                }
+            }
+            members.append((route, consumer, []))
+            consumer.start(firstPoll: Self.pollInterval / 2)
+        }
+    }
+
+    /// See `DemoReport.owners`.
+    var owners: [String: [[Int]]] {
+        DemoCluster.groups.reduce(into: [:]) { owners, group in
+            owners[group] = (0..<Int32(DemoCluster.queuesPerGroup)).map { id in
+                members.indices.filter { members[$0].queues.contains { $0.brokerName == group && $0.queueID == id } }
+                    .map { $0 + 1 }
+            }
+        }
+    }
+
+    /// Whether every member has the whole route and a share, and every queue has one owner.
+    var areSettled: Bool {
+        members.allSatisfy { $0.route.data?.brokerDatas.count == DemoCluster.groups.count && !$0.queues.isEmpty }
+            && owners.values.joined().allSatisfy { $0.count == 1 }
+    }
+}

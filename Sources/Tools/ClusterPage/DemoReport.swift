@@ -1,0 +1,26 @@
+import Remoting
+
+/// The state of `hearsay demo`, for the console and the terminal.
+package struct DemoReport: Hashable, Sendable, Encodable {
+    /// The second half of the story begins with `restarting`, and has `kept` in place of `removed`.
+    package enum Step: String, Sendable, Encodable { case starting, cut, removed, restored, restarting, kept, ended }
+    package enum Count: String, CaseIterable { case sent, twice, waited, failed }
+
+    package var step = Step.starting
+    package var gossips = false
+    /// Messages by `Count`: under Apache's rule, with gossip, and after the story. Each is appended when its counting begins.
+    package var counts: [[String: Int]] = []
+    /// For each broker group and each of its queues, the numbers of the members that read it.
+    package var owners: [String: [[Int]]] = [:]
+
+    private static let texts = PackageResources.en_json.withUnsafeBytes {
+        (try? JSONReader.decode([String: String].self, from: $0)) ?? [:]
+    }
+
+    package init() {}
+
+    /// The console's English text with the key `demo.NAME`.
+    package func text(_ name: String) -> String {
+        Self.texts["demo.\(name)"]!.replacing("{mode}", with: Self.texts[gossips ? "demo.withGossip" : "demo.apache"]!)
+    }
+}

@@ -1,0 +1,89 @@
+// `hearsay demo`: its story, its console, and that it leaves nothing behind.
+
+import Foundation
+import Glibc
+import TestSupport
+import Testing
+
+@Suite(.ownThread) struct DemoTests {
+    /// The story takes 75 s. This only ends a test that hangs.
+    private static let limit = Duration.seconds(400)
+
+    /// Where the demo makes its directory.
+    private let temporary = TemporaryDirectory()
+
+    private func start(_ more: String...) throws -> NodeProcess {
+        try NodeProcess(
+            ProductsDirectory.executable("hearsay"), arguments: ["demo", "--page", "127.0.0.1:0"] + more,
+            environment: ["TMPDIR": temporary.path, "HEARSAY_NODES_DATA_DIRECTORY": "not-for-the-demo"])
+    }
+
+    private func files(in directory: TemporaryDirectory) throws -> [String] {
+        try FileManager.default.contentsOfDirectory(atPath: directory.path)
+    }
+
+    /// Three nodes and three brokers.
+    private func children(of demo: NodeProcess) throws -> [pid_t] {
+        poll(within: Self.limit) { processes(startedBy: demo.pid).count == 6 || demo.ending != nil }
+        try #require(demo.ending == nil, "\(demo.outputLines) \(demo.errorText)")
+        return processes(startedBy: demo.pid)
+    }
+
+    @Test func gossipPreventsWhatApachesRuleCauses() throws {
+        let demo = try start("--once")
+        #expect(try demo.waitForExit(within: Self.limit) == .exit(0))
+        let output = demo.outputLines.joined(separator: "\n")
+        func row(_ title: String) throws -> (apache: Int, gossip: Int) {
+            let numbers = demo.outputLines.first { $0.hasPrefix(title) }?.split(separator: " ").suffix(2).compactMap {
+                Int($0)
+            }
+            try #require(numbers?.count == 2, "\(title) in \(output)")
+            return (numbers![0], numbers![1])
+        }
+        let (sent, twice, waited, failed) = try (row("sent"), row("consumed twice"), row("waited"), row("failed sends"))
+        // 60 messages a second are sent during a cut of 30 s. For half of it, two of eight queues have two readers and three none.
+        #expect(sent.apache > 1_500 && sent.gossip > 1_500, "\(output)")
+        #expect(twice.apache > 50 && twice.gossip == 0, "\(output)")
+        // A host that pauses a process for a second makes messages wait under either rule.
+        #expect(waited.apache > waited.gossip + 50, "\(output)")
+        #expect(failed.apache == 0 && failed.gossip == 0, "\(output)")
+        let steps = /(?s)are models.*--rocketmq.*has removed broker-a.*restored.*keeps broker-a.*restored.*both rules/
+        #expect(output.contains(steps) && !output.contains("\u{1B}"), "\(output)")
+        #expect(demo.errorText == "")
+        #expect(try files(in: temporary) == [] && files(in: demo.directory) == ["stderr.log"])
+    }
+
+    @Test(.enabled(if: isBrowserWanted, "chromium is not installed"))
+    func theConsoleShowsOwnersAndCountsAndLocksItsSwitches() throws {
+        let (demo, browser) = (try start(), try Browser())
+        let page = try BrowserPage(in: browser)
+        try page.open(url: try demo.line { $0.firstMatch(of: /http:\S+/).map { String($0.0) } })
+        try demo.line(within: Self.limit) { $0.contains("is cut") ? () : nil }
+        try page.wait(until: "parseInt(document.querySelector('#demo-counts tr:nth-child(2) td')?.textContent) > 0")
+        // Member 3 asks a node that has both brokers throughout.
+        try page.wait(for: "3", in: "#demo-owners tr:last-child td:last-child")
+        #expect(try page.texts("#demo-owners tr").count == 5)
+        #expect(try page.texts("#gossip:disabled") == ["Turn gossip on"])
+        #expect(try page.texts("#switches button:enabled") == [])
+        #expect(browser.complaints == [])
+        #expect(try demo.terminate() == .exit(0))
+    }
+
+    @Test(arguments: [SIGINT, SIGKILL]) func noProcessIsLeft(signal: Int32) throws {
+        let demo = try start()
+        let children = try children(of: demo)
+        demo.signal(signal)
+        #expect(try demo.waitForExit() == (signal == SIGINT ? .exit(0) : .signal(SIGKILL)))
+        #expect(poll(within: .seconds(60)) { !children.contains(where: isRunning) })
+        if signal == SIGINT { #expect(try files(in: temporary) == []) }
+    }
+
+    @Test func aProcessThatDiesEndsTheStoryAndKeepsItsLog() throws {
+        let demo = try start("--once")
+        kill(try children(of: demo)[1], SIGKILL)
+        #expect(try demo.waitForExit() == .exit(1))
+        let log = try #require(
+            demo.errorText.firstMatch(of: /process ns-2 ended: signal 9; see (\S+)/), "\(demo.errorText)")
+        #expect(FileManager.default.fileExists(atPath: String(log.1)))
+    }
+}
