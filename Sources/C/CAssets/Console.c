@@ -9,6 +9,9 @@ static const struct hearsay_asset assets[] = {
     {"clients.js", (const unsigned char[]){
 #embed "../../Tools/ClusterPage/Assets/clients.js"
     , 0}},
+    {"demo.js", (const unsigned char[]){
+#embed "../../Tools/ClusterPage/Assets/demo.js"
+    , 0}},
     {"details.js", (const unsigned char[]){
 #embed "../../Tools/ClusterPage/Assets/details.js"
     , 0}},
