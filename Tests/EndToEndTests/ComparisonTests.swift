@@ -30,9 +30,8 @@ import Testing
     /// As with Apache's start script, the server is a child of a shell that stays. Without a release, it is this build.
     @Test(arguments: [Release.all.first ?? .program(ProductsDirectory.executable("hearsay"))])
     func measuresTheServerBehindTheScript(release: Release) throws {
-        let program = try ReleasedProgram(release)
-        defer { withExtendedLifetime(program) {} }
-        let (ending, said) = try compare(mqnamesrv: "'\(program.path)' serve \"$@\" &\nwait\n")
+        let program = try release.executable()
+        let (ending, said) = try compare(mqnamesrv: "'\(program)' serve \"$@\" &\nwait\n")
         try #require(ending == .exit(0), "\(said)")
         #expect(said.contains("| Hearsay | in `protect` | in `replicate` | mqnamesrv |"), "\(said)")
         #expect(!said.contains("Apache") && !said.contains("recorded"), "\(said)")

@@ -124,19 +124,19 @@ import Testing
     }
 
     @Test(arguments: ["protect", "replicate"]) func keysAreRotatedByReload(mode: String) throws {
-        try rotateKeys(mode: mode, thenStarting: ProductsDirectory.executable("hearsay"))
+        try rotateKeys(mode: mode, thenStarting: [ProductsDirectory.executable("hearsay")])
     }
 
-    @Test(.needsReleases, arguments: Release.all, ["protect", "replicate"])
-    func anEarlierReleaseJoinsAfterAKeyRotation(release: Release, mode: String) throws {
-        let released = try ReleasedProgram(release)
-        defer { withExtendedLifetime(released) {} }
-        try rotateKeys(mode: mode, thenStarting: released.path)
+    /// This build runs between two releases, so that each of them finds the files of this build.
+    @Test(.needsReleases, arguments: ["protect", "replicate"])
+    func earlierReleasesJoinAfterAKeyRotation(mode: String) throws {
+        let programs = try Release.all.flatMap { [try $0.executable(), ProductsDirectory.executable("hearsay")] }
+        try rotateKeys(mode: mode, thenStarting: programs.dropLast())
     }
 
     /// The procedure of docs/operations.md. ns-3 has the broker only through its peers all the while: leased in protect, and
-    /// learned in replicate. Afterwards ns-3 restarts as `program`.
-    private func rotateKeys(mode: String, thenStarting program: String) throws {
+    /// learned in replicate. Afterwards ns-3 restarts as each of `programs`.
+    private func rotateKeys(mode: String, thenStarting programs: [String]) throws {
         var plan = GossipCluster.Plan(modes: [mode, mode, mode], groups: ["broker-a"])
         plan.gossip = ["preSharedKeys: [gossip.key]"]
         let cluster = try GossipCluster(plan)
@@ -175,10 +175,12 @@ import Testing
 
         // A node that starts with the new key alone fits in.
         cluster.link("broker-a:0", "ns-3").heal()
-        try third.terminate()
-        third.program = program
-        try third.start()
-        try cluster.settle()
+        for program in programs {
+            try third.terminate()
+            third.program = program
+            try third.start()
+            try cluster.settle()
+        }
     }
 
     /// Until every node is connected to all others, and has had a few more exchanges.

@@ -58,23 +58,31 @@ extension Trait where Self == ConditionTrait {
     }
 }
 
-/// The program of a release, unpacked for as long as this object lives.
-final class ReleasedProgram {
-    let path: String
-    private let directory = TemporaryDirectory()
-
-    init(_ release: Release) throws {
-        switch release {
-        case .program(let program): path = program
+extension Release {
+    /// The path of its program. An archive is unpacked only once, into `.build-releases`, because that takes seconds.
+    func executable() throws -> String {
+        switch self {
+        case .program(let program): return program
         case .archive(let archive):
-            path = directory.file("bin/hearsay")
-            let tar = try NodeProcess(
-                "/usr/bin/env",
-                arguments: ["tar", "-xJf", archive, "--strip-components=1", "--wildcards", "*/bin/hearsay"],
-                directory: directory)
-            guard try tar.waitForExit(within: .seconds(120)) == .exit(0) else {
-                throw TestSupportError("cannot unpack \(archive): \(tar.errorText)")
-            }
+            let size = try FileManager.default.attributesOfItem(atPath: archive)[.size] as? Int ?? 0
+            let directory = Repository.path(".build-releases/\(testDescription)-\(size)")
+            if !FileManager.default.fileExists(atPath: directory) { try Self.unpack(archive, to: directory) }
+            return "\(directory)/bin/hearsay"
         }
+    }
+
+    /// The directory appears complete, because other test processes may look for it meanwhile.
+    private static func unpack(_ archive: String, to directory: String) throws {
+        let partial = "\(directory).\(UUID())"
+        try FileManager.default.createDirectory(atPath: partial, withIntermediateDirectories: true)
+        defer { try? FileManager.default.removeItem(atPath: partial) }
+        let tar = try NodeProcess(
+            "/usr/bin/env",
+            arguments: ["tar", "-C", partial, "-xJf", archive, "--strip-components=1", "--wildcards", "*/bin/hearsay"])
+        guard try tar.waitForExit(within: .seconds(120)) == .exit(0) else {
+            throw TestSupportError("cannot unpack \(archive): \(tar.errorText)")
+        }
+        // This fails if another process was faster.
+        rename(partial, directory)
     }
 }

@@ -25,9 +25,8 @@ import class Foundation.Thread
     func nobodyNoticesThatAllNodesAreReplaced(_ release: Release, _ plan: (mode: String, way: Way)) throws {
         let (mode, way) = plan
         let built = ProductsDirectory.executable("hearsay")
-        let released = try ReleasedProgram(release)
-        defer { withExtendedLifetime(released) {} }
-        let (old, new) = way == .back ? (built, released.path) : (released.path, built)
+        let released = try release.executable()
+        let (old, new) = way == .back ? (built, released) : (released, built)
         let cluster = try GossipCluster(
             GossipCluster.Plan(
                 modes: [mode, mode, mode],
