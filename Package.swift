@@ -304,7 +304,7 @@ let package = Package(
             "Tools/ClusterViewTests",
             [
                 "Basics", "ProblemCatalogue", "Platform", "Remoting", "RemotingTransport", "EventLoop", "TerminalText",
-                "ClusterView", "NodeReport",
+                "ClusterView", "NodeReport", "Simulator",
             ]),
         tests(
             "Tools/OperatorTests",

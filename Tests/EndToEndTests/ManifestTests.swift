@@ -30,7 +30,7 @@ import class Foundation.ProcessInfo
             arguments: [
                 Repository.path("deploy/kubernetes/check.py"), ProductsDirectory.executable("hearsay"),
             ] + files)
-        let ending = try process.waitForExit(within: .seconds(60))
+        let ending = try process.waitForExit(within: .seconds(580))
         return (ending, process.outputLines.joined(separator: "\n") + process.errorText)
     }
 

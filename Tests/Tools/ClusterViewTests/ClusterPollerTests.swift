@@ -4,6 +4,7 @@ import NodeReport
 import Platform
 import Remoting
 import RemotingTransport
+import Simulator
 import Testing
 
 @testable import ClusterView
@@ -61,11 +62,14 @@ private final class ScriptedNode: RemotingServerHandler {
 @Suite struct ClusterPollerTests {
     /// Events are told once each, however often the node falls silent, and all of a new life's are told.
     @Test func eventsAreToldOnce() throws {
-        let loop = try EventLoop()
-        let node = ScriptedNode(platform: loop)
-        let server = try RemotingServer(platform: loop, address: Address(host: "127.0.0.1", port: 0), handler: node)
+        let world = World(seed: 1)
+        defer { world.tearDown() }
+        let platform = SimulatedPlatform(on: world.makeHost("here", ip: "127.0.0.1"), seed: 1)
+        let node = ScriptedNode(platform: platform)
+        let server = try RemotingServer(platform: platform, address: Address(host: "127.0.0.1", port: 0), handler: node)
         let poller = ClusterPoller(
-            ClusterClient(platform: loop, nodes: [("ns-1", server.address)], timeout: .milliseconds(40)), cluster: "c",
+            ClusterClient(platform: platform, nodes: [("ns-1", server.address)], timeout: .milliseconds(40)),
+            cluster: "c",
             tellsFirstSight: true)
         var told: [String] = []
         node.events = ["first", "second"]
@@ -79,14 +83,12 @@ private final class ScriptedNode: RemotingServerHandler {
             case "ns-1 third" where node.events.count == 3:
                 node.restart()
                 node.events = ["new life"]
-            case "ns-1 new life":
-                poller.stop()
-                loop.stop()
+            case "ns-1 new life": poller.stop()
             default: break
             }
         }
         poller.start()
-        loop.run()
+        world.run(for: .seconds(10))
         #expect(
             told == [
                 "ns-1 up", "ns-1 first", "ns-1 second", "ns-1 down: no answer in time", "ns-1 up", "ns-1 third",
@@ -97,11 +99,14 @@ private final class ScriptedNode: RemotingServerHandler {
 
     /// What the nodes report of each other appears, with what to do, and its end is told.
     @Test func divergencesAppearAndHeal() throws {
-        let loop = try EventLoop()
-        let node = ScriptedNode(platform: loop)
-        let server = try RemotingServer(platform: loop, address: Address(host: "127.0.0.1", port: 0), handler: node)
+        let world = World(seed: 1)
+        defer { world.tearDown() }
+        let platform = SimulatedPlatform(on: world.makeHost("here", ip: "127.0.0.1"), seed: 1)
+        let node = ScriptedNode(platform: platform)
+        let server = try RemotingServer(platform: platform, address: Address(host: "127.0.0.1", port: 0), handler: node)
         let poller = ClusterPoller(
-            ClusterClient(platform: loop, nodes: [("ns-1", server.address)], timeout: .milliseconds(20)), cluster: "c",
+            ClusterClient(platform: platform, nodes: [("ns-1", server.address)], timeout: .milliseconds(20)),
+            cluster: "c",
             tellsFirstSight: true)
         let told =
             #"{"kind":"content","peer":"ns-1","broker":"a","id":0,"sinceMillis":7000,"text":"differs","advice":"look"}"#
@@ -114,13 +119,10 @@ private final class ScriptedNode: RemotingServerHandler {
                 #expect(poller.model.nodes[0].gossip?.mode == "observe")
                 node.gossip = #"{"mode":"protect"}"#
             }
-            if lines.last?.hasPrefix("HEALED") == true {
-                poller.stop()
-                loop.stop()
-            }
+            if lines.last?.hasPrefix("HEALED") == true { poller.stop() }
         }
         poller.start()
-        loop.run()
+        world.run(for: .seconds(10))
         #expect(lines.prefix(2) == ["ns-1 up", "DIVERGENCE content a:0: differs: look"])
         #expect(lines.last?.hasPrefix("HEALED content a:0, seen for 0.") == true)
         #expect(poller.model.differences == [] && poller.model.nodes[0].gossip?.mode == "protect")

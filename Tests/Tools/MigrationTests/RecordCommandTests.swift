@@ -79,11 +79,11 @@ extension [RecordedEvent] {
         first.close()
         try poll { try node.connect().clusterInfo().contains("brokerAddrTable\":{}") == false }
         let events = try recorder.finish()
-        var expected = ["began", "1 opened", "1 > \(through.count)", "1 < \(answer.bytes.count)"]
-        expected += lookups.map { "1 > \($0.count)" }
-        expected += answers.map { "1 < \($0.bytes.count)" }
-        expected += ["1 closed by client", "ended: it was stopped"]
-        #expect(events.words == expected)
+        var words = ["began", "1 opened", "1 > \(through.count)", "1 < \(answer.bytes.count)"]
+        words += lookups.map { "1 > \($0.count)" }
+        words += answers.map { "1 < \($0.bytes.count)" }
+        words += ["1 closed by client", "ended: it was stopped"]
+        #expect(events.words == words)
         #expect(
             events.contains { $0.kind == .toServer(through) } && events.contains { $0.kind == .toClient(answer.bytes) })
         #expect(events.map(\.microseconds) == events.map(\.microseconds).sorted())
