@@ -1,8 +1,9 @@
 name: two-machines
 title: One of two machines loses power
 question: >
-  Each machine runs one node and one broker. How long does the surviving node serve the dead broker, and how many
-  sends fail?
+  Each machine runs one node and one broker. The surviving node has no majority, so it keeps the dead broker readable
+  until its timeout (deadListed), and a consumer that starts meanwhile waits for it. How long do producers get the
+  broker, and how many sends fail?
 answer: [deadServed, sendsFailed]
 duration: 4m
 
