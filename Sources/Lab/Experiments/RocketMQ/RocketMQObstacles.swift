@@ -23,7 +23,9 @@ extension RocketMQInstallation {
         if versions.rocketMQ.hasPrefix("4."), scenario.arms.contains(.apache),
             scenario.timings.scan != Self.scanOfVersion4
         {
-            found.append("Apache's NameServer 4.x scans every 10 s, not every \(scenario.timings.scan.text)")
+            found.append(
+                "Apache's NameServer 4.x scans every 10s, not every \(scenario.timings.scan.text), which can change zombies"
+            )
         }
         if scenario.clients.contains(where: { $0.isJava && $0.role == .consumer(readsFromSlaves: true) }) {
             found.append("readFromSlaves has no effect: the brokers keep RocketMQ's default of slaveReadEnable")
