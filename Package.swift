@@ -15,7 +15,7 @@ let strict: [SwiftSetting] = [
 /// The test targets that scripts/test wants, with commas between, or `all`. nil in every other build.
 let wantedTests = Context.environment["HEARSAY_TESTS"]
 
-/// Set by the first `make run`, which does not optimise the commands and the demo. The node is optimised as always.
+/// Set by the first `make run`, which optimises only the modules of the node.
 let isQuick = Context.environment["HEARSAY_QUICK"] == "1"
 
 /// The modules in which the tests spend most of their time. For the others, optimising takes longer than it saves.
@@ -33,9 +33,8 @@ func optimisation(_ path: String) -> [SwiftSetting] {
     }
     // No heartbeat, registration or lookup passes through these, and -Osize compiles faster.
     let isCold = path.hasPrefix("Tools/") || path.hasPrefix("Programs/")
-    if isQuick, isCold || ["Lab/LocalCluster", "Lab/JavaClient", "Lab/Demo"].contains(path) {
-        return [.unsafeFlags(["-Onone"], .when(configuration: .release))]
-    }
+    let isOutsideNode = isCold || path.hasPrefix("Peers/") || path.hasPrefix("Lab/") || path == "Machine/Supervisor"
+    if isQuick, isOutsideNode { return [.unsafeFlags(["-Onone"], .when(configuration: .release))] }
     return isCold ? [.unsafeFlags(["-Osize"], .when(configuration: .release))] : []
 }
 
