@@ -51,6 +51,7 @@ struct ExperimentCompareCommand: ParsableCommand {
         guard arms.count > 1 else { throw ExperimentError("a comparison needs two arms or two result directories") }
         try writeFile(output, HTMLReport.comparison(of: arms, in: result))
         for arm in arms.dropFirst() { show(ResultComparison(arms[0], arm, of: result), showsArms: false) }
+        if !json { printLine(result.realism) }
     }
 
     private func compare(_ all: [ExperimentResult], _ names: [String], _ chosen: [Arm]?) throws(ExperimentError) {

@@ -77,7 +77,8 @@ struct ExperimentTable {
             if isJudged { cells.append(row.differs.map { $0 ? "yes" : "no" } ?? "–") }
             table.add(cells + [row.difference?.text ?? "–", row.distortion ?? ""])
         }
-        return table.lines + [comparison.method]
+        let doubt = "DIFFERS no means that the difference may be chance. More runs narrow its interval."
+        return table.lines + (comparison.rows.contains { $0.differs == false } ? [doubt] : []) + [comparison.method]
     }
 }
 

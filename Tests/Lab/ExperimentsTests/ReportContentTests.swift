@@ -117,7 +117,7 @@ import Testing
         #expect(
             FigureSelection(ReportSample.standard).gaps == [
                 "Not measured: consumed twice, waited over 10 s, longest wait. "
-                    + "That needs clients, but this file has no consumers with client: java and a group."
+                    + "That needs consumers with client: java and a group, but this file has none."
             ])
     }
 

@@ -72,7 +72,9 @@ extension RocketMQInstallation {
             }
         }
         if scenario.clients.contains(where: \.isProxy) {
-            found.append("a producer has proxy: true, and no proxy is started: remove the key, or leave out --rocketmq")
+            found.append(
+                "a producer has proxy: true, and no proxy is started: remove the key, or use --driver simulated instead of --rocketmq"
+            )
         }
         if scenario.arms.contains(.apache), scenario.timings.expiry != apacheTimeout {
             found.append(

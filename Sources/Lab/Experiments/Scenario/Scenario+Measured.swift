@@ -20,8 +20,11 @@ extension Scenario {
             let hasBoth = clients.contains(where: \.isProducer) && producers < measuredClients.count
             return hasBoth ? nil : lacks("clients.producers and clients.consumers")
         case .queuesUnowned, .queuesShared, .consumedTwice, .lateMessages, .longestWait:
-            return measuredClients.contains { $0.group != nil } ? nil : lacks("consumers with client: java and a group")
-        case .keysMoved: return measuredClients.contains(where: \.isKeyed) ? nil : lacks("producers with keyed: true")
+            return measuredClients.contains { $0.group != nil }
+                ? nil : "needs consumers with client: java and a group, but \(scope) has none"
+        case .keysMoved:
+            return measuredClients.contains(where: \.isKeyed)
+                ? nil : "needs producers with keyed: true, but \(scope) has none"
         case .timeToNotice, .timeToConverge, .brokerMissing, .falseEvictions, .zombies, .routeGap, .deadServed,
             .deadListed, .gossipBytes, .divergence, .alarms:
             return nodes.indices.contains { measures(.node($0)) } ? nil : "needs a node, but \(scope) has none"
