@@ -40,6 +40,8 @@ struct SweptSeedTests {
             (25_000_967, 830),
             // A peer has a broker for only a second, which is enough for another node to learn it.
             (26_000_642, 1_150),
+            // The connection of a broker that is cut off closes as idle, before the broker's own long timeout.
+            (71_310_261, 160),
         ] as [(UInt64, Int)])
     func holdsInProtect(seed: UInt64, until end: Int) {
         var cluster = ClusterOptions(seed: seed)

@@ -86,8 +86,10 @@ struct Situation {
         // Without probes, the row's 10 s end when the first registration after a handover is overdue.
         let overdue = (cluster.options.timeout * 5 / 16 - .seconds(10)).wholeNanoseconds
         let handover = wire.handedOverAt.map { $0 + (canProbe ? 0 : overdue) } ?? 0
-        let timeout = wire.isConnected ? withPauses(wire.readAt) + broker.timeout.wholeNanoseconds : 0
-        return max(cut, cluster.truth.resumedAt[node.host.index], handover, timeout)
+        // An idle connection closes before a timeout of more than 120 s. Apache's rule removes the broker at that close.
+        let timeout = withPauses(wire.readAt) + broker.timeout.wholeNanoseconds
+        let registration = wire.isConnected ? timeout : min(timeout, view.lastServedByShadow ?? 0)
+        return max(cut, cluster.truth.resumedAt[node.host.index], handover, registration)
     }
 
     /// Whether half of the nodes or more have been cut from this one for so long that it must have noticed.
