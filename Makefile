@@ -34,7 +34,7 @@ TEST = scripts/test $(if $(ONLY),--filter "$$ONLY") $(if $(LIMIT),--limit $(LIMI
 QUICK :=
 run: QUICK := $(if $(wildcard .build/release/hearsay-lab .build/release/hearsay-bench),,1)
 run: install
-	@test -x .build/release/hearsay || echo "The first build takes 5 to 15 minutes on two cores. Later ones compile only what changed."
+	@test -x .build/release/hearsay || echo "The first build takes 3 to 10 minutes on two cores. Later ones compile only what changed."
 	@scripts/quiet "building hearsay" $(RELEASE) --product hearsay
 	@exec .build/release/hearsay $(if $(CONFIG),run --config $(CONFIG),demo)
 

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """Takes the place of java and javac for restart.yaml; the links in bin/ point here.
 
-It exits with a difference if its command line or its files are not those of expected.txt. Otherwise it starts a stand-in
-slowly, or writes the lines of a LabClient. SUBSTITUTE_HEARSAY is the program hearsay, and SUBSTITUTE_ROCKETMQ is DIR. The
-process that SUBSTITUTE_CRASH names exits with a stack trace.
+It exits with a difference if its command line or its files are not those of expected.txt. Otherwise it starts a
+stand-in slowly, or writes the lines of a LabClient. SUBSTITUTE_HEARSAY is the program hearsay, and SUBSTITUTE_ROCKETMQ
+is DIR. The process that SUBSTITUTE_CRASH names exits with a stack trace.
 """
 
 import difflib
@@ -32,7 +32,7 @@ def check(name, work, home, files):
 
 
 def become(arguments, port):
-    """Becomes a stand-in, and prints the ready line half a second after its port has opened, and so after its registration."""
+    """Becomes a stand-in. As a real broker does, it prints the ready line a moment after its registration."""
     if os.fork() == 0:
         parent = os.getppid()
         while os.getppid() == parent and not is_open(port):
@@ -80,7 +80,7 @@ def broker(work, home):
 
 
 class Client:
-    """Asks a real node for its route. A send succeeds if a master's port is open; consumers read the producer's file."""
+    """Asks a real node for its route. A send succeeds if a master's port is open. Consumers read the sends' file."""
 
     def __init__(self, home):
         self.settings = dict(word.split("=", 1) for word in ARGUMENTS[ARGUMENTS.index("LabClient") + 1 :])
