@@ -67,11 +67,11 @@ struct SettingSection {
     /// How and when, in a line.
     static func facts(_ result: ExperimentResult) -> String {
         var parts: [String] = []
+        let scale = result.scenario.timeScale
+        let speed = scale == 1 ? "in real time" : "\(scale) times faster than scenario time"
         switch result.driver {
-        case .live: parts.append("real processes, \(result.scenario.timeScale) times faster than scenario time")
-        case .netns:
-            parts.append(
-                "real processes in network namespaces, \(result.scenario.timeScale) times faster than scenario time")
+        case .live: parts.append("real processes, \(speed)")
+        case .netns: parts.append("real processes in network namespaces, \(speed)")
         case .simulated: parts.append("simulated, in virtual time")
         }
         parts.append("\(text(result.scenario.duration)) of scenario time")
