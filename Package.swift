@@ -15,7 +15,7 @@ let strict: [SwiftSetting] = [
 /// The test targets that scripts/test wants, with commas between, or `all`. nil in every other build.
 let wantedTests = Context.environment["HEARSAY_TESTS"]
 
-/// Set by the first `make run`, which optimises only the modules of the node.
+/// Set by the first `make run`, which optimises only the modules of the node. A build of tests with it optimises nothing.
 let isQuick = Context.environment["HEARSAY_QUICK"] == "1"
 
 /// The modules in which the tests spend most of their time. For the others, optimising takes longer than it saves.
@@ -26,7 +26,7 @@ let busyInTests = [
 
 /// How a module is optimised, by its place below Sources. See docs/internals/testing.md.
 func optimisation(_ path: String) -> [SwiftSetting] {
-    if wantedTests != nil, busyInTests.contains(name(path)) {
+    if wantedTests != nil, !isQuick, busyInTests.contains(name(path)) {
         // The assert configuration keeps the checks and the trap messages of a debug build.
         let wholeModule = ["-whole-module-optimization", "-disable-batch-mode", "-num-threads", "2"]
         return [.unsafeFlags(["-O", "-assert-config", "Debug"] + wholeModule)]
