@@ -1,3 +1,5 @@
+import Basics
+
 /// How much a node holds and accepts. Above a limit a request gets code 1 with a remark that names it, and changes nothing.
 public struct NameServerLimits: Hashable, Sendable {
     /// Topics, with and without brokers (a mapping keeps a name too). Default 1,000,000: ten times the largest cluster known.
@@ -35,4 +37,9 @@ public struct NameServerLimits: Hashable, Sendable {
 
     /// The defaults.
     public init() {}
+
+    /// The nanoseconds for which a topic stays in its broker's record after the last registration that named it. By default that
+    /// is 65 s: two periods of 30 s, or the longest period of 60 s, plus slack. It does not depend on what this node has
+    /// observed, so that all nodes have the same hash.
+    var topicWindow: Int64 { brokerTimeout.wholeNanoseconds / 2 + 5_000_000_000 }
 }

@@ -79,16 +79,6 @@ import Testing
         #expect(figures.routeCacheBytes == body.count + 96)
     }
 
-    @Test func anImageKnowsUnderWhichVersionItHasATopic() throws {
-        let node = CoreNode(tracking: KeyedHash(low: 1, high: 2))
-        node.register()
-        let images = node.core.registry.firstHand?.allImages()
-        let image = try #require(images?.first)
-        let entry = image.entries[0]
-        #expect(
-            [0, 1].map { image.holds(entry.value, of: entry.topic, version: entry.version + $0) } == [true, false])
-    }
-
     /// protocol.md 5.1 and 5.2; tools show them, though most mean nothing here.
     @Test func settingsHaveRocketMQsDefaults() {
         let lines = Set(CoreNode().call(RequestCode.getNameServerConfig).text.split(separator: "\n"))

@@ -20,6 +20,7 @@ import Testing
             if lists { node.core.noteListing(by: node.caller, now: node.now) }
             for topic in topics { _ = node.route(topic) }
             node.pass(.seconds(5))
+            node.core.expireImageTopics(now: node.now, &node.directives)
             while node.core.scanTopics(now: node.now, wallTime: node.wallTime) {}
             _ = node.core.watchTopics(now: node.now)
         }
@@ -53,6 +54,44 @@ import Testing
         _ = node.call(RequestCode.wipeWritePermOfBroker, ["brokerName": "broker-a"])
         node.unregister()
         #expect(poll(["A"], for: 60) == [])
+    }
+
+    /// Registers the topics with these numbers.
+    private func register(_ topics: Range<Int>, version: Int64, permission: Int32 = 6) {
+        node.register(
+            Registration().with {
+                $0.topics = topics.map { Registration.topic("T\($0)", perm: permission) }
+                $0.version = DataVersion(counter: version, timestamp: version)
+            })
+    }
+
+    @Test(arguments: [1, 11, 12, 21], [false, true])
+    func aDroppedTopicIsAnOutageHoweverManyGoWithIt(dropped: Int, versionKeepsChanging: Bool) {
+        register(0..<23, version: 1)
+        poll(["T0"], for: 30)
+        register(dropped..<23, version: 2)
+        #expect(poll(["T0", "T22"], for: 30) == [])
+        register(dropped..<23, version: versionKeepsChanging ? 3 : 2)
+        #expect(poll(["T0", "T22"], for: versionKeepsChanging ? 15 : 10) == ["T0"])
+        register(0..<23, version: 4)
+        #expect(poll(["T0"]) == [])
+    }
+
+    @Test func unequalPiecesDropNoTopic() {
+        for round: Int64 in 0..<5 {
+            register(0..<20, version: 2 * round)
+            #expect(poll(["T0", "T22"], for: 15) == [])
+            register(20..<23, version: 2 * round + 1)
+            #expect(poll(["T0", "T22"], for: 15) == [])
+        }
+    }
+
+    @Test func silenceAfterAnIncrementDropsNoTopic() {
+        register(0..<5, version: 1)
+        poll(["T0"])
+        register(5..<6, version: 2)
+        register(5..<6, version: 2)
+        #expect(poll(["T0"], for: 110) == [])
     }
 
     @Test func aNodeWithoutBrokersPagesOnceApplicationsHaveAskedFor45Seconds() {

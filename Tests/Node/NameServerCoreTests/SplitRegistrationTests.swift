@@ -155,11 +155,11 @@ import Testing
             node.pass(.seconds(30))
             for piece in counter == 1 ? ["AB", "CD"] : ["AB", "C"] { register(node, counter, piece) }
             node.scan()
-            #expect(node.core.registry.firstHand?.allImages()[0].entries.count == 4)
+            #expect(node.summary(of: Registration())?.topicCount == 4)
         }
         node.pass(.seconds(66))
         node.scan()
-        #expect(node.core.registry.firstHand?.allImages()[0].entries.count == 3)
+        #expect(node.summary(of: Registration())?.topicCount == 3)
     }
 
     // MARK: What was learned

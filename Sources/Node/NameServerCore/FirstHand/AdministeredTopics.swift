@@ -55,30 +55,34 @@ extension FirstHandTracking {
         if let contributor {
             let entry = tables.live[contributor.index]
             let isReadOnly = entry.brokerID != 0 && entry.actingMaster == true
-            for topic in images[contributor.index].entries {
-                guard let present = tables.entry(of: group, in: topic.topic) else {
-                    body(topic.topic, .deleted, nil)
+            for (topic, value) in zip(entry.topics.ids, entry.topics.image?.values ?? []) {
+                guard let present = tables.entry(of: group, in: topic) else {
+                    body(topic, .deleted, nil)
                     continue
                 }
-                let value = topic.value
                 let registered = QueueEntry(
                     group: group, readQueues: value.readQueues, writeQueues: value.writeQueues,
                     permission: isReadOnly ? value.permission & ~PermissionBits.write : value.permission,
                     systemFlag: value.systemFlag)
-                if present != registered { body(topic.topic, .changed, present) }
+                if present != registered { body(topic, .changed, present) }
             }
         }
-        for topic in administered[group]?.added ?? [] {
-            let isRegistered = contributor.map { images[$0.index].position(of: topic) != nil } ?? false
-            if !isRegistered, let entry = tables.entry(of: group, in: topic) { body(topic, .added, entry) }
+        for topic in unregisteredAdditions(to: group, tables) {
+            if let entry = tables.entry(of: group, in: topic) { body(topic, .added, entry) }
         }
+    }
+
+    /// The topics that 217 has added to the group, and that its broker has not registered.
+    private func unregisteredAdditions(to group: GroupID, _ tables: borrowing RouteTables) -> Set<TopicID> {
+        guard let added = administered[group]?.added, !added.isEmpty else { return [] }
+        return added.subtracting(topicSource(of: group, tables).map { tables.live[$0.index].topics.ids } ?? [])
     }
 
     /// The replica that supplies the group's topics: the one with the smallest id that contributes any.
     func topicSource(of group: GroupID, _ tables: borrowing RouteTables) -> LiveID? {
         for slot in tables.groups[group.index].slots {
             guard let live = tables.live(cluster: slot.cluster, address: slot.address, group: group) else { continue }
-            if images[live.index].contributes { return live }
+            if replicas[live.index].contributes { return live }
         }
         return nil
     }
@@ -99,7 +103,7 @@ extension FirstHandTracking {
     /// 217 put the topic on the group.
     mutating func topicPut(_ topic: TopicID, in group: GroupID, _ tables: inout RouteTables) {
         markAdministered(group)
-        if let contributor = topicSource(of: group, tables), images[contributor.index].position(of: topic) != nil {
+        if let contributor = topicSource(of: group, tables), tables.live[contributor.index].topics.ids.contains(topic) {
             return
         }
         if administered[group]?.added.insert(topic).inserted == true { tables.topicNames.retain(topic) }
@@ -109,10 +113,8 @@ extension FirstHandTracking {
     mutating func settleAdministration(of group: GroupID, _ tables: inout RouteTables, _ directives: inout [Directive])
     {
         guard let added = administered[group]?.added else { return }
-        let contributor = tables.exists(group) ? topicSource(of: group, tables) : nil
-        for topic in added.sorted() {
-            let isRegistered = contributor.flatMap { images[$0.index].position(of: topic) } != nil
-            guard isRegistered || tables.entry(of: group, in: topic) == nil else { continue }
+        let unregistered = unregisteredAdditions(to: group, tables)
+        for topic in added.sorted() where !unregistered.contains(topic) || tables.entry(of: group, in: topic) == nil {
             administered[group]?.added.remove(topic)
             tables.topicNames.release(topic)
         }
@@ -132,19 +134,16 @@ extension FirstHandTracking {
         guard let administered = administered[group], tables.exists(group),
             topicSource(of: group, tables) == live
         else { return }
-        let image = images[live.index]
-        for entry in image.entries {
-            guard let present = tables.entry(of: group, in: entry.topic) else {
-                body(entry.topic, entry.value, nil)
-                continue
-            }
-            var topic = entry.value
+        let record = tables.live[live.index].topics
+        record.forEachInImage { id, registered in
+            guard let present = tables.entry(of: group, in: id) else { return body(id, registered, nil) }
+            var topic = registered
             (topic.readQueues, topic.writeQueues) = (present.readQueues, present.writeQueues)
             if tables.groups[group.index].hasSetPermissions { topic.permission = present.permission }
-            if topic != entry.value { body(entry.topic, entry.value, topic) }
+            if topic != registered { body(id, registered, topic) }
         }
-        guard image.entries.count + administered.added.count <= ImageLimits.topics else { return }
-        for id in administered.added.sorted() where image.position(of: id) == nil {
+        guard record.ids.count + administered.added.count <= ImageLimits.topics else { return }
+        for id in unregisteredAdditions(to: group, tables).sorted() {
             guard let entry = tables.entry(of: group, in: id),
                 ImageLimits.nameBytes.contains(tables.topicNames.bytes(of: id).count)
             else { continue }
@@ -157,7 +156,7 @@ extension FirstHandTracking {
     }
 
     func encodeWholeImage(of live: LiveID, _ tables: borrowing RouteTables, into encoder: inout ImageEncoder) {
-        let image = images[live.index]
+        guard let image = tables.live[live.index].topics.image else { return encoder.beginReplica(topics: 0) }
         var changed: [TopicID: ImageTopic] = [:]
         var deleted: Set<TopicID> = []
         var added: [(id: TopicID, topic: ImageTopic)] = []
@@ -168,11 +167,10 @@ extension FirstHandTracking {
             }
             if registered == nil { added.append((id, served)) } else { changed[id] = served }
         }
-        encoder.beginReplica(topics: image.entries.count - deleted.count + added.count)
-        for entry in image.entries where deleted.isEmpty || !deleted.contains(entry.topic) {
-            encoder.add(
-                changed.isEmpty ? entry.value : changed[entry.topic] ?? entry.value, number: entry.topic.number,
-                name: tables.topicNames.bytes(of: entry.topic))
+        encoder.beginReplica(topics: image.values.count - deleted.count + added.count)
+        tables.live[live.index].topics.forEachInImage { id, value in
+            if deleted.contains(id) { return }
+            encoder.add(changed[id] ?? value, number: id.number, name: tables.topicNames.bytes(of: id))
         }
         for (id, mapping) in image.mappings where !deleted.contains(id) { encoder.add(mapping, number: id.number) }
         for (id, topic) in added {

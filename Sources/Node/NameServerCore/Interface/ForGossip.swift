@@ -47,11 +47,11 @@ extension NameServer {
     }
 
     /// After this instant `expireImageTopics` has work; nil for never.
-    public var nextImageDeadline: Instant? { registry.nextImageDeadline }
+    public var nextImageDeadline: Instant? { registry.imageHash == nil ? nil : registry.tables.topicWindows.first?.due }
 
     /// Removes from the images the topics that their broker has not confirmed in time.
     public mutating func expireImageTopics(now: Instant, _ directives: inout [Directive]) {
-        registry.expireImageTopics(now: now, &directives)
+        registry.expireTopics(now: now, &directives)
     }
 
     /// A digest of what administrators changed in the topics of the groups: which (group, topic) differs from the image of

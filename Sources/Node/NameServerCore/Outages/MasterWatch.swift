@@ -23,8 +23,6 @@ struct MasterWatch {
 
     /// The groups whose master does not work.
     private(set) var failed: Set<String> = []
-    /// The topics that the masters register, summed up. It can fall while the tables stay the same.
-    private(set) var registeredTopics = 0
     private var masters: [Master] = []
     private var listedAt: UInt64?
 
@@ -35,10 +33,9 @@ struct MasterWatch {
         let timeouts = registry.detector.timeouts
         let (probeAfter, interval) = (timeouts.unreachable / 2, timeouts.probeInterval)
         var due: [BrokerID] = []
-        (failed, registeredTopics) = ([], 0)
+        failed = []
         for index in masters.indices {
             let id = masters[index].id
-            registeredTopics += registry.registeredTopicCount(of: id)
             guard let (state, answer) = registry.detector.portEvidence(id) else { continue }
             if state == .unreachable { failed.insert(masters[index].group) }
             guard let answer else { continue }

@@ -22,7 +22,7 @@ struct TopicScan {
     private struct Inputs: Equatable {
         var revision: UInt64
         var failed: Set<String>, missing: Set<String>
-        var registeredTopics: Int
+        var goneRevision: Int
         /// It matters only while the memory has no room for idle topics.
         var firstLookups: Int
     }
@@ -101,7 +101,7 @@ struct TopicScan {
     private mutating func beginPass(_ node: borrowing NameServer) -> Pass? {
         let inputs = Inputs(
             revision: node.revision, failed: masters.failed, missing: node.serving.missingGroups,
-            registeredTopics: masters.registeredTopics,
+            goneRevision: node.registry.goneRevision,
             firstLookups: memory.count < TopicMemory.idleLimit ? 0 : node.callers.firstLookups)
         return exchange(&scanned, with: inputs) == inputs ? nil : Pass(wiped: exchange(&wiped, with: []))
     }

@@ -100,7 +100,7 @@ extension IncomingRegistration {
 
     /// Steps 11 and 12: updates the live entry. `RegistrationUnderWay.settle` sets the DataVersion and the fingerprint later.
     func update(
-        _ id: LiveID, _ body: RegistrationBody, timeout: Int64, number: UInt64, at tick: UInt64,
+        _ id: LiveID, _ body: RegistrationBody, timeout: Int64, at tick: UInt64,
         _ difference: inout RegistrationDifference, _ tables: inout RouteTables
     ) {
         let group = names.group

@@ -3,7 +3,7 @@ import Remoting
 
 /// How far a registration has come.
 enum RegistrationOutcome {
-    /// It is answered with success. The entry is nil if the registration was outranked or superseded.
+    /// It is answered with success. The entry is nil if the registration was outranked or superseded, and may have been removed since.
     case done(LiveID?)
     case refused(RequestError)
     /// Some of its topics have not entered the tables yet.
@@ -25,7 +25,8 @@ enum RegistrationOutcome {
     }
 
     private func masterFields(for live: LiveID?, _ tables: borrowing RouteTables) -> ResponseFields {
-        guard let live, tables.live[live.index].brokerID != 0, !planted(.masterUntold) else { return .empty }
+        guard let live, tables.live[live.index].isInUse, tables.live[live.index].brokerID != 0, !planted(.masterUntold)
+        else { return .empty }
         let group = tables.live[live.index].group
         guard let slot = tables.groups[group.index].slot(0),
             let master = tables.live(

@@ -3,8 +3,8 @@
 //     CRC ─▶ a repetition of the last one? ─yes─▶ move the time stamp            (Repetition.swift)
 //                  │ no
 //                  ▼
-//     is most of the table as it was? ─yes─▶ read the rest                        (TableChange.swift)
-//                  │ no                                ├─ nothing new but the DataVersion ─▶ store it (NewVersion.swift)
+//     is most of the table as it was? ─yes─▶ read the rest                        (ReplicaTopics.swift)
+//                  │ no                                ├─ nothing new but the DataVersion ─▶ store it (Heartbeats.swift)
 //                  ▼                                   │
 //     decode the body, a large one on another thread   │
 //                  ▼                                   ▼
@@ -42,31 +42,11 @@ struct RegistrationPipeline: ~Copyable {
         if let expected = header.int32("bodyCrc32"), expected != 0, expected != Checksum.masked(crc32) {
             throw RequestError("crc32 not match", hasFields: true)
         }
-        let alike = registry.tables.registeredAlike(header)
-        if let live = alike, registry.tables.isUntouched(since: live),
-            registry.tables.isRegistered(body, crc32: crc32, by: live)
+        if let live = registry.registeredAlike(header),
+            let outcome = registerAgain(live, body, crc32: crc32, arrival, &registry, &directives)
         {
-            registry.registrationRepeated(live, arrival, &directives)
-            if !pending.isEmpty || hasStepsLeft { supersede(registry.tables.identity(of: live), &registry) }
-            try RegistrationOutcome.done(live).answer(arrival, registry, keyValues, &output)
+            try outcome.answer(arrival, registry, keyValues, &output)
             return .done
-        }
-        if let alike, var difference = difference(body, to: alike, arrival, registry) {
-            let fingerprint = BodyFingerprint(body, crc32: crc32, unread: difference.unreadDigits)
-            if count == 0, registry.changesOnlyVersion(difference, of: alike, arrival) {
-                registry.takeVersion(difference, fingerprint, of: alike, arrival, &directives)
-                try RegistrationOutcome.done(alike).answer(arrival, registry, keyValues, &output)
-                return .done
-            }
-            let isWhole = difference.kept.isEmpty
-            let change = isWhole ? nil : change(&difference, of: alike, registry)
-            if isWhole ? Self.weight(of: body) <= registry.limits.inlineBodyBytes : change != nil {
-                let request = RegistrationRequest(of: alike, in: registry.tables)
-                supersede(request.identity, &registry)
-                try register(request, difference, change, fingerprint, arrival, atMost: .max, &registry, &directives)
-                    .answer(arrival, registry, keyValues, &output)
-                return .done
-            }
         }
         let request: RegistrationRequest
         do throws(MissingField) {
@@ -89,49 +69,28 @@ struct RegistrationPipeline: ~Copyable {
         return .done
     }
 
-    /// Decodes only what differs from the last registration. Nil if a full decode is needed.
-    private func difference(
-        _ body: UnsafeRawBufferPointer, to live: LiveID, _ arrival: Arrival, _ registry: borrowing BrokerRegistry
-    ) -> RegistrationBody? {
-        let (haveEntered, group) = (
-            registry.tables.live[live.index].topics.haveEntered, registry.tables.live[live.index].group
-        )
-        let runs = registry.tables.live[live.index].topics.table.runs
-        // A slave's topics that never entered the tables cannot have been changed there.
-        let isPlain =
-            !haveEntered
-            || registry.tables.isUntouched(since: live) && !registry.tables.groups[group.index].hasSetPermissions
-                && !registry.properties.deleteTopicWithBrokerRegistration
-        // A piece of a split registration cannot be compared with the whole table.
-        guard runs.isKnown, registry.tables.live[live.index].pieces.isEmpty, isPlain, registry.tables.isInPlace(live),
-            !registry.tables.live[live.index].isVersionVoid, !isEntering(group),
-            haveEntered == registry.tables.contributesTopics(live)
-        else { return nil }
-        return RegistrationBody.difference(
-            body, since: runs, version: registry.tables.live[live.index].layout.version,
-            readingAtMost: registry.limits.inlineBodyBytes, receivedAt: arrival.wallTime)
-    }
-
-    /// Reduces a difference to the topics that have really changed. Nil if a full decode is needed.
-    private func change(_ difference: inout RegistrationBody, of live: LiveID, _ registry: borrowing BrokerRegistry)
-        -> TableChange?
-    {
-        let (former, group) = (registry.tables.live[live.index].topics, registry.tables.live[live.index].group)
-        guard difference.mappingInfos.isEmpty,
-            registry.firstHand?.hasImage(of: live, difference, registry.tables) ?? true
-        else {
+    /// Takes a registration that has the header fields of the entry's last one. Nil if its body must be decoded in full.
+    private mutating func registerAgain(
+        _ live: LiveID, _ body: UnsafeRawBufferPointer, crc32: UInt32, _ arrival: Arrival,
+        _ registry: inout BrokerRegistry, _ directives: inout [Directive]
+    ) -> RegistrationOutcome? {
+        if registry.takeRepetition(body, crc32: crc32, of: live, arrival, &directives) {
+            if count > 0 { supersede(registry.identity(of: .firstHand(live)), &registry) }
+            return .done(live)
+        }
+        if case .underWay(let step) = steps, step.registration.request.name == registry.request(of: live).name {
             return nil
         }
-        let version = registry.firstHand?.keptVersion(of: live, difference.kept, in: former)
-        let change = TableChange(
-            difference,
-            after: .init(
-                group: group, topics: former, image: version == nil ? nil : registry.firstHand?.image(of: live),
-                version: version ?? 0),
-            isSameVersion: registry.tables.live[live.index].dataVersion == difference.dataVersion, in: registry.tables)
-        guard let change else { return nil }
-        (difference.topics, difference.kept) = (change.topics, change.kept)
-        return change
+        guard let difference = registry.difference(body, to: live, arrival),
+            !difference.kept.isEmpty || Self.weight(of: body) <= registry.limits.inlineBodyBytes
+        else { return nil }
+        let fingerprint = BodyFingerprint(body, crc32: crc32, unread: difference.unreadDigits)
+        if count == 0, registry.takeOnlyVersion(difference, fingerprint, of: live, arrival, &directives) {
+            return .done(live)
+        }
+        let request = registry.request(of: live)
+        if count > 0 { supersede(request.identity, &registry) }
+        return register(request, difference, fingerprint, arrival, atMost: .max, &registry, &directives)
     }
 
     private mutating func register(
@@ -146,57 +105,30 @@ struct RegistrationPipeline: ~Copyable {
                 + "Failed to decode RegisterBrokerBody, \(error)"
             return refuse(request, RequestError(remark), arrival, &registry, &directives)
         case .success(let body):
-            return register(request, body, nil, fingerprint, arrival, atMost: budget, &registry, &directives)
+            return register(request, body, fingerprint, arrival, atMost: budget, &registry, &directives)
         }
     }
 
     /// Judges and applies a registration. Topics beyond `budget` are left for `proceed`.
     private mutating func register(
-        _ request: RegistrationRequest, _ body: RegistrationBody, _ change: TableChange?,
+        _ request: RegistrationRequest, _ body: RegistrationBody,
         _ fingerprint: BodyFingerprint, _ arrival: Arrival, atMost budget: Int,
         _ registry: inout BrokerRegistry, _ directives: inout [Directive]
     ) -> RegistrationOutcome {
-        registry.counters.decodedBodies += 1
-        if change != nil { registry.counters.partlyReadBodies += 1 }
-        let names = registry.tables.retainNames(of: request)
         completeSteps(of: request.name, &registry, &directives)
-        let registration = IncomingRegistration(
-            request: request, names: names, fingerprint: fingerprint, arrival: arrival)
-        let standing = registration.standing(in: registry.tables)
-        if registry.detector.policy != .apache,
-            registration.isOvertaken(body, standing, registry.tables)
-                || registry.hasLearnedLater(than: registration, body)
+        lastTicket += 1
+        switch registry.admit(
+            request, body, fingerprint, arrival, number: lastTicket, topicsToCome: topicsToCome, &directives)
         {
-            registry.tables.release(names)
-            return .done(nil)
-        }
-        let outcome: RegistrationOutcome
-        let verdict = registration.judge(
-            body, standing, registry.tables, registry.limits, topicsToCome: topicsToCome,
-            removesUnnamed: registry.properties.deleteTopicWithBrokerRegistration)
-        switch verdict {
+        case .ignored: return .done(nil)
         case .refused(let remark):
-            outcome = refuse(request, RequestError(remark, hasFields: true), arrival, &registry, &directives)
-        case .outranked(let holder):
-            registry.turnDown(registration, standing, holder: holder, &directives)
-            outcome = .done(nil)
-        case .accepted:
-            lastTicket += 1
-            let isReturned = registry.returnMasterID(before: registration, body, standing.live, &directives)
-            let standing = isReturned ? registration.standing(in: registry.tables) : standing
-            var step = registry.start(registration, body, change, standing, number: lastTicket, &directives)
-            step.applyTopics(atMost: budget, &registry.tables)
-            if step.remaining > 0 {
-                guard case .none = steps else { preconditionFailure("two registrations in steps at one time") }
-                registry.firstHand?.introduce(&step, &registry.tables, &directives)
-                steps = .underWay(step)
-                return .hasStepsLeft
-            }
-            registry.complete(&step, &directives)
-            outcome = .done(step.live)
+            return refuse(request, RequestError(remark, hasFields: true), arrival, &registry, &directives)
+        case .started(var step):
+            if registry.advance(&step, atMost: budget, &directives) { return .done(step.live) }
+            guard case .none = steps else { preconditionFailure("two registrations in steps at one time") }
+            steps = .underWay(step)
+            return .hasStepsLeft
         }
-        registry.tables.release(names)
-        return outcome
     }
 
     private func refuse(
@@ -359,11 +291,6 @@ struct RegistrationPipeline: ~Copyable {
     /// Whether a registration is only partly applied.
     var hasStepsLeft: Bool { if case .underWay = steps { true } else { false } }
 
-    /// Whether topics of the group are entering the tables.
-    private func isEntering(_ group: GroupID) -> Bool {
-        if case .underWay(let step) = steps { step.registration.names.group == group } else { false }
-    }
-
     /// The entry whose topics are entering the tables.
     var entering: LiveID? { if case .underWay(let step) = steps { step.live } else { nil } }
 
@@ -388,30 +315,27 @@ struct RegistrationPipeline: ~Copyable {
         case .underWay(let step): return (.hasStepsLeft, step.registration.arrival)
         case .over(let arrival, let live):
             steps = .none
-            return (.done(live.flatMap { registry.tables.inUse($0) }), arrival)
+            return (.done(live), arrival)
         }
     }
 
     private mutating func advance(atMost budget: Int, _ registry: inout BrokerRegistry, _ directives: inout [Directive])
     {
         guard case .underWay(var step) = steps.take() else { preconditionFailure("no registration is under way") }
-        let isStanding = step.isStanding(registry.tables)
-        if isStanding {
-            step.applyTopics(atMost: budget, &registry.tables)
-            if step.remaining > 0 {
-                steps = .underWay(step)
-                return
-            }
-            registry.complete(&step, &directives)
+        if !registry.canAdvance(step) {
+            registry.cancel(step)
+            steps = .over(step.registration.arrival, nil)
+        } else if registry.advance(&step, atMost: budget, &directives) {
+            steps = .over(step.registration.arrival, step.live)
+        } else {
+            steps = .underWay(step)
         }
-        registry.tables.release(step.registration.names)
-        steps = .over(step.registration.arrival, isStanding ? step.live : nil)
     }
 
     /// Cancels the registration that has steps left, if it matches.
     private mutating func endSteps(_ registry: inout BrokerRegistry, where isVoid: (IncomingRegistration) -> Bool) {
         guard case .underWay(let step) = steps, isVoid(step.registration) else { return }
-        registry.tables.release(step.registration.names)
+        registry.cancel(step)
         steps = .over(step.registration.arrival, nil)
     }
 }

@@ -18,6 +18,11 @@ struct IncomingRegistration {
     /// Nil for the registration of a lapsed broker, which has no request body.
     var fingerprint: BodyFingerprint?
     var arrival: Arrival
+    /// Distinguishes it from all other registrations; never 0.
+    var number: UInt64
+
+    /// The slot that it claims.
+    var slot: ReplicaSlot { ReplicaSlot(brokerID: request.brokerID, address: names.address, cluster: names.cluster) }
 
     func standing(in tables: borrowing RouteTables) -> RegistrationStanding {
         let groupExists = tables.exists(names.group)

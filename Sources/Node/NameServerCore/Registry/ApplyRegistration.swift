@@ -2,16 +2,77 @@ import Basics
 import FailureDetector
 import Remoting
 
-// Applies an accepted registration (protocol.md 2.5, steps 1 to 14): first `start`, then its topics in one or several steps
-// (TopicSteps.swift), then `complete`.
+// Applies a registration (protocol.md 2.5, steps 1 to 14): first `admit`, then `advance` once or several times (TopicSteps.swift).
+
+/// What `BrokerRegistry.admit` has done with a registration.
+enum Admission {
+    /// It holds references to its names until `advance` has ended it, or until `cancel`.
+    case started(RegistrationUnderWay)
+    /// It was overtaken or outranked, and is answered with success.
+    case ignored
+    case refused(remark: String)
+}
 
 extension BrokerRegistry {
+    /// Judges a registration, and starts it if it is accepted.
+    ///
+    /// - Parameter topicsToCome: the topics that another registration has yet to apply.
+    mutating func admit(
+        _ request: RegistrationRequest, _ body: RegistrationBody, _ fingerprint: BodyFingerprint, _ arrival: Arrival,
+        number: UInt64, topicsToCome: Int, _ directives: inout [Directive]
+    ) -> Admission {
+        counters.decodedBodies += 1
+        if !body.kept.isEmpty { counters.partlyReadBodies += 1 }
+        let registration = IncomingRegistration(
+            request: request, names: tables.retainNames(of: request), fingerprint: fingerprint, arrival: arrival,
+            number: number)
+        let standing = registration.standing(in: tables)
+        var result = Admission.ignored
+        if detector.policy == .apache
+            || !registration.isOvertaken(body, standing, tables) && !hasLearnedLater(than: registration, body)
+        {
+            switch registration.judge(
+                body, standing, tables, limits, topicsToCome: topicsToCome,
+                removesUnnamed: properties.deleteTopicWithBrokerRegistration)
+            {
+            case .refused(let remark): result = .refused(remark: remark)
+            case .outranked(let holder): turnDown(registration, standing, holder: holder, &directives)
+            case .accepted:
+                let isReturned = returnMasterID(before: registration, body, standing.live, &directives)
+                return .started(
+                    start(registration, body, isReturned ? registration.standing(in: tables) : standing, &directives))
+            }
+        }
+        tables.release(registration.names)
+        return result
+    }
+
+    /// Applies at most `budget` more topics. Returns whether that has completed the registration.
+    mutating func advance(_ step: inout RegistrationUnderWay, atMost budget: Int, _ directives: inout [Directive])
+        -> Bool
+    {
+        step.applyTopics(atMost: budget, &tables)
+        guard step.remaining == 0 else {
+            firstHand?.introduce(step.live, tables, &directives)
+            return false
+        }
+        complete(step, &directives)
+        tables.release(step.registration.names)
+        return true
+    }
+
+    /// Whether a registration with steps left can still be completed.
+    func canAdvance(_ step: RegistrationUnderWay) -> Bool { step.isStanding(tables) }
+
+    /// Ends a registration that has steps left. The topics that it has applied stay.
+    mutating func cancel(_ step: RegistrationUnderWay) { tables.release(step.registration.names) }
+
     /// Gives an accepted registration its slot and its live entry. Its topics are applied afterwards.
-    mutating func start(
-        _ registration: IncomingRegistration, _ body: RegistrationBody, _ change: TableChange?,
-        _ standing: RegistrationStanding, number: UInt64, _ directives: inout [Directive]
+    private mutating func start(
+        _ registration: IncomingRegistration, _ body: RegistrationBody, _ standing: RegistrationStanding,
+        _ directives: inout [Directive]
     ) -> RegistrationUnderWay {
-        precondition(change == nil || !standing.isFirst, "a difference to a table that is not there")
+        precondition(body.kept.isEmpty || !standing.isFirst, "a difference to a table that is not there")
         counters.registrations += 1
         counters.changedRegistrations += 1
         let request = registration.request
@@ -19,10 +80,9 @@ extension BrokerRegistry {
         if standing.holder != names.address { willTakePlace(request.identity) }
         giveWay(to: request.identity, registration.arrival, &directives)
         let tick = tables.tick()
-        let mark = firstHand?.firstHandMark(of: standing.live, tables)
         var difference = RegistrationDifference()
         registration.takePlace(standing, at: tick, &difference, &tables)
-        let slot = ReplicaSlot(brokerID: request.brokerID, address: names.address, cluster: names.cluster)
+        let slot = registration.slot
         let former = tables.groups[names.group.index].slot(request.brokerID)
         if former != slot {
             tables.setSlot(slot, in: names.group)
@@ -34,17 +94,19 @@ extension BrokerRegistry {
             standing.isFirst || standing.live == nil || tables.live[live.index].dataVersion != body.dataVersion
             || (former != slot || tables.live[live.index].isVersionVoid) && detector.policy != .apache
         if former != slot { tookID(live, from: former, registration, &directives) }
-        var pieces = isNewVersion ? [] : registration.registeredPieces(of: live, tables)
+        prepareRecord(of: live, for: request, standing)
+        var step = RegistrationUnderWay(registration, body, standing, live: live, isNewVersion: isNewVersion)
+        if !isNewVersion { step.pieces = registration.registeredPieces(of: live, tables) }
+        step.formerRegistration = tables.live[live.index].registeredAt
         let formerConnection = tables.live[live.index].connection
-        registration.update(
-            live, body, timeout: request.timeout(limits), number: number, at: tick, &difference, &tables)
+        registration.update(live, body, timeout: request.timeout(limits), at: tick, &difference, &tables)
         if standing.live == nil { watch(.firstHand(live), as: request.identity, registration.arrival, &directives) }
         let (timeout, tolerance) = (
             Duration(wholeNanoseconds: tables.live[live.index].timeout), tables.live[live.index].tolerance
         )
-        // A `TableChange` has the timeout of the last registration.
+        // A difference has the timeout of the last registration.
         let heartbeat: DetectorEvent =
-            change == nil
+            body.kept.isEmpty
             ? .broker(.firstHand(live), .registered(timeout: timeout, overdueAfter: tolerance))
             : .heartbeat(.firstHand(live), overdueAfter: tolerance)
         detect(heartbeat, registration.arrival, &directives)
@@ -57,18 +119,16 @@ extension BrokerRegistry {
         if standing.contributesTopics, properties.deleteTopicWithBrokerRegistration, body.mappingInfos.isEmpty {
             difference.removed = removeTopics(of: names.group, missingFrom: body, at: tick)
         }
-        var before = standing.isFirst ? RegisteredTopics() : tables.live[live.index].topics
-        if tables.live[live.index].revisedAt != tables.groups[names.group.index].revisedAt {
-            pieces = []
-            if before.haveEntered { before.forgetText() }
+        (step.difference, step.isGroupUntouched) = (difference, tables.isUntouched(since: live))
+        if !step.isGroupUntouched {
+            step.pieces = []
+            if tables.live[live.index].topics.haveEntered { tables.live[live.index].topics.forgetText() }
         }
-        return RegistrationUnderWay(
-            number: number, registration: registration, body: body, change: change, standing: standing, live: live,
-            slot: slot, isNewVersion: isNewVersion, mark: mark, difference: difference, pieces: pieces, before: before)
+        return step
     }
 
     /// Ends what `start` began, once its topics are in the tables.
-    mutating func complete(_ step: inout RegistrationUnderWay, _ directives: inout [Directive]) {
+    private mutating func complete(_ step: RegistrationUnderWay, _ directives: inout [Directive]) {
         let registration = step.registration
         let request = registration.request
         let (body, standing) = (step.body, step.standing)
@@ -81,10 +141,9 @@ extension BrokerRegistry {
         if step.isNewVersion, standing.contributesTopics, body.topicCount >= tables.groups[group].topicCount {
             tables.groups[group].hasSetPermissions = false
         }
-        step.settle(&tables)
+        step.settle(isPiece: record(step), &tables)
         endGivingWay(step)
-        firstHand?.followFirstHand(
-            step, removesUnnamed: properties.deleteTopicWithBrokerRegistration, limits, &tables, &directives)
+        firstHand?.follow(step, removesUnnamed: properties.deleteTopicWithBrokerRegistration, &tables, &directives)
 
         if standing.live == nil {
             let verb = registration.fingerprint == nil ? "is back with a light heartbeat" : "registered"
@@ -130,7 +189,7 @@ extension BrokerRegistry {
     }
 
     /// Rejects a registration because the replica that has its broker id has a newer stateVersion.
-    mutating func turnDown(
+    private mutating func turnDown(
         _ registration: IncomingRegistration, _ standing: RegistrationStanding, holder: String,
         _ directives: inout [Directive]
     ) {
@@ -157,7 +216,7 @@ extension BrokerRegistry {
         lapsed.forget(from: replica.name, &tables) { broker in
             let isSame =
                 learnedHash != nil && broker.request.identity == replica
-                && broker.image?.registrationHash == learnedHash
+                && broker.registrationHash == learnedHash
             return !isSame && (broker.request.brokerID == replica.id || broker.request.address == replica.address)
         }
         let members = replica.name.withBytes { knownGroup(named: $0) }.map { served($0).replicas } ?? []
@@ -174,20 +233,23 @@ extension BrokerRegistry {
         let names = tables.retainNames(of: broker.request)
         defer { tables.release(names) }
         let registration = IncomingRegistration(
-            request: broker.request, names: names, fingerprint: nil, arrival: arrival)
+            request: broker.request, names: names, fingerprint: nil, arrival: arrival, number: number)
         let standing = registration.standing(in: tables)
         guard registration.exceededLimit(broker.body, standing, tables, limits, topicsToCome: topicsToCome) == nil
-        else { return broker.release(&tables) }
-        var step = start(registration, broker.body, nil, standing, number: number, &directives)
+        else { return broker.topics.release(&tables.topicNames) }
+        var step = start(registration, broker.body, standing, &directives)
         step.applyTopics(atMost: .max, &tables)
-        complete(&step, &directives)
+        complete(step, &directives)
 
         // The body came from the tables. Reports and gossip must show what the broker itself has registered, and when.
-        tables.setTopics(RegisteredTopics(), of: step.live)
-        tables.live[step.live.index].topics = broker.topics
+        tables.setTopics(broker.topics, of: step.live)
         tables.live[step.live.index].topics.forgetText()
         tables.live[step.live.index].registeredAt = broker.registeredAt
-        if let image = broker.image { firstHand?.restore(image, of: step.live, now: arrival.now, &tables) }
+        // The key may have changed meanwhile.
+        if let key = imageHash { tables.live[step.live.index].topics.rehash(with: key, tables.topicNames) }
+        removeOverdueTopics(of: step.live, now: arrival.now)
+        firstHand?.recount(step.live, tables)
+        firstHand?.report(step.live, tables, &directives)
         guard standing.contributesTopics else { return }
         if broker.hasSetPermissions { tables.groups[names.group.index].hasSetPermissions = true }
         if broker.isAdministered { firstHand?.markAdministered(names.group) }

@@ -12,7 +12,7 @@ struct BrokerRegistry: ~Copyable {
     var tables = RouteTables()
     /// What is known only from peers. It is usually empty.
     var learnedTable = LearnedTable()
-    /// The registration images for the gossip layer; nil without gossip.
+    /// Nil without gossip.
     var firstHand: FirstHandTracking?
     /// Decides which brokers are in the routes, and when they leave the tables.
     var detector: FailureDetector
@@ -26,6 +26,9 @@ struct BrokerRegistry: ~Copyable {
     var finalSilences: [ReplicaIdentity: Duration] = [:]
     /// Counts only what brokers do. `NameServer.counters` adds the rest.
     var counters = Counters()
+
+    /// Grows when topics of a record are found to be gone. That does not change the tables.
+    var goneRevision = 0
 
     /// No learned replica has changed after this tick.
     private(set) var learnedChangedAt: UInt64 = 0

@@ -97,7 +97,7 @@ extension BrokerRegistry {
 
     private mutating func removeDue(_ arrival: Arrival, _ directives: inout [Directive]) {
         detect(.timer, arrival, &directives)
-        firstHand?.expireImageTopics(now: arrival.now, &tables, &directives)
+        expireTopics(now: arrival.now, &directives)
         dropOutdatedLearned(arrival, &directives)
     }
 

@@ -39,21 +39,24 @@ extension BrokerRegistry {
 
     /// What the replica registered, without its topics; nil when it has no first-hand entry, and without tracking.
     func summary(of replica: ReplicaToken) -> RegistrationSummary? {
-        guard let live = tables.inUse(replica), let image = firstHand?.image(of: live) else { return nil }
+        guard let live = tables.inUse(replica), let hash = firstHand?.registrationHash(of: live, tables) else {
+            return nil
+        }
         let entry = tables.live[live.index]
         return RegistrationSummary(
-            identity: tables.identity(of: live), haAddress: entry.haAddress, zone: image.zone,
+            identity: tables.identity(of: live), haAddress: entry.haAddress, zone: firstHand?.zone(of: live),
             actingMaster: entry.actingMaster, timeoutMillis: entry.timeout / 1_000_000,
             version: RegistrationVersion(
                 stateVersion: entry.dataVersion.stateVersion, timestamp: entry.dataVersion.timestamp,
                 counter: entry.dataVersion.counter),
-            registrationHash: image.registrationHash, topicCount: image.entries.count,
+            registrationHash: hash, topicCount: entry.topics.image?.values.count ?? 0,
             residueCount: firstHand?.residueCount(of: live, tables) ?? 0)
     }
 
     /// An upper bound of the bytes that `encodeImages` writes for this replica. The sum is a bound for several replicas.
     func imageSize(of replica: ReplicaToken) -> Int {
-        guard let live = tables.inUse(replica), let image = firstHand?.image(of: live) else { return 0 }
+        guard let live = tables.inUse(replica), firstHand != nil else { return 0 }
+        guard let image = tables.live[live.index].topics.image else { return RegistrationImage.countBytes }
         return image.encodedBytes
             + (image.mappings.isEmpty ? RegistrationImage.countBytes : ImageMapping.leastImageBytes)
     }
@@ -62,14 +65,13 @@ extension BrokerRegistry {
     func encodeImages(of replicas: [ReplicaToken], into output: inout ByteWriter) {
         var encoder = ImageEncoder()
         for replica in replicas {
-            guard let live = tables.inUse(replica), let image = firstHand?.image(of: live) else {
+            guard let live = tables.inUse(replica), let image = tables.live[live.index].topics.image else {
                 encoder.beginReplica(topics: 0)
                 continue
             }
-            encoder.beginReplica(topics: image.entries.count)
-            for entry in image.entries {
-                encoder.add(
-                    entry.value, number: entry.topic.number, name: tables.topicNames.bytes(of: entry.topic))
+            encoder.beginReplica(topics: image.values.count)
+            tables.live[live.index].topics.forEachInImage { id, value in
+                encoder.add(value, number: id.number, name: tables.topicNames.bytes(of: id))
             }
             for (topic, mapping) in image.mappings { encoder.add(mapping, number: topic.number) }
         }
@@ -79,41 +81,26 @@ extension BrokerRegistry {
     /// Starts to keep registration images and to append `.firstHand` directives.
     mutating func trackFirstHand(hash: KeyedHash) {
         precondition(firstHand == nil && tables.liveCount == 0, "tracking starts with \(tables.liveCount) entries")
-        let window = limits.brokerTimeout.wholeNanoseconds / 2 + Self.confirmationSlack.wholeNanoseconds
-        firstHand = FirstHandTracking(hash: hash, window: window)
+        firstHand = FirstHandTracking(hash: hash)
         tables.silence = SilenceOrder()
     }
 
     /// Computes all registration hashes and the digest of the key-values again, with another key.
     mutating func rehash(with hash: KeyedHash) {
         guard firstHand != nil else { return }
-        firstHand?.rehash(with: hash, tables)
+        firstHand?.rehash(with: hash, &tables)
         learnedTable.rehash(with: hash)
     }
-
-    /// A topic stays in an image for half the default timeout plus this, after the last registration that listed it. That is 65
-    /// s: two periods of 30 s, in each of which a broker sends all pieces of a split registration, plus slack. No broker's period
-    /// is above 60 s. The time does not depend on what this node observed, so that nodes agree on images.
-    private static let confirmationSlack = Duration.seconds(5)
 
     /// What images are hashed with; nil without tracking.
     var imageHash: KeyedHash? { firstHand?.currentHash() }
 
-    /// After this instant `expireImageTopics` has work; nil for never.
-    var nextImageDeadline: Instant? { firstHand?.nextDeadline() }
-
-    /// Removes from the images the topics that their broker has not confirmed in time.
-    mutating func expireImageTopics(now: Instant, _ directives: inout [Directive]) {
-        firstHand?.expireImageTopics(now: now, &tables, &directives)
-    }
-
-    /// Drops the image of a removed live entry, and reports the removal to the gossip layer.
+    /// Reports the removal of a live entry to the gossip layer.
     mutating func endFirstHand(
         _ live: LiveID, _ broker: ReplicaIdentity, _ group: GroupID, _ cause: FirstHandRemoval,
         _ directives: inout [Directive]
     ) {
         guard firstHand != nil else { return }
-        firstHand?.remove(live, &tables)
         endGivingWay(of: broker)
         directives.append(.firstHand(.removed(live, broker, cause)))
         firstHand?.settleAdministration(of: group, &tables, &directives)

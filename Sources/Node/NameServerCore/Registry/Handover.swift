@@ -40,7 +40,7 @@ extension BrokerRegistry {
             for case let topic? in [registered, served] {
                 summary.registrationHash ^= topic.hash(name: name, under: hash)
             }
-            if served == nil, let mapping = firstHand?.image(of: live).mappings[id] {
+            if served == nil, let mapping = tables.live[live.index].topics.image?.mappings[id] {
                 summary.registrationHash ^= mapping.hash(name: name, under: hash)
             }
             summary.topicCount += (served == nil ? 0 : 1) - (registered == nil ? 0 : 1)

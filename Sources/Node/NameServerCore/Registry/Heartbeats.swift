@@ -29,14 +29,51 @@ struct LightHeartbeat {
 }
 
 extension BrokerRegistry {
-    /// Takes a repeated registration as a heartbeat. It may have come over a new connection.
-    mutating func registrationRepeated(_ id: LiveID, _ arrival: Arrival, _ directives: inout [Directive]) {
+    /// The entry whose last registration had the same header fields.
+    func registeredAlike(_ header: borrowing CommandHeader) -> LiveID? { tables.registeredAlike(header) }
+
+    /// The header fields of the entry's last registration.
+    func request(of live: LiveID) -> RegistrationRequest { RegistrationRequest(of: live, in: tables) }
+
+    /// Takes a registration as a heartbeat if it repeats the entry's last one, even over a new connection. Returns whether it did.
+    mutating func takeRepetition(
+        _ body: UnsafeRawBufferPointer, crc32: UInt32, of id: LiveID, _ arrival: Arrival,
+        _ directives: inout [Directive]
+    ) -> Bool {
+        guard tables.isUntouched(since: id), tables.isRegistered(body, crc32: crc32, by: id) else { return false }
         counters.registrations += 1
         counters.heartbeats += 1
         if tables.live[id.index].connection != arrival.connection { moved(id, arrival, &directives) }
         heartbeatReceived(id, arrival, &directives)
         tables.live[id.index].registeredAt = arrival.now
-        if !tables.live[id.index].pieces.isEmpty { tables.completeTopics(of: id) }
+        if tables.live[id.index].topics.hasEarlierSpans, tables.live[id.index].topics.repeated() { goneRevision += 1 }
+        return true
+    }
+
+    /// Takes a difference as a heartbeat if it changes nothing but the DataVersion. Returns whether it did.
+    mutating func takeOnlyVersion(
+        _ body: RegistrationBody, _ fingerprint: BodyFingerprint, of id: LiveID, _ arrival: Arrival,
+        _ directives: inout [Directive]
+    ) -> Bool {
+        guard body.topics.isEmpty, body.mappingInfos.isEmpty,
+            tables.live[id.index].topics.isOneTable(of: body.topicCount),
+            body.filterServers == tables.live[id.index].filterServers,
+            body.dataVersion != tables.live[id.index].dataVersion,
+            tables.isUntouched(since: id), tables.live[id.index].connection == arrival.connection,
+            // Any registration also settles its conflicts with rivals and with learned brokers.
+            contested.isEmpty,
+            learnedTable.isEmpty || learnedTable.entries(excludedBy: tables.identity(of: id)).isEmpty,
+            firstHand?.isSettled(id, tables) ?? true
+        else { return false }
+        counters.registrations += 1
+        counters.changedRegistrations += 1
+        counters.decodedBodies += 1
+        counters.partlyReadBodies += 1
+        heartbeatReceived(id, arrival, &directives)
+        tables.live[id.index].registeredAt = arrival.now
+        tables.remember(body, fingerprint, of: id, arrival)
+        firstHand?.report(id, tables, &directives)
+        return true
     }
 
     /// Binds the entry to the new connection over which a heartbeat has come.
@@ -97,7 +134,12 @@ extension BrokerRegistry {
                 ? version : nil
         }
         let known = tables.live[id.index].dataVersion
-        if known == version { firstHand?.confirmImage(of: id, arrival, &tables, &directives) }
+        guard known == version else { return known }
+        // Overdue topics are removed first, so that the result does not depend on when the timer runs.
+        if tables.topicWindows.due(of: id) ?? .distantFuture < arrival.now {
+            expireTopics(of: id, now: arrival.now, &directives)
+        }
+        if tables.live[id.index].topics.queried(at: arrival.now) { goneRevision += 1 }
         return known
     }
 

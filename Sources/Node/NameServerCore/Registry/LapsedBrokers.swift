@@ -5,7 +5,7 @@
 import Basics
 import Remoting
 
-/// What is needed to register an expired broker again. `topics` and `image` hold references to topic names.
+/// What is needed to register an expired broker again. `topics` holds references to topic names.
 struct LapsedBroker {
     let request: RegistrationRequest
     /// The queues that its group had, with the changes of operators.
@@ -18,10 +18,11 @@ struct LapsedBroker {
     let registeredAt: Instant
     /// When the default timeout ends.
     let keptUntil: Instant
-    let topics: RegisteredTopics
-    let image: RegistrationImage?
+    let topics: ReplicaTopics
+    /// Nil without gossip.
+    let registrationHash: UInt64?
 
-    /// Takes the topics and the image from an entry that is about to be removed.
+    /// Takes the topics from an entry that is about to be removed.
     init(_ live: LiveID, keptUntil: Instant, _ tables: inout RouteTables, _ tracking: inout FirstHandTracking?) {
         let entry = tables.live[live.index]
         var request = RegistrationRequest(of: live, in: tables)
@@ -30,8 +31,8 @@ struct LapsedBroker {
         hasSetPermissions = tables.groups[entry.group.index].hasSetPermissions
         isAdministered = tracking?.administered[entry.group] != nil
         added = (tracking?.administered[entry.group]?.added ?? []).sorted().map { tables.topicNames.text(of: $0) }
-        image = tracking?.takeImage(of: live)
-        tables.live[live.index].topics = RegisteredTopics()
+        registrationHash = tracking?.registrationHash(of: live, tables)
+        tables.live[live.index].topics = ReplicaTopics()
 
         (body.dataVersion, body.filterServers) = (entry.dataVersion, entry.filterServers)
         for id in tables.topics(of: entry.group) {
@@ -46,12 +47,6 @@ struct LapsedBroker {
                 body.mappingInfos.append(TopicQueueMapping(topic: name, info: mapping.info))
             }
         }
-    }
-
-    /// Gives up the references to topic names.
-    func release(_ tables: inout RouteTables) {
-        topics.forEach { tables.topicNames.release($0) }
-        for entry in image?.entries ?? [] { tables.topicNames.release(entry.topic) }
     }
 }
 
@@ -77,7 +72,7 @@ struct LapsedBrokers {
 
     /// Forgets some replicas of a group.
     mutating func forget(from name: String, _ tables: inout RouteTables, where isGone: (LapsedBroker) -> Bool) {
-        for broker in remove(from: name, where: isGone) { broker.release(&tables) }
+        for broker in remove(from: name, where: isGone) { broker.topics.release(&tables.topicNames) }
     }
 
     mutating func forgetOutdated(now: Instant, _ tables: inout RouteTables) {

@@ -200,11 +200,6 @@ extension BrokerRegistry {
         return queues
     }
 
-    /// How many topics a first-hand broker registers; 0 for a learned one.
-    func registeredTopicCount(of broker: BrokerID) -> Int {
-        broker.isLearned ? 0 : tables.live[Int(broker.entry.number)].topics.count
-    }
-
     /// By `ShownTopic.index`, whether the group's master registers a topic; nil if it registers all of the group's. A topic stays in
     /// the tables as long as its group does, also when the master has returned without it.
     func registeredTopics(of master: BrokerID, in group: ShownGroup) -> [Bool]? {
@@ -219,9 +214,9 @@ extension BrokerRegistry {
             }
         }
         let entry = tables.live[Int(master.entry.number)]
-        guard entry.underWay == 0, entry.topics.count < count else { return nil }
+        guard entry.underWay == 0, entry.topics.isComplete, entry.topics.registered.count < count else { return nil }
         var isRegistered = [Bool](repeating: false, count: topicPositions)
-        entry.topics.forEach { isRegistered[ShownTopic(firstHand: $0).index] = true }
+        for topic in entry.topics.registered { isRegistered[ShownTopic(firstHand: topic).index] = true }
         return isRegistered
     }
 

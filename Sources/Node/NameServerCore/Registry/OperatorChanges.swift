@@ -127,7 +127,7 @@ extension BrokerRegistry {
         if !isMasterLearned(group), let live = group.firstHand.flatMap({ firstHand?.topicSource(of: $0, tables) }) {
             let version = tables.live[live.index].dataVersion
             registration = (
-                firstHand?.image(of: live).registrationHash ?? 0,
+                firstHand?.registrationHash(of: live, tables) ?? 0,
                 RegistrationVersion(
                     stateVersion: version.stateVersion, timestamp: version.timestamp, counter: version.counter)
             )

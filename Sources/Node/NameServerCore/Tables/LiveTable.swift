@@ -58,8 +58,7 @@ struct LiveEntry {
     /// The replica's own zone. Its group has that of whoever registered last.
     var zone: String?
     var filterServers: [String] = []
-    /// Changed by `RouteTables.setTopics`.
-    var topics = RegisteredTopics()
+    var topics = ReplicaTopics()
 
     /// Makes the next registration overwrite the group's topics. A restarted broker can register other values under an old
     /// DataVersion, and a broker that had the same id may have left its own.
@@ -136,6 +135,12 @@ extension RouteTables {
         return id
     }
 
+    /// Replaces the entry's record, and releases the names of the former one.
+    mutating func setTopics(_ topics: ReplicaTopics, of id: LiveID) {
+        exchange(&live[id.index].topics, with: topics).release(&topicNames)
+        topicWindows.remove(id)
+    }
+
     /// Forgets the live entry; the replica's slot and queues are another matter.
     mutating func removeLive(_ id: LiveID) {
         let entry = live[id.index]
@@ -143,7 +148,7 @@ extension RouteTables {
         unbind(id)
         for other in entry.others { forget(other, asOtherOf: id) }
         silence?.remove(id)
-        setTopics(RegisteredTopics(), of: id)
+        setTopics(ReplicaTopics(), of: id)
         if liveByAddress[entry.address.index] == id {
             liveByAddress[entry.address.index] = entry.nextWithAddress
         } else {

@@ -37,6 +37,8 @@ struct RouteTables: ~Copyable {
     var bindings: [UInt64: LiveID] = [:]
     /// Among whose `others` each connection is; usually nobody's.
     var others: [UInt64: Set<LiveID>] = [:]
+    /// When the window of each live entry's oldest topics ends at the earliest; see `ReplicaTopics`.
+    var topicWindows = ExpiryQueue()
     /// Who was heard when; nil without gossip.
     var silence: SilenceOrder?
 

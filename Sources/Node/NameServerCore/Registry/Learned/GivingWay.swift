@@ -17,13 +17,13 @@ extension BrokerRegistry {
         guard !learnedTable.isEmpty else { return }
         for id in learnedTable.entries(excludedBy: replica) {
             let learned = learnedTable[id]
-            guard learned.identity == replica, let window = firstHand?.window else {
+            guard learned.identity == replica else {
                 dropLearned(id, .heardFirstHand, arrival, &directives)
                 continue
             }
             if learned.isGivingWay { continue }
             unwatch(id, arrival, &directives)
-            learnedTable.beginGivingWay(id, end: arrival.now.advanced(byNanoseconds: window))
+            learnedTable.beginGivingWay(id, end: arrival.now.advanced(byNanoseconds: limits.topicWindow))
             stamp(group: replica.name)
             noteDrop(of: learned.replica, .heardFirstHand, LearnedDrop.heardFirstHand.rawValue, arrival, &directives)
             directives.append(.learnedDropped(replica, .heardFirstHand))

@@ -36,15 +36,14 @@ extension BrokerRegistry {
         _ name: UnsafeRawBufferPointer, in cluster: UnsafeRawBufferPointer?, _ arrival: Arrival,
         _ directives: inout [Directive]
     ) {
-        guard !learnedTable.isEmpty, let hash = imageHash, let window = firstHand?.window,
-            let topic = learnedTable.topic(named: name)
+        guard !learnedTable.isEmpty, let hash = imageHash, let topic = learnedTable.topic(named: name)
         else { return }
         let text = String(decoding: name, as: UTF8.self)
         var groups: Set<LearnedGroupID> = []
         for id in learnedTable.topics[topic.index].map(\.replica)
         where cluster?.elementsEqual(learnedTable[id].identity.cluster.utf8) ?? true {
             var edits = learnedTable[id].edits
-            edits.deleted[text] = arrival.now.advanced(byNanoseconds: window)
+            edits.deleted[text] = arrival.now.advanced(byNanoseconds: limits.topicWindow)
             learnedTable.setEdits(edits, of: id)
             if learnedTable.removeTopic(named: name, from: id, hash: hash) { groups.insert(learnedTable.group(of: id)) }
         }

@@ -1,0 +1,373 @@
+// A registration holds a broker's whole table, a piece of it, or only what has changed, and does not say which (protocol.md 6.2,
+// 6.3). So a topic that one registration lacks may still exist. The record keeps the topics in the order in which they were last
+// named, in one span for each DataVersion:
+//
+//     version 1: A B C D                 │ A B C D │
+//     version 2: E, an increment         │ A B C D │ E │
+//     version 2: A C D E, the table      │ B │ A C D E │
+//
+// The topics of an earlier span are gone once the broker has had the chance to name them again: it has repeated its table, or
+// `NameServerLimits.topicWindow` has passed. They leave the record at the end of that window, so that all nodes have the same hash.
+
+import Basics
+import Remoting
+
+/// The topics that one replica registers. It holds a reference to each name.
+struct ReplicaTopics {
+    typealias Names = NameTable<TopicKind>
+
+    /// Consecutive topics that were last named under one DataVersion.
+    private struct Span {
+        var count = 0
+        /// The last registration under that DataVersion; `.distantFuture` while it is the current one.
+        var namedAt = Instant.distantFuture
+        var state = State.expected
+    }
+
+    /// A span only moves down this list. The last span is always `expected`.
+    private enum State {
+        case expected
+        /// A registration that looks like the whole table lacks its topics, so `count` leaves them out.
+        case omitted
+        case gone
+    }
+
+    private(set) var ids: ContiguousArray<TopicID> = []
+    /// The counts add up to that of `ids`. Only the last span can be empty.
+    private var spans: ContiguousArray<Span> = []
+    /// Hashes of the text of `ids`. Where the text is known, applying it again would not change the tables.
+    private(set) var runs = TopicRuns()
+    /// What gossip needs beyond the names. Nil without gossip, and for a 4.x slave, whose topics are never served.
+    private(set) var image: RegistrationImage?
+    /// Whether the topics of the last registration entered the tables.
+    private(set) var haveEntered = false
+    /// False if the broker probably has more topics, because only increments have arrived or a limit was reached.
+    private(set) var isComplete = false
+
+    /// The topics of the last registration that are not in `ids`, such as a slave's that no master has registered.
+    private var unnumbered = 0
+    /// How many topics at the end came in consecutive pieces that do not overlap.
+    private var inPieces = 0
+    /// The last registration that was no increment, and the last QUERY_DATA_VERSION with the current DataVersion.
+    private var tableAt = Instant.never, queriedAt = Instant.never
+
+    init(hash: KeyedHash? = nil) { image = hash.map { RegistrationImage(key: $0) } }
+
+    // MARK: Reading
+
+    /// How many topics the broker probably has, for display.
+    var count: Int { spans.reduce(unnumbered) { $0 + ($1.state == .expected ? $1.count : 0) } }
+
+    /// The topics that are not gone. The spans that are gone are always the first ones.
+    var registered: ArraySlice<TopicID> { ids.dropFirst(spans.reduce(0) { $0 + ($1.state == .gone ? $1.count : 0) }) }
+
+    /// The topics that were named under the current DataVersion.
+    var current: ArraySlice<TopicID> { ids.suffix(spans.last?.count ?? 0) }
+
+    /// The topics that only an earlier DataVersion has named.
+    var outdated: ArraySlice<TopicID> {
+        ids.prefix(spans.reduce(0) { $0 + ($1.namedAt == .distantFuture ? 0 : $1.count) })
+    }
+
+    var hasEarlierSpans: Bool { spans.count > 1 }
+
+    /// Whether the record has exactly so many topics, all from the last registration.
+    func isOneTable(of topics: Int) -> Bool { ids.count == topics && inPieces == topics && unnumbered == 0 }
+
+    /// Calls `body` with each topic of the image. The order is that of the numbers, which a new piece does not change.
+    func forEachInImage(_ body: (TopicID, ImageTopic) -> Void) {
+        guard let values = image?.values else { return }
+        for place in ids.indices.sorted(by: { ids[$0] < ids[$1] }) { body(ids[place], values[place]) }
+    }
+
+    /// Whether a topic that was read is also among those that were recognised by their text.
+    func hasTopicTwice(in body: RegistrationBody, _ names: borrowing Names) -> Bool {
+        var finder = PlaceFinder(end: ids.count)
+        return body.withNames { bytes in
+            for (index, topic) in body.topics.enumerated() {
+                while finder.skipKept(of: body, before: index) != nil {}
+                guard let id = names.lookup(bytes.part(topic.nameStart, topic.nameLength)),
+                    let place = finder.place(of: id, in: ids)
+                else { continue }
+                if body.kept.contains(where: { $0.first <= place && place < $0.end }) { return true }
+            }
+            return false
+        }
+    }
+
+    // MARK: Registrations
+
+    /// Ends the current span. Call it before `take` if the DataVersion counts as new, or if `haveEntered` changes.
+    ///
+    /// - Parameter lastNamedAt: the last registration under the former DataVersion; nil if the DataVersion is the same.
+    mutating func beginSpan(lastNamedAt: Instant?, haveEntered: Bool) {
+        for index in spans.indices where spans[index].namedAt == .distantFuture {
+            spans[index].namedAt = lastNamedAt ?? .distantFuture
+        }
+        if haveEntered != self.haveEntered { forgetText() }
+        spans.append(Span())
+        (inPieces, self.haveEntered) = (0, haveEntered)
+    }
+
+    /// Moves the topics of a registration into the current span. Returns whether it may be one more piece of the table.
+    ///
+    /// - Parameters:
+    ///   - numbers: of `body.topics`; nil for a topic that is only counted.
+    ///   - text: what may be remembered of the body's text.
+    mutating func take(
+        _ body: RegistrationBody, numbers: ContiguousArray<TopicID?>, text: TopicRuns, now: Instant,
+        _ names: inout Names
+    ) -> Bool {
+        let known = ids.count
+        let named = store(body, numbers, &names)
+        let (sorted, total) = (named.sorted { $0.lowerBound < $1.lowerBound }, named.reduce(0) { $0 + $1.count })
+        let isPiece = inPieces > 0 && unnumbered == 0 && !named.contains { $0.overlaps(known - inPieces..<known) }
+        inPieces = isPiece ? inPieces + total : total
+        spans[spans.count - 1].count += ids.count - known
+
+        // A body is compared with the text in one pass, so only the text of the larger part is kept.
+        if 2 * total >= ids.count {
+            runs = TopicRuns(unknown: ids.count - total)
+            runs.append(text.topicCount == total ? text : TopicRuns(unknown: total))
+            runs.trim()
+        } else {
+            runs.forget(ContiguousArray(sorted.joined().prefix { $0 < known }), isRemoved: true)
+            runs.append(TopicRuns(unknown: total))
+        }
+        cut(sorted, appending: named)
+        if total > count - unnumbered - current.count { advanceEarlierSpans(from: .expected, to: .omitted) }
+        if body.topicCount != 1 { (tableAt, isComplete) = (now, unnumbered == 0) }
+        if !body.mappingInfos.isEmpty { image?.take(body.mappingInfos, of: Set(ids), names) }
+        return isPiece
+    }
+
+    /// Stores the values, and appends the new topics. Returns the places of all topics of the body, in its order.
+    private mutating func store(_ body: RegistrationBody, _ numbers: ContiguousArray<TopicID?>, _ names: inout Names)
+        -> [Range<Int>]
+    {
+        var (named, finder) = ([Range<Int>](), PlaceFinder(end: ids.count))
+        // A name can occur twice only if a key differs from its topic's name. The last one counts.
+        let last = body.hasForeignKeys ? Dictionary(zip(numbers, 0...)) { $1 } : nil
+        unnumbered = 0
+        for (index, number) in numbers.enumerated() {
+            while let kept = finder.skipKept(of: body, before: index) { named.join(kept) }
+            if let last, last[number] != index { continue }
+            guard let id = number, let place = finder.place(of: id, in: ids) ?? append(id, numbers.count, &names) else {
+                unnumbered += 1
+                continue
+            }
+            image?.set(ImageTopic(body.topics[index]), at: place, name: names.bytes(of: id))
+            named.join(place..<place + 1)
+        }
+        while let kept = finder.skipKept(of: body, before: numbers.count) { named.join(kept) }
+        return named
+    }
+
+    /// Returns the new topic's place; nil if it is outside `ImageLimits`.
+    private mutating func append(_ id: TopicID, _ expected: Int, _ names: inout Names) -> Int? {
+        guard ids.count < ImageLimits.topics, ImageLimits.nameBytes.contains(names.bytes(of: id).count) else {
+            return nil
+        }
+        // Doubling would waste too much memory at 800,000 topics.
+        if ids.count == ids.capacity { ids.reserveCapacity(max(expected, ids.count + ids.count / 8 + 1)) }
+        image?.values.reserveCapacity(ids.capacity)
+        names.retain(id)
+        ids.append(id)
+        return ids.count - 1
+    }
+
+    /// Takes the topics at the ascending `places` out of their spans, and adds those at `moved` to the current one.
+    private mutating func cut(_ places: [Range<Int>], appending moved: [Range<Int>]) {
+        var (span, end) = (0, spans[0].count)
+        for var range in places {
+            while !range.isEmpty {
+                while range.lowerBound >= end { (span, end) = (span + 1, end + spans[span + 1].count) }
+                spans[span].count -= min(end, range.upperBound) - range.lowerBound
+                range = min(end, range.upperBound)..<range.upperBound
+            }
+        }
+        let current = moved.reduce(spans.removeLast().count) { $0 + $1.count }
+        spans.removeAll { $0.count == 0 }
+        spans.append(Span(count: current))
+        if moved.count == 1, moved[0].upperBound == ids.count { return }
+        let others = zip([0] + places.map(\.upperBound), places.map(\.lowerBound) + [ids.count]).map { $0..<$1 }
+        ids.keep(others + moved)
+        image?.values.keep(others + moved)
+    }
+
+    /// Call it when something else has changed the tables' entries of these topics.
+    mutating func forgetText() { runs = TopicRuns(unknown: ids.count) }
+
+    mutating func rehash(with key: KeyedHash, _ names: borrowing Names) { image?.rehash(with: key, ids, names) }
+
+    // MARK: Topics that are gone
+
+    /// The broker has repeated a registration, so it has sent all pieces of its table. Returns whether topics are now gone.
+    mutating func repeated() -> Bool {
+        guard inPieces > 1 else { return false }
+        advanceEarlierSpans(from: .expected, to: .omitted)
+        return advanceEarlierSpans(from: .omitted, to: .gone)
+    }
+
+    /// The broker has sent QUERY_DATA_VERSION in place of a repetition. Such a broker sends no table after an increment, so this
+    /// restarts the window. Returns whether topics are now gone.
+    mutating func queried(at now: Instant) -> Bool {
+        queriedAt = now
+        return advanceEarlierSpans(from: .omitted, to: .gone)
+    }
+
+    @discardableResult private mutating func advanceEarlierSpans(from old: State, to new: State) -> Bool {
+        var hasChanged = false
+        for index in spans.indices.dropLast() where spans[index].state == old {
+            (spans[index].state, hasChanged) = (new, true)
+        }
+        return hasChanged
+    }
+
+    /// When the window of the oldest topics began; nil if all are current.
+    var windowStart: Instant? {
+        guard let first = spans.first?.namedAt, first != .distantFuture else { return nil }
+        return max(first, queriedAt)
+    }
+
+    /// Removes the oldest span, whose window has ended.
+    mutating func removeOldest(_ names: inout Names) {
+        // No table has arrived within the window, as when the link was cut after an increment.
+        if spans[0].state == .expected, tableAt <= spans[0].namedAt { isComplete = false }
+        remove(at: [0..<spans[0].count], &names)
+    }
+
+    /// Removes `outdated` topics at ascending places.
+    mutating func remove(at places: [Range<Int>], _ names: inout Names) {
+        for place in places.joined() {
+            image?.subtract(ids[place], at: place, name: names.bytes(of: ids[place]))
+            names.release(ids[place])
+        }
+        runs.forget(ContiguousArray(places.joined()), isRemoved: true)
+        cut(places, appending: [])
+    }
+
+    /// Gives up the references to the names. The record must not be used afterwards.
+    func release(_ names: inout Names) { for id in ids { names.release(id) } }
+}
+
+/// Finds the topics of a body among the first `end` topics of a record. Brokers keep their order, so it is usually the next one.
+private struct PlaceFinder {
+    /// After so many linear searches, a dictionary is faster.
+    private static let searchLimit = 16
+
+    private let end: Int
+    private var next = 0, nextKept = 0, searches = 0
+    private var places: [TopicID: Int]?
+
+    init(end: Int) { self.end = end }
+
+    /// The next places that were recognised by their text, if they come before this topic of the body.
+    mutating func skipKept(of body: RegistrationBody, before index: Int) -> Range<Int>? {
+        guard nextKept < body.kept.count, body.kept[nextKept].readBefore == index else { return nil }
+        (next, nextKept) = (body.kept[nextKept].end, nextKept + 1)
+        return body.kept[nextKept - 1].first..<next
+    }
+
+    mutating func place(of id: TopicID, in ids: ContiguousArray<TopicID>) -> Int? {
+        if next >= end || ids[next] != id {
+            searches += 1
+            if searches == Self.searchLimit { places = Dictionary(uniqueKeysWithValues: zip(ids, 0..<end)) }
+            guard let found = places == nil ? ids[..<end].firstIndex(of: id) : places?[id] else { return nil }
+            next = found
+        }
+        next += 1
+        return next - 1
+    }
+}
+
+extension [Range<Int>] {
+    /// Appends the range, or extends the last one by it.
+    fileprivate mutating func join(_ range: Range<Int>) {
+        guard let last, last.upperBound == range.lowerBound else { return append(range) }
+        self[count - 1] = last.lowerBound..<range.upperBound
+    }
+}
+
+extension ContiguousArray {
+    /// Keeps only these ranges, in this order.
+    fileprivate mutating func keep(_ ranges: [Range<Int>]) {
+        var kept = Self()
+        kept.reserveCapacity(ranges.reduce(0) { $0 + $1.count })
+        withUnsafeBufferPointer { for range in ranges { kept += UnsafeBufferPointer(rebasing: $0[range]) } }
+        self = kept
+    }
+}
+
+/// The values of a record's topics, with their hash and their size. Each change updates both, so it costs only its difference.
+struct RegistrationImage {
+    /// The most bytes that the two counts of a run take (ImageCoding.swift).
+    static let countBytes = 6
+
+    fileprivate var key: KeyedHash
+    /// In the order of `ReplicaTopics.ids`.
+    fileprivate(set) var values: ContiguousArray<ImageTopic> = []
+    /// The mappings of the static topics.
+    private(set) var mappings: [TopicID: ImageMapping] = [:]
+    /// The XOR of the hashes of all topics and mappings.
+    private(set) var hash: UInt64 = 0
+    /// An upper bound of the bytes that the topics and mappings take in a run.
+    private(set) var encodedBytes = 0
+
+    /// An upper bound of the bytes that a topic takes in a run: its name with the length, the name's number, and its values.
+    static func encodedBytes(_ value: ImageTopic, _ name: UnsafeRawBufferPointer) -> Int {
+        name.count + (name.count < 128 ? 1 : 2) + 3 + value.encodedBytes
+    }
+
+    /// Replaces a value, or appends one.
+    fileprivate mutating func set(_ value: ImageTopic, at place: Int, name: UnsafeRawBufferPointer) {
+        if place == values.count {
+            values.append(value)
+        } else {
+            if values[place] == value { return }
+            count(exchange(&values[place], with: value), name, times: -1)
+        }
+        count(value, name, times: 1)
+    }
+
+    fileprivate mutating func subtract(_ id: TopicID, at place: Int, name: UnsafeRawBufferPointer) {
+        count(values[place], name, times: -1)
+        if !mappings.isEmpty { setMapping(nil, of: id, name) }
+    }
+
+    private mutating func count(_ value: ImageTopic, _ name: UnsafeRawBufferPointer, times: Int) {
+        hash ^= value.hash(name: name, under: key)
+        encodedBytes += times * Self.encodedBytes(value, name)
+    }
+
+    fileprivate mutating func take(
+        _ new: [TopicQueueMapping], of topics: Set<TopicID>, _ names: borrowing ReplicaTopics.Names
+    ) {
+        for mapping in new where mapping.info.bname != nil {
+            guard let id = mapping.topic.withBytes({ names.lookup($0) }), topics.contains(id) else { continue }
+            setMapping(ImageMapping(json: mapping.info.encoded(.standard)), of: id, names.bytes(of: id))
+        }
+    }
+
+    private mutating func setMapping(_ new: ImageMapping?, of topic: TopicID, _ name: UnsafeRawBufferPointer) {
+        for case let mapping? in [mappings[topic], new] { hash ^= mapping.hash(name: name, under: key) }
+        encodedBytes += (new?.encodedBytes ?? 0) - (mappings[topic]?.encodedBytes ?? 0)
+        mappings[topic] = new
+    }
+
+    fileprivate mutating func rehash(
+        with key: KeyedHash, _ ids: ContiguousArray<TopicID>, _ names: borrowing ReplicaTopics.Names
+    ) {
+        (self.key, hash) = (key, 0)
+        for (id, value) in zip(ids, values) { hash ^= value.hash(name: names.bytes(of: id), under: key) }
+        for (id, mapping) in mappings { hash ^= mapping.hash(name: names.bytes(of: id), under: key) }
+    }
+}
+
+extension ImageTopic {
+    fileprivate init(_ topic: PackedTopic) {
+        self.init(
+            readQueues: topic.readQueueNums, writeQueues: topic.writeQueueNums, permission: topic.perm,
+            systemFlag: topic.topicSysFlag, isOrdered: topic.order)
+    }
+}
