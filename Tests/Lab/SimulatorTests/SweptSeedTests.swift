@@ -42,6 +42,8 @@ struct SweptSeedTests {
             (26_000_642, 1_150),
             // The connection of a broker that is cut off closes as idle, before the broker's own long timeout.
             (71_310_261, 160),
+            // Two clocks pause between two exchanges, and one of them pauses again later.
+            (71_310_239, 710),
         ] as [(UInt64, Int)])
     func holdsInProtect(seed: UInt64, until end: Int) {
         var cluster = ClusterOptions(seed: seed)
@@ -49,6 +51,16 @@ struct SweptSeedTests {
         cluster.drawWorld()
         var options = SimulationOptions(cluster: cluster)
         options.stopAt = .seconds(end)
+        #expect(Simulation(options).run().violation == nil)
+    }
+
+    /// A node restarts while a wiped broker has no power. The broker then expires at the peers, and returns unchanged.
+    @Test func aReplicatedWipeDoesNotOutliveItsBroker() {
+        var cluster = ClusterOptions(seed: 71_310_058)
+        (cluster.nodes, cluster.clients, cluster.mode) = (3, 2, .replicate)
+        cluster.drawWorld()
+        var options = SimulationOptions(cluster: cluster)
+        options.stopAt = .seconds(420)
         #expect(Simulation(options).run().violation == nil)
     }
 

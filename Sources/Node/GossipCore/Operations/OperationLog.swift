@@ -42,6 +42,8 @@ struct OperationLog {
     enum Standing: Equatable {
         /// The broker's registration here is not the one it was meant for; it may become so.
         case pending
+        /// It was pending while this node lacked the broker, so this node would not have seen the broker restart.
+        case unconfirmed
         case inForce
         /// It was in force, and the broker has registered anew.
         case void
@@ -196,7 +198,7 @@ struct OperationLog {
     /// After a change of keys: gives the permissions in force their new bases. The others lose theirs, and pending ones are
     /// forgotten, so that they are taken from a peer again.
     mutating func rebasePermissions(_ bases: [String: UInt64]) {
-        permissions = permissions.filter { $0.value.standing != .pending }
+        permissions = permissions.filter { $0.value.standing == .inForce || $0.value.standing == .void }
         for (broker, basis) in bases { permissions[broker]?.operation.registrationHash = basis }
     }
 
@@ -204,6 +206,8 @@ struct OperationLog {
         permissions[operation.brokerName] = PermissionEntry(
             operation: operation, standing: standing, sequence: enter(.permission(broker: operation.brokerName)))
     }
+
+    mutating func forgetPermission(of broker: String) { permissions[broker] = nil }
 
     mutating func set(_ standing: Standing, ofPermission broker: String) {
         guard let old = permissions[broker], old.standing != standing else { return }

@@ -12,6 +12,8 @@ final class WriteReplication: GossipPart {
         var cursor: UInt64 = 0
         /// When the pending request was sent.
         var askedAt: Instant?
+        /// Whether the next request starts at the beginning of the peer's log.
+        var readsAgain = false
         /// Some keys of the peer that were not merged.
         var quarantined: [OperationLog.Key: KVOperation] = [:]
     }
@@ -145,6 +147,7 @@ final class WriteReplication: GossipPart {
 
     private func requestOperations(from peer: Peer, now: Instant) {
         links[peer].askedAt = now
+        if exchange(&links[peer].readsAgain, with: false) { links[peer].cursor = 0 }
         context.send(.operationsRequest(.init(cursor: links[peer].cursor)), to: peer)
     }
 
@@ -246,13 +249,19 @@ final class WriteReplication: GossipPart {
     private func settlePermissions(_ tables: borrowing some Tables) {
         var due: [PermissionOperation] = []
         for (broker, entry) in operations.permissions.sorted(by: { $0.key < $1.key }) {
-            let isMeant = tables.permissionBasis(ofGroup: broker) == entry.operation.registrationHash
+            let basis = tables.permissionBasis(ofGroup: broker)
+            let isMeant = basis == entry.operation.registrationHash
             switch entry.standing {
             case .pending where isMeant:
                 operations.set(.inForce, ofPermission: broker)
                 due.append(entry.operation)
             case .inForce where !isMeant: operations.set(.void, ofPermission: broker)
-            case .pending, .inForce, .void: break
+            case .pending where basis == nil: operations.set(.unconfirmed, ofPermission: broker)
+            case .unconfirmed where isMeant:
+                // A peer sends it again only if it is still in force there.
+                operations.forgetPermission(of: broker)
+                for peer in peers { links[peer].readsAgain = true }
+            case .pending, .unconfirmed, .inForce, .void: break
             }
         }
         if !due.isEmpty, !planted(.permissionsUnapplied) { context.outbox.append(.applyPermissions(due)) }

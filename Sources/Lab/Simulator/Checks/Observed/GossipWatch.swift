@@ -33,8 +33,8 @@ final class GossipWatch {
     private(set) var widths: [[Int64]]
     /// By node, then peer: true time when the last completed exchange began.
     private(set) var exchangedAt: [[Int64?]]
-    /// By node, then peer: the same of the exchange before the last gap in which one of their clocks stood still.
-    private(set) var exchangedBeforeStall: [[Int64?]]
+    /// By node, then peer: each gap between two exchanges in which one of their clocks paused.
+    private(set) var pausedGaps: [[[Range<Int64>]]]
     /// By node, then broker: true time when an UNREGISTER_BROKER of it was processed, and it has not been heard since.
     private(set) var goodbyes: [[Int64?]]
     /// By node, then broker: the true time of the newest event that the last removal knew, and when that was.
@@ -81,7 +81,7 @@ final class GossipWatch {
         contacts = Array(repeating: Array(repeating: [], count: nodes), count: nodes)
         widths = Array(repeating: Array(repeating: 0, count: nodes), count: nodes)
         exchangedAt = Array(repeating: Array(repeating: nil, count: nodes), count: nodes)
-        exchangedBeforeStall = exchangedAt
+        pausedGaps = Array(repeating: Array(repeating: [], count: nodes), count: nodes)
         goodbyes = Array(repeating: Array(repeating: nil, count: brokers), count: nodes)
         floors = Array(repeating: Array(repeating: nil, count: brokers), count: nodes)
         aged = Array(repeating: 0, count: nodes)
@@ -245,7 +245,7 @@ final class GossipWatch {
             contacts[node][peer] = []
             widths[node][peer] = 0
             exchangedAt[node][peer] = nil
-            exchangedBeforeStall[node][peer] = nil
+            pausedGaps[node][peer] = []
         }
         for broker in hashes.indices {
             goodbyes[node][broker] = nil
@@ -296,7 +296,7 @@ final class GossipWatch {
         }
         if let at = peer.lastExchange, at != old?.lastExchange {
             if let last = exchangedAt[node][other], frozen(node, since: last) + frozen(other, since: last) > 0 {
-                exchangedBeforeStall[node][other] = last
+                pausedGaps[node][other].append(last..<time)
             }
             exchangedAt[node][other] = time - peer.roundTrip.wholeNanoseconds
         }

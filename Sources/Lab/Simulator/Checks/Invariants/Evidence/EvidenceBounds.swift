@@ -93,7 +93,8 @@ final class EvidenceBounds: GossipChecks, Invariant {
         // Whom the frozen clock was compared with: when both stood still between two exchanges, only the difference shows.
         let witnesses = own > 0 ? watch.cluster.nodes.indices.filter { $0 != node } : [peer]
         for other in witnesses {
-            let compared = min(event, watch.exchangedBeforeStall[node][other] ?? event)
+            let gaps = watch.pausedGaps[node][other]
+            let compared = min(event, (gaps.first { $0.upperBound > event } ?? gaps.last)?.lowerBound ?? event)
             let isSteady = watch.frozen(own > 0 ? other : node, since: compared) == 0
             guard isSteady, let exchanged = watch.exchangedAt[node][other], exchanged > resumed,
                 let contact = watch.contacts[node][other].last, contact.time < min(start, event)
