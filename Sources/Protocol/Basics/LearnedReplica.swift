@@ -18,6 +18,8 @@ public struct LearnedReplica: Hashable, Sendable {
     package var isAsRegistered = false
     /// Whether it comes from the handover at this node's start, and not from a difference to a peer.
     package var isHandedOver = false
+    /// Whether the handover's source has reported an operator's wipe of the write permission.
+    package var isWiped = false
 
     /// Puts the parts together.
     public init(

@@ -12,6 +12,8 @@ public struct ServedRegistration: Hashable, Sendable {
     public var isUnderWay: Bool
     /// Whether a handover leaves it out, because it may be dead.
     package var isWithheld = false
+    /// Whether an operator's wipe of the write permission is in force.
+    package var isWiped = false
 
     /// Puts the parts together.
     public init(

@@ -94,6 +94,42 @@ import Testing
         #expect(poll(["T0"], for: 110) == [])
     }
 
+    @Test(arguments: [false, true], [(4, []), (6, ["T0"])] as [(Int32, [String])])
+    func anOrderEndsWhenAWritableMasterReturns(isWipe: Bool, returned: (permission: Int32, outages: [String])) {
+        register(0..<3, version: 1)
+        poll(["T0"])
+        if isWipe {
+            _ = node.call(RequestCode.wipeWritePermOfBroker, ["brokerName": "broker-a"])
+        } else {
+            register(0..<3, version: 2, permission: 4)
+        }
+        poll(["T0"])
+        node.unregister()
+        #expect(poll(["T0"], for: 60) == [])
+        register(1..<3, version: 1, permission: returned.permission)
+        #expect(poll(["T0"]) == returned.outages)
+    }
+
+    @Test(arguments: [false, true]) func aGrantEndsTheWipeOfAMasterThatHasLeft(hasSlave: Bool) {
+        node.register()
+        if hasSlave { node.register(.slave(), from: 2) }
+        poll(["A"])
+        _ = node.call(RequestCode.wipeWritePermOfBroker, ["brokerName": "broker-a"])
+        node.unregister()
+        #expect(poll(["A"]) == [])
+        _ = node.call(RequestCode.addWritePermOfBroker, ["brokerName": "broker-a"])
+        #expect(poll(["A"]) == ["A"] && node.core.wipedBrokers == [])
+    }
+
+    @Test func aWipeLastsWhileItCoversATopic() {
+        register(0..<2, version: 1)
+        _ = node.call(RequestCode.wipeWritePermOfBroker, ["brokerName": "broker-a"])
+        for topic in 1..<9 { register(topic..<topic + 1, version: Int64(topic + 1)) }
+        #expect(node.core.wipedBrokers == ["broker-a"])
+        register(0..<1, version: 10, permission: 4)
+        #expect(node.core.wipedBrokers == [])
+    }
+
     @Test func aNodeWithoutBrokersPagesOnceApplicationsHaveAskedFor45Seconds() {
         poll(["once"])
         #expect(poll(["A", "TBW102"], for: 40) == [])

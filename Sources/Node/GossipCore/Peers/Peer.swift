@@ -66,6 +66,7 @@ final class Peer {
     var reportsDoubts: Bool { protocols.contains(GossipFrame.doubtsVersion) }
     /// Whether it understands probe targets and `KeyValuesRequest`.
     var readsTargets: Bool { protocols.contains(GossipFrame.targetsVersion) }
+    var readsWipes: Bool { protocols.contains(GossipFrame.wipesVersion) }
 
     /// The probe target, if it can be sent to this peer.
     func carriable(_ target: ProbeEndpoint?) -> ProbeEndpoint? {

@@ -24,8 +24,10 @@ public enum GossipFrame {
     static let doubtsVersion: UInt8 = 4
     /// The version that brought probe targets in item answers and handovers, and the copy of key-values.
     static let targetsVersion: UInt8 = 5
+    /// The version that marks wiped brokers in handovers.
+    static let wipesVersion: UInt8 = 6
     /// The newest one that this code speaks.
-    public static let newestVersion: UInt8 = targetsVersion
+    public static let newestVersion: UInt8 = wipesVersion
     /// Bytes before the payload.
     public static let headerBytes = 8
 

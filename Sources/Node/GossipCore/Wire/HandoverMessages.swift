@@ -5,7 +5,7 @@ import Basics
 /// | bytes | meaning |
 /// |---|---|
 /// | 8 | item |
-/// | 1 | 1 when connected, plus 2 when learned, plus 16 with a probe target |
+/// | 1 | 1 when connected, plus 2 when learned, plus 32 when wiped, plus 16 with a probe target |
 /// | rest | `ReplicaRecord` |
 /// | text, 1 to 64 | only when learned: the node that told it to the sender |
 ///
@@ -17,6 +17,10 @@ public struct HandoverEntry: Hashable, Sendable {
     public var record: ReplicaRecord
     /// Who told it to the sender; nil when the sender heard it itself.
     public var origin: String?
+    /// Whether its image lacks write bits because of an operator's wipe. Protocol version 6.
+    var isWiped = false
+
+    fileprivate static let wipedFlag: UInt8 = 0x20
 
     /// Puts the parts together.
     public init(item: UInt64, record: ReplicaRecord, origin: String? = nil) {
@@ -109,7 +113,8 @@ extension GossipMessage {
 extension HandoverEntry: WireCodable {
     func encode(into output: inout ByteWriter) {
         output.append(bigEndian: item)
-        output.append((record.hearing.isConnected ? 1 : 0) | (origin != nil ? 2 : 0) | record.flags)
+        let flags = record.flags | (isWiped ? Self.wipedFlag : 0)
+        output.append((record.hearing.isConnected ? 1 : 0) | (origin != nil ? 2 : 0) | flags)
         record.encode(into: &output)
         if let origin { output.append(text: origin, atMost: WireLimits.nodeBytes, "origin") }
     }
@@ -117,8 +122,11 @@ extension HandoverEntry: WireCodable {
     init(decoding reader: inout ByteReader) throws(GossipFormatError) {
         item = try reader.readWord("item")
         let flags = try reader.readByte("entry flags")
-        guard flags & ~ReplicaRecord.targetFlag <= 3 else { throw GossipFormatError(.value, "entry flags") }
+        guard flags & ~(ReplicaRecord.targetFlag | Self.wipedFlag) <= 3 else {
+            throw GossipFormatError(.value, "entry flags")
+        }
         record = try ReplicaRecord(decoding: &reader, isConnected: flags & 1 != 0, flags: flags)
+        isWiped = flags & Self.wipedFlag != 0
         if flags & 2 != 0 { origin = try reader.readText(atMost: WireLimits.nodeBytes, atLeast: 1, "origin") }
     }
 }

@@ -47,7 +47,7 @@ extension NameServer {
                 directives.append(.firstHand(.wrote(.writePermission(broker: name, grants: grants, basis: basis))))
             }
             count = registry.setWritePermission(of: name, grants: grants, from: nil, arrival, &directives)
-            if !grants, count > 0 { topicScan.noteWipe(of: name) }
+            if count > 0 || grants && remembers(group: name) { topicScan.noteOrder(for: name, isWipe: !grants) }
         }
         output.answer(arrival, fields: .one(grants ? "addTopicCount" : "wipeTopicCount", "\(count)"))
     }
@@ -63,6 +63,6 @@ extension NameServer {
         registrations.completeSteps(of: broker, &registry, &directives)
         let count = registry.setWritePermission(
             of: broker, grants: grants, from: origin, Arrival(now: now, wallTime: wallTime), &directives)
-        if !grants, count > 0 { topicScan.noteWipe(of: broker) }
+        if count > 0 { topicScan.noteOrder(for: broker, isWipe: !grants) }
     }
 }

@@ -119,7 +119,7 @@ extension FirstHandTracking {
             tables.topicNames.release(topic)
         }
         // A changed permission may differ again later, when a topic that stayed in the tables returns to the image.
-        var isClean = !tables.exists(group) || !tables.groups[group.index].hasSetPermissions
+        var isClean = !tables.exists(group) || !tables.hasOrder(group)
         forEachAdministered(of: group, tables) { _, _, _ in isClean = false }
         if isClean { administered[group] = nil }
         directives.append(.firstHand(.administered))
@@ -134,12 +134,12 @@ extension FirstHandTracking {
         guard let administered = administered[group], tables.exists(group),
             topicSource(of: group, tables) == live
         else { return }
-        let record = tables.live[live.index].topics
+        let (record, hasOrder) = (tables.live[live.index].topics, tables.hasOrder(group))
         record.forEachInImage { id, registered in
             guard let present = tables.entry(of: group, in: id) else { return body(id, registered, nil) }
             var topic = registered
             (topic.readQueues, topic.writeQueues) = (present.readQueues, present.writeQueues)
-            if tables.groups[group.index].hasSetPermissions { topic.permission = present.permission }
+            if hasOrder { topic.permission = present.permission }
             if topic != registered { body(id, registered, topic) }
         }
         guard record.ids.count + administered.added.count <= ImageLimits.topics else { return }

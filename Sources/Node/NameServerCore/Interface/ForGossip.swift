@@ -78,6 +78,11 @@ extension NameServer {
     public func served(from number: UInt64) -> ServedRegistration? {
         guard var served = registry.served(from: number) else { return nil }
         served.isUnderWay = registrations.entering.map { UInt64($0.number) } == served.number
+        // Only the image of the replica that supplies the topics shows a wipe.
+        let broker = served.summary.identity
+        served.isWiped =
+            registry.isWiped(broker.name)
+            && registry.includedReplicas(of: broker.name).allSatisfy { $0.id >= broker.id }
         return served
     }
 

@@ -131,7 +131,7 @@ extension NameServer {
     /// Whether a broker with this name and id is registered first-hand.
     public func isRegistered(_ name: String, id: Int64) -> Bool { registry.isRegistered(name, id: id) }
 
-    /// The brokers whose write permission is wiped (205). Half of the topics suffice, because newer topics may be writable.
+    /// The brokers whose write permission is wiped (205), sorted. Topics that they have registered since may be writable.
     public var wipedBrokers: [String] { registry.wipedBrokers }
 
     /// The views that map a group by id although its ids have changed, so that clients may be sent to the wrong replica.

@@ -35,16 +35,18 @@ struct OutageRule {
 
     /// What it has done so far, in the unit of `TopicScan`'s steps.
     private(set) var work = 0
-    /// The groups that were wiped since the last pass. The tables do not show that for a group without a master.
-    private let wiped: Set<String>
+    /// By group: whether its last order since the previous pass was a wipe or a grant. The group may have left since.
+    private let orders: [String: Bool]
+    /// By group: whether it has a master that is neither wiped nor read-only.
+    private var writableMasters: [String: Bool] = [:]
     private let failed: Set<String>
     /// These three are by `ShownGroup.index`, which also stands for a group in an `Observation`.
     private var facts: [Facts?] = []
     private var names: [TopicMemory.Group] = []
-    private var registered: [[Bool]] = []
+    private var unregistered: [Set<TopicID>] = []
 
     /// - Parameter failed: `MasterWatch.failed`.
-    init(wiped: Set<String>, failed: Set<String>) { (self.wiped, self.failed) = (wiped, failed) }
+    init(orders: [String: Bool], failed: Set<String>) { (self.orders, self.failed) = (orders, failed) }
 
     /// Returns what to remember about the topic, and the cause if it is an outage.
     ///
@@ -61,14 +63,14 @@ struct OutageRule {
             * needed.count
 
         var record = old ?? .init(groups: seen.writableAtSlave.map { names[$0] })
-        record.groups = groups(after: record.groups, seen, takesSends: takesSends, node)
+        updateGroups(of: &record, seen, takesSends: takesSends, node)
         record.openedAt = record.groups.isEmpty ? nil : record.openedAt ?? wallTime.milliseconds
         if !record.groups.isEmpty { record.isDeleted = nil }
 
         var failing: [String] = []
         if !needed.isEmpty, record.isDeleted != true {
-            let closed = wiped.union(record.closed ?? []).union(named(seen.readOnly)).subtracting(named(seen.writable))
-            record.closed = closed.intersection(needed).sorted()
+            let closed = needed.filter { isClosed($0, before: record.closed?.contains($0) == true, seen, node) }
+            record.closed = closed.sorted()
             let working = named(seen.writable.filter { facts[$0]?.works == true })
             failing = needed.subtracting(working).subtracting(closed).subtracting(node.serving.missingGroups).sorted()
         } else if !takesSends, !record.groups.contains(where: { node.serving.missingGroups.contains($0.name) }) {
@@ -81,20 +83,38 @@ struct OutageRule {
         return (record, blamed.map { Cause(problem: problem(of: $0, seen, node), broker: $0) })
     }
 
-    /// The groups that should take the topic's sends from now on.
-    private func groups(
-        after old: [TopicMemory.Group], _ seen: Observation, takesSends: Bool, _ node: borrowing NameServer
-    ) -> [TopicMemory.Group] {
-        var groups = seen.writable.map { names[$0] }
-        if groups == old { return old }
-        groups += old.filter { group in
-            func isAmong(_ indices: [Int]) -> Bool { indices.contains { names[$0].name == group.name } }
-            if isAmong(seen.writable) || isAmong(seen.readOnly) || wiped.contains(group.name) { return false }
-            return !takesSends || isAmong(seen.masterless)
+    /// Decides which groups should take the topic's sends from now on.
+    private mutating func updateGroups(
+        of record: inout TopicMemory.Record, _ seen: Observation, takesSends: Bool, _ node: borrowing NameServer
+    ) {
+        var (open, closed) = (seen.writable.map { names[$0] }, [TopicMemory.Group]())
+        if open == record.groups, record.closedGroups == nil { return }
+        let (writable, listed) = (named(seen.writable), named(seen.masterless + seen.readOnly))
+        for group in record.groups + (record.closedGroups ?? [])
+        where !writable.contains(group.name) && (!takesSends || listed.contains(group.name)) {
+            let isClosed = isClosed(group.name, before: !record.groups.contains(group), seen, node)
+            if isClosed { closed.append(group) } else { open.append(group) }
         }
-        guard groups.count > TopicMemory.groupLimit else { return groups }
-        let sorted = groups.filter { !node.isDrainForced($0.name) } + groups.filter { node.isDrainForced($0.name) }
-        return Array(sorted.prefix(TopicMemory.groupLimit))
+        if open.count > TopicMemory.groupLimit {
+            open = open.filter { !node.isDrainForced($0.name) } + open.filter { node.isDrainForced($0.name) }
+        }
+        // An outage begins when the order ends.
+        if record.groups.isEmpty, !open.isEmpty { record.stoppedAt = nil }
+        record.groups = Array(open.prefix(TopicMemory.groupLimit))
+        record.closedGroups = closed.isEmpty ? nil : Array(closed.prefix(TopicMemory.groupLimit))
+    }
+
+    /// Whether an operator has made the topic read-only at the group. That outlasts the master, until a writable one returns.
+    private mutating func isClosed(_ group: String, before: Bool, _ seen: Observation, _ node: borrowing NameServer)
+        -> Bool
+    {
+        if seen.readOnly.contains(where: { names[$0].name == group }) { return true }
+        guard orders[group] ?? before, !seen.writable.contains(where: { names[$0].name == group }) else { return false }
+        if writableMasters[group] == nil, let known = group.withBytes({ node.registry.knownGroup(named: $0) }) {
+            writableMasters[group] =
+                node.registry.hasMaster(known) && !node.registry.isWiped(group) && !node.registry.isReadOnly(known)
+        }
+        return writableMasters[group] != true
     }
 
     private func problem(of group: String, _ seen: Observation, _ node: borrowing NameServer) -> Problem {
@@ -123,7 +143,7 @@ struct OutageRule {
             if !group.hasMaster {
                 seen.masterless.append(index)
                 if queue.settings.isWritable { seen.writableAtSlave.append(index) }
-            } else if group.hasLeftovers, !registered[index][topic.index] {
+            } else if group.hasLeftovers, topic.firstHand.map(unregistered[index].contains) == true {
                 return
             } else if queue.settings.isWritable {
                 seen.writable.append(index)
@@ -140,18 +160,17 @@ struct OutageRule {
         while facts.count <= index {
             facts.append(nil)
             names.append(.init(name: "", cluster: ""))
-            registered.append([])
+            unregistered.append([])
         }
         if let known = facts[index] { return known }
         let group = node.responder.group(shown, in: .mainPort, node.registry)
         let (name, mark) = (group.served.name, node.keyValues.drains[group.served.name])
         let works = group.hasMaster && !group.isMasterExcluded && !failed.contains(name)
         names[index] = .init(name: name, cluster: group.served.cluster)
-        registered[index] =
-            group.served.master?.broker.flatMap { node.registry.registeredTopics(of: $0, in: shown) } ?? []
+        unregistered[index] = node.registry.unregisteredTopics(of: shown)
         let found = Facts(
             hasMaster: group.hasMaster, works: works, isOpen: works && mark == nil && !group.isMasterSilent,
-            isForced: mark?.isForced == true, hasLeftovers: !registered[index].isEmpty)
+            isForced: mark?.isForced == true, hasLeftovers: !unregistered[index].isEmpty)
         facts[index] = found
         return found
     }

@@ -36,6 +36,15 @@ extension NameServer {
         return scan.advance(self, Arrival(now: now, wallTime: wallTime))
     }
 
+    /// Whether the node has had the group, or reports an outage under its name. Iterates over all topics.
+    func remembers(group name: String) -> Bool {
+        registry.removals.departed.contains { $0.broker == name }
+            || topicScan.outages.contains { $0.cause.broker == name }
+            || topicScan.memory.topics.values.contains {
+                ($0.groups + ($0.closedGroups ?? [])).contains { $0.name == name }
+            }
+    }
+
     /// The outages of topics in use, by broker group.
     package func topicOutages(now: Instant, wallTime: WallTime) -> [TopicReport.Outage] {
         var found: [TopicReport.Outage] = []

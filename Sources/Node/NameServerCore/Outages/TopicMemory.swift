@@ -4,8 +4,8 @@ import Remoting
 /// What a node remembers about its topics in order to recognise an outage. The shell stores it for the next start.
 ///
 /// For each topic it has the groups that should take its sends. A group enters when its master registers the topic as writable. It
-/// leaves by an operator's order, or when it is gone while the topic works without it. So a topic that does not work and still has a
-/// group is an outage, and one without a group was closed on purpose. Times are wall times in milliseconds.
+/// leaves when the topic is deleted, or when it is gone while the topic works without it. So a topic that does not work is an outage
+/// if it has a group that no operator has closed. Times are wall times in milliseconds.
 package struct TopicMemory: Decodable, Sendable {
     struct Group: Decodable, Equatable {
         var name: String
@@ -15,6 +15,8 @@ package struct TopicMemory: Decodable, Sendable {
     struct Record: Decodable, Equatable {
         /// At most `groupLimit`. Others take the place of those that leave.
         var groups: [Group] = []
+        /// The groups that are wiped or read-only, at most `groupLimit`. They return to `groups` when that order ends.
+        var closedGroups: [Group]?
         /// The groups of its `orderTopicConf` that an operator has made read-only.
         var closed: [String]?
         var isDeleted: Bool?
@@ -24,12 +26,14 @@ package struct TopicMemory: Decodable, Sendable {
         var stoppedAt: Int64?
 
         fileprivate func encode(to json: inout JSONWriter) {
-            json.member("groups", groups) { json, group in
+            func add(_ json: inout JSONWriter, _ group: Group) {
                 json.object { json in
                     json.member("name", group.name)
                     json.member("cluster", group.cluster)
                 }
             }
+            json.member("groups", groups, add)
+            if let closedGroups { json.member("closedGroups", closedGroups, add) }
             if let closed { json.member("closed", closed) }
             json.member("isDeleted", isDeleted)
             json.member("openedAt", openedAt)
@@ -79,7 +83,8 @@ package struct TopicMemory: Decodable, Sendable {
     mutating func delete(_ topic: String, in cluster: String?, at wallTime: WallTime) {
         guard var record = topics[topic] ?? (count < Self.idleLimit ? Record() : nil) else { return }
         record.groups.removeAll { cluster == nil || $0.cluster == cluster }
-        if record.groups.isEmpty {
+        record.closedGroups?.removeAll { cluster == nil || $0.cluster == cluster }
+        if record.groups.isEmpty, record.closedGroups?.isEmpty != false {
             record = Record(isDeleted: true, stoppedAt: wallTime.milliseconds)
             deletions.removeAll { $0.topic == topic }
             if deletions.count >= Self.deletionLimit { deletions.removeFirst() }

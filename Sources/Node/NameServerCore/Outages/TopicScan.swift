@@ -28,7 +28,7 @@ struct TopicScan {
     }
 
     private struct Pass {
-        var wiped: Set<String>
+        var orders: [String: Bool]
         var position = 0
         /// The remembered topics that are still to be checked for a route; nil while the routed ones are read.
         var remembered: [String]?
@@ -58,11 +58,12 @@ struct TopicScan {
     /// Those of the last pass that began; nil if another one is needed in any case.
     private var scanned: Inputs?
     private var masters = MasterWatch()
-    private var wiped: Set<String> = []
+    /// See `OutageRule.orders`.
+    private var orders: [String: Bool] = [:]
     /// For the topics of `unreadQueues`: the groups that have such queues.
     private var unread: [String: [String]] = [:]
 
-    mutating func noteWipe(of group: String) { wiped.insert(group) }
+    mutating func noteOrder(for group: String, isWipe: Bool) { (orders[group], scanned) = (isWipe, nil) }
 
     mutating func noteDeletion(of topic: String, in cluster: String?, at wallTime: WallTime) {
         memory.delete(topic, in: cluster, at: wallTime)
@@ -76,7 +77,7 @@ struct TopicScan {
     /// Does one step if anything has changed, and returns whether more steps are needed.
     mutating func advance(_ node: borrowing NameServer, _ time: Arrival) -> Bool {
         guard var pass = self.pass.take() ?? beginPass(node) else { return false }
-        var rule = OutageRule(wiped: pass.wiped, failed: masters.failed)
+        var rule = OutageRule(orders: pass.orders, failed: masters.failed)
         // Reading both tables as one takes several times as long.
         var budget = Self.stepSize / (node.registry.learnedCount == 0 ? 1 : 4)
         while budget > 0, pass.remembered == nil, pass.position < node.registry.topicPositions {
@@ -103,7 +104,7 @@ struct TopicScan {
             revision: node.revision, failed: masters.failed, missing: node.serving.missingGroups,
             goneRevision: node.registry.goneRevision,
             firstLookups: memory.count < TopicMemory.idleLimit ? 0 : node.callers.firstLookups)
-        return exchange(&scanned, with: inputs) == inputs ? nil : Pass(wiped: exchange(&wiped, with: []))
+        return exchange(&scanned, with: inputs) == inputs ? nil : Pass(orders: exchange(&orders, with: [:]))
     }
 
     /// Returns the work that it has done.

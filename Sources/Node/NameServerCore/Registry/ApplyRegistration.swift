@@ -136,11 +136,7 @@ extension BrokerRegistry {
         if standing.contributesTopics, !body.mappingInfos.isEmpty {
             registration.applyMappings(body, at: tables.tick(), &tables)
         }
-        // Permissions that an operator has set last until a new DataVersion has named every topic, as with RocketMQ.
-        let group = registration.names.group.index
-        if step.isNewVersion, standing.contributesTopics, body.topicCount >= tables.groups[group].topicCount {
-            tables.groups[group].hasSetPermissions = false
-        }
+        updateOrder(after: step)
         step.settle(isPiece: record(step), &tables)
         endGivingWay(step)
         firstHand?.follow(step, removesUnnamed: properties.deleteTopicWithBrokerRegistration, &tables, &directives)
@@ -251,7 +247,7 @@ extension BrokerRegistry {
         firstHand?.recount(step.live, tables)
         firstHand?.report(step.live, tables, &directives)
         guard standing.contributesTopics else { return }
-        if broker.hasSetPermissions { tables.groups[names.group.index].hasSetPermissions = true }
+        resumeOrder(ofLapsed: broker.request.identity)
         if broker.isAdministered { firstHand?.markAdministered(names.group) }
         for topic in broker.added.compactMap({ $0.withBytes { tables.topic(named: $0) } }) {
             firstHand?.topicPut(topic, in: names.group, &tables)

@@ -176,8 +176,8 @@ extension BrokerRegistry {
         }
     }
 
-    /// Whether the group has topics, and none with the write bit.
-    private func isReadOnly(_ group: ShownGroup) -> Bool {
+    /// Whether the group has topics, and registers none with the write bit.
+    func isReadOnly(_ group: ShownGroup) -> Bool {
         if let id = contributor(to: group) {
             let places = learnedTable[id].places
             return !places.isEmpty
@@ -186,8 +186,9 @@ extension BrokerRegistry {
                 }
         }
         guard let id = group.firstHand, tables.groups[id.index].topicCount > 0 else { return false }
+        let unregistered = unregisteredTopics(of: group)
         return tables.groups[id.index].topics.allSatisfy {
-            (tables.entry(of: id, in: $0)?.permission ?? 0) & PermissionBits.write == 0
+            unregistered.contains($0) || (tables.entry(of: id, in: $0)?.permission ?? 0) & PermissionBits.write == 0
         }
     }
 

@@ -85,6 +85,7 @@ extension BrokerRegistry {
         let arrival = Arrival(now: now, wallTime: wallTime)
         removeDue(arrival, &directives)
         lapsed.forgetOutdated(now: now, &tables)
+        forgetEndedOrders()
         endLearnedDeletions(now: now, &directives)
         groupsWithChangedIDs = groupsWithChangedIDs.filter { $0.withBytes { knownGroup(named: $0) != nil } }
         settleContests(arrival, &directives)

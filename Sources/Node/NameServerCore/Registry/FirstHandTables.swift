@@ -46,9 +46,7 @@ extension BrokerRegistry {
         return RegistrationSummary(
             identity: tables.identity(of: live), haAddress: entry.haAddress, zone: firstHand?.zone(of: live),
             actingMaster: entry.actingMaster, timeoutMillis: entry.timeout / 1_000_000,
-            version: RegistrationVersion(
-                stateVersion: entry.dataVersion.stateVersion, timestamp: entry.dataVersion.timestamp,
-                counter: entry.dataVersion.counter),
+            version: RegistrationVersion(entry.dataVersion),
             registrationHash: hash, topicCount: entry.topics.image?.values.count ?? 0,
             residueCount: firstHand?.residueCount(of: live, tables) ?? 0)
     }

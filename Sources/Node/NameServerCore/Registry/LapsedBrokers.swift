@@ -10,7 +10,6 @@ struct LapsedBroker {
     let request: RegistrationRequest
     /// The queues that its group had, with the changes of operators.
     fileprivate(set) var body = RegistrationBody()
-    fileprivate(set) var hasSetPermissions: Bool
     /// Whether an operator has changed the queues, so that they differ from the image.
     fileprivate(set) var isAdministered: Bool
     /// The topics that 217 has added.
@@ -28,7 +27,6 @@ struct LapsedBroker {
         var request = RegistrationRequest(of: live, in: tables)
         request.zone = entry.zone
         (self.request, self.keptUntil, registeredAt, topics) = (request, keptUntil, entry.registeredAt, entry.topics)
-        hasSetPermissions = tables.groups[entry.group.index].hasSetPermissions
         isAdministered = tracking?.administered[entry.group] != nil
         added = (tracking?.administered[entry.group]?.added ?? []).sorted().map { tables.topicNames.text(of: $0) }
         registrationHash = tracking?.registrationHash(of: live, tables)
@@ -55,6 +53,8 @@ struct LapsedBrokers {
     /// By broker name.
     private var groups: [String: [LapsedBroker]] = [:]
     private(set) var count = 0
+
+    subscript(group: String) -> [LapsedBroker] { groups[group] ?? [] }
 
     mutating func add(_ broker: LapsedBroker) {
         groups[broker.request.name, default: []].append(broker)
@@ -105,7 +105,7 @@ struct LapsedBrokers {
             for index in broker.body.topics.indices {
                 broker.body.topics[index].perm = change(broker.body.topics[index].perm)
             }
-            (broker.hasSetPermissions, broker.isAdministered) = (true, true)
+            broker.isAdministered = true
         }
     }
 

@@ -200,24 +200,24 @@ extension BrokerRegistry {
         return queues
     }
 
-    /// By `ShownTopic.index`, whether the group's master registers a topic; nil if it registers all of the group's. A topic stays in
-    /// the tables as long as its group does, also when the master has returned without it.
-    func registeredTopics(of master: BrokerID, in group: ShownGroup) -> [Bool]? {
-        guard let id = group.firstHand else { return nil }
-        let count = tables.groups[id.index].topicCount
+    /// The group's topics that its master does not register. A topic stays in the tables as long as its group does.
+    func unregisteredTopics(of group: ShownGroup) -> Set<TopicID> {
+        guard let id = group.firstHand, let master = served(group).master?.broker else { return [] }
+        let registered: ArraySlice<TopicID>
         if master.isLearned {
-            guard let places = contributor(to: group).map({ learnedTable[$0].places }), places.count < count else {
-                return nil
-            }
-            return places.reduce(into: [Bool](repeating: false, count: topicPositions)) {
-                $0[shownTopic($1.topic).index] = true
-            }
+            registered = learnedTable[master.entry].places.compactMap { shownTopic($0.topic).firstHand }[...]
+        } else {
+            let entry = tables.live[master.entry.index]
+            registered = entry.topics.registered
+            let hasAll =
+                tables.isUntouched(since: master.entry)
+                && entry.topics.current.count == tables.groups[id.index].topicCount
+            guard entry.underWay == 0, entry.topics.isComplete, !hasAll else { return [] }
         }
-        let entry = tables.live[Int(master.entry.number)]
-        guard entry.underWay == 0, entry.topics.isComplete, entry.topics.registered.count < count else { return nil }
-        var isRegistered = [Bool](repeating: false, count: topicPositions)
-        for topic in entry.topics.registered { isRegistered[ShownTopic(firstHand: topic).index] = true }
-        return isRegistered
+        var isRegistered = [Bool](repeating: false, count: tables.topicNames.bound)
+        for topic in registered { isRegistered[topic.index] = true }
+        return Set(tables.groups[id.index].topics.filter { !isRegistered[$0.index] })
+            .subtracting(tables.groups[id.index].addedTopics)
     }
 
     /// What static topics map to, by broker name, unless their broker is excluded; nil for none.

@@ -1,4 +1,4 @@
-// What operators change in the topics of registered brokers: 205, 216, 217 and 327 (protocol.md 2.13, 2.15, 2.16).
+// What operators change in the topics of registered brokers: 216 and 217 (protocol.md 2.15, 2.16).
 
 import Basics
 import Remoting
@@ -74,6 +74,7 @@ extension BrokerRegistry {
             let (topic, change) = tables.put(entry, underName: name, at: tick)
             if change != .same { changed += 1 }
             tables.groups[entry.group.index].revisedAt = tick
+            tables.groups[entry.group.index].addedTopics.insert(topic)
             firstHand?.topicPut(topic, in: entry.group, &tables)
         }
         if firstHand != nil { directives.append(.firstHand(.administered)) }
@@ -83,39 +84,6 @@ extension BrokerRegistry {
             .topicRegistered, nil, .topicAdded(topic: text, groups: changed),
             "topic \(text) added to \(changed) broker groups by request", arrival,
             &directives)
-    }
-
-    /// Wipes the write permission of every topic of the group, or sets every topic to read and write. The latter clears the
-    /// inherit bit, as in RocketMQ. Returns the number of topics, first-hand or learned.
-    ///
-    /// - Parameter origin: the node from which the change was replicated; nil for a request.
-    mutating func setWritePermission(
-        of name: String, grants: Bool, from origin: String?, _ arrival: Arrival, _ directives: inout [Directive]
-    ) -> Int {
-        func change(_ permission: Int32) -> Int32 {
-            grants ? PermissionBits.read | PermissionBits.write : permission & ~PermissionBits.write
-        }
-        lapsed.changePermissions(of: name, change)
-        let firstHandGroup = name.withBytes { tables.group(named: $0) }
-        let learnedGroup = learnedTable.isEmpty ? nil : name.withBytes { learnedTable.group(named: $0) }
-        guard firstHandGroup != nil || learnedGroup != nil else { return 0 }
-        var count = learnedGroup.map { setLearnedPermission(of: $0, grants: grants) } ?? 0
-        if let group = firstHandGroup {
-            let changed = tables.changePermissions(of: group, at: tables.tick(), change)
-            count = max(count, changed)
-            tables.groups[group.index].hasSetPermissions = true
-            firstHand?.markAdministered(group)
-            if firstHand != nil { directives.append(.firstHand(.administered)) }
-        }
-        let cause = origin.map { "replicated from \($0)" } ?? "by request"
-        events.note(
-            grants ? .writePermissionAdded : .writePermissionWiped, nil,
-            grants
-                ? .permissionAdded(group: name, topics: count, origin: origin)
-                : .permissionWiped(group: name, topics: count, origin: origin),
-            "write permission \(grants ? "added" : "wiped") on \(count) topics of \(name) \(cause)", arrival,
-            &directives)
-        return count
     }
 
     func permissionBasis(ofGroup name: String) -> UInt64? {
@@ -128,8 +96,7 @@ extension BrokerRegistry {
             let version = tables.live[live.index].dataVersion
             registration = (
                 firstHand?.registrationHash(of: live, tables) ?? 0,
-                RegistrationVersion(
-                    stateVersion: version.stateVersion, timestamp: version.timestamp, counter: version.counter)
+                RegistrationVersion(version)
             )
         } else if let learned = contributor(to: group) {
             registration = (learnedTable[learned].learnedHash, learnedTable[learned].replica.summary.version)
@@ -142,22 +109,5 @@ extension BrokerRegistry {
         bytes.append(bigEndian: registration.version.timestamp)
         bytes.append(bigEndian: registration.version.counter ?? .min)
         return hash.hash(bytes.bytes)
-    }
-
-    /// The brokers whose write permission is wiped (205). Half of the topics suffice, because newer topics may be writable.
-    var wipedBrokers: [String] {
-        var names: Set<String> = []
-        for index in tables.groups.indices where tables.groups[index].hasSetPermissions {
-            let (id, group) = (GroupID(number: UInt32(index)), tables.groups[index])
-            let readOnly = group.topics.count {
-                tables.entry(of: id, in: $0).map { $0.permission & PermissionBits.write == 0 } ?? false
-            }
-            if 2 * readOnly >= max(1, group.topicCount) { names.insert(tables.groupNames.text(of: id)) }
-        }
-        for case let entry? in learnedTable.entries where entry.edits.permission?.applied(to: PermissionBits.write) == 0
-        {
-            names.insert(entry.identity.name)
-        }
-        return names.sorted()
     }
 }

@@ -11,7 +11,7 @@ extension BrokerRegistry {
         // A slave's topics that never entered the tables cannot have been changed there.
         let isPlain =
             !haveEntered
-            || tables.isUntouched(since: live) && !tables.groups[group.index].hasSetPermissions
+            || tables.isUntouched(since: live) && !tables.hasOrder(group)
                 && !properties.deleteTopicWithBrokerRegistration
         // A piece of a split registration cannot be compared with the whole table.
         guard runs.isKnown, tables.live[live.index].pieces.isEmpty, isPlain, tables.isInPlace(live),
@@ -52,6 +52,7 @@ extension BrokerRegistry {
             step.body, numbers: enters ? step.topics : borrowed, text: step.isAsSaid ? step.body.runs : TopicRuns(),
             now: now, &tables.topicNames)
         for case let topic? in borrowed { tables.topicNames.release(topic) }
+        if enters, step.body.topicCount != 1 { tables.groups[tables.live[index].group.index].addedTopics = [] }
         removeOverdueTopics(of: step.live, now: now)
         return isPiece
     }

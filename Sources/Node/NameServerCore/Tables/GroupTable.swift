@@ -25,8 +25,8 @@ struct BrokerGroup {
     var topics: ContiguousArray<TopicID> = []
     /// How many topics have an entry of the group.
     var topicCount = 0
-    /// Whether administrators set the permissions of its topics (205, 327) after it last registered its table.
-    var hasSetPermissions = false
+    /// The topics that 217 has added since the last table. A broker may send that request in place of an increment.
+    var addedTopics: Set<TopicID> = []
     /// Topics that may hold a mapping which this group registered.
     var mappedTopics: ContiguousArray<TopicID> = []
 
@@ -95,6 +95,7 @@ extension RouteTables {
         precondition(groups[id.index].slots.isEmpty, "group \(id.number) still has \(groups[id.index].slots)")
         for topic in topics(of: id) { removeEntry(of: id, from: topic, at: tick) }
         removeMappings(registeredBy: id, at: tick)
+        endOrder(id)
         let home = groups[id.index].cluster
         groups[id.index] = BrokerGroup()
         (groups[id.index].changedAt, groupsChangedAt) = (tick, now)

@@ -42,6 +42,9 @@ struct RouteTables: ~Copyable {
     /// Who was heard when; nil without gossip.
     var silence: SilenceOrder?
 
+    /// By broker name; usually empty. Only PermissionOrder.swift reads and writes it.
+    var orders: [String: PermissionOrder] = [:]
+
     var mappings: [TopicID: ContiguousArray<TopicMapping>] = [:]
     /// The topics that any broker has registered as ordered or FIFO. A topic stays here until it loses its last broker.
     var orderedTopics: Set<TopicID> = []

@@ -46,32 +46,6 @@ extension BrokerRegistry {
         if isComplete || isWhole || !step.standing.contributesTopics { endGivingWay(id) }
     }
 
-    /// Under one DataVersion, a topic that was learned with another permission and the same queues shows that an operator has set
-    /// the permission (205, 327). That lasts until the next DataVersion, as it would have if this node had not restarted.
-    private mutating func inheritPermissions(of id: LearnedID, by step: RegistrationUnderWay) {
-        let (group, version) = (step.registration.names.group, step.body.dataVersion)
-        let registered = RegistrationVersion(
-            stateVersion: version.stateVersion, timestamp: version.timestamp, counter: version.counter)
-        // A DataVersion can go back when a broker restarts, so an equal one alone does not show that an operator was at work.
-        let isEdited = !learnedTable[id].replica.isAsRegistered || learnedTable[id].edits.permission != nil
-        guard isEdited, learnedTable[id].replica.summary.version == registered else { return }
-        var tick: UInt64?
-        for place in learnedTable[id].places {
-            let queue = learnedTable.topics[place.topic.index][Int(place.position)]
-            guard let topic = tables.topicNames.lookup(learnedTable.topicNames.bytes(of: place.topic)),
-                var entry = tables.entry(of: group, in: topic), entry.permission != queue.permission,
-                (entry.readQueues, entry.writeQueues) == (queue.topic.readQueues, queue.topic.writeQueues)
-            else { continue }
-            entry.permission = queue.permission
-            let now = tick ?? tables.tick()
-            tables.put(entry, in: topic, at: now)
-            tick = now
-        }
-        guard let tick else { return }
-        (tables.groups[group.index].revisedAt, tables.groups[group.index].hasSetPermissions) = (tick, true)
-        firstHand?.markAdministered(group)
-    }
-
     /// Removes the entry that is giving way to a replica whose first-hand entry was removed.
     mutating func endGivingWay(of replica: ReplicaIdentity) {
         if let id = learnedTable.entryGivingWay(to: replica) { endGivingWay(id) }

@@ -50,9 +50,10 @@ struct LearnedEntry {
     var places: ContiguousArray<Place> = []
     /// The mappings of its static topics.
     var mappings: [LearnedTopicID: ImageMapping] = [:]
-    /// The registration hash as it was learned; that of `replica` follows `edits`.
+    /// The registration hash as it was learned; that of `replica` follows the changes of operators.
     var learnedHash: UInt64
-    var edits = LearnedEdits()
+    /// Deleted topics, each with the time until which a peer may still report it although the broker no longer names it.
+    var deletions: [String: Instant] = [:]
     /// An upper bound of the size of its encoded image.
     var imageBytes = RegistrationImage.countBytes
     /// Whether the replica is now first-hand, and this entry only adds topics that it has not registered yet (GivingWay.swift).
@@ -144,7 +145,7 @@ struct LearnedTable: ~Copyable {
         return id
     }
 
-    private func anyEntry(of identity: ReplicaIdentity) -> LearnedID? {
+    func anyEntry(of identity: ReplicaIdentity) -> LearnedID? {
         guard let group = identity.name.withBytes({ groupNames.lookup($0) }) else { return nil }
         return groups[group.index].slots.first { self[$0.replica].identity == identity }?.replica
     }
@@ -225,7 +226,7 @@ struct LearnedTable: ~Copyable {
     /// Adds or changes a topic of a replica, and updates the registration hash.
     mutating func put(_ topic: ImageTopic, named name: UnsafeRawBufferPointer, on id: LearnedID, hash: KeyedHash) {
         var entry = self[id]
-        entry.edits.deleted[String(decoding: name, as: UTF8.self)] = nil
+        entry.deletions[String(decoding: name, as: UTF8.self)] = nil
         let number = topicNames.lookup(name)
         if let number, let position = topics[number.index].firstIndex(where: { $0.replica == id }) {
             entry.replica.summary.registrationHash ^= topics[number.index][position].topic.hash(name: name, under: hash)
@@ -301,7 +302,10 @@ struct LearnedTable: ~Copyable {
         }
     }
 
-    mutating func setEdits(_ edits: LearnedEdits, of id: LearnedID) { entries[id.index]?.edits = edits }
+    subscript(deletions id: LearnedID) -> [String: Instant] {
+        get { entries[id.index]?.deletions ?? [:] }
+        set { entries[id.index]?.deletions = newValue }
+    }
 
     private mutating func topicAppeared(_ id: LearnedTopicID) {
         topicCount += 1
