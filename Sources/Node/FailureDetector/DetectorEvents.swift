@@ -71,6 +71,8 @@ public enum BrokerEvent: Sendable {
     case handedOver(overdueAt: Instant)
     /// Another broker has taken its id 0.
     case displaced
+    /// Its port answered before this node or the broker restarted, so its silence counts from now on.
+    case portExpected
     /// Probe its port now, and ask the peers for their last answers.
     case check
     /// It is learned in place of its first-hand entry, which had this last heartbeat and timeout.

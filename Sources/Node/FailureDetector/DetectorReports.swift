@@ -103,12 +103,16 @@ extension FailureDetector {
             isDrainedAsNew: broker.isDrainedAsNew)
     }
 
-    /// The broker's state, and the last answer of its port at any node, or `.never`. Nil if nothing is probed regularly. The answer is
-    /// nil if the port's silence shows nothing, because this node does not probe it.
-    package func portEvidence(_ id: BrokerID) -> (state: BrokerState, answer: Instant?)? {
-        guard policy.isWatching, brokers.contains(id) else { return nil }
-        let isProbed = brokers[id].port.mayAnswer && brokers[id].port.status(lastSign: .never) != .accessControl
-        return (brokers[id].state, isProbed ? brokers[id].portAnswer : nil)
+    /// Whether clients cannot use the broker, even if it is in the routes: it is unreachable, or only its port has stopped answering.
+    package func hasFailed(_ id: BrokerID) -> Bool {
+        brokers.contains(id) && (brokers[id].state == .unreachable || brokers[id].isPortDown)
+    }
+
+    package var failed: [BrokerID] { policy.isWatching ? brokers.ids.filter { hasFailed($0) } : [] }
+
+    /// Whether the broker's port has answered any node, or is expected to.
+    package func expectsAnswers(_ id: BrokerID) -> Bool {
+        brokers.contains(id) && max(brokers[id].portAnswer, brokers[id].portExpectedAt) != .never
     }
 
     /// For how long the port of a broker that is in the routes has not answered; nil until it is `DetectorTimeouts.suspect`.

@@ -39,14 +39,12 @@ struct OutageRule {
     private let orders: [String: Bool]
     /// By group: whether it has a master that is neither wiped nor read-only.
     private var writableMasters: [String: Bool] = [:]
-    private let failed: Set<String>
     /// These three are by `ShownGroup.index`, which also stands for a group in an `Observation`.
     private var facts: [Facts?] = []
     private var names: [TopicMemory.Group] = []
     private var unregistered: [Set<TopicID>] = []
 
-    /// - Parameter failed: `MasterWatch.failed`.
-    init(orders: [String: Bool], failed: Set<String>) { (self.orders, self.failed) = (orders, failed) }
+    init(orders: [String: Bool]) { self.orders = orders }
 
     /// Returns what to remember about the topic, and the cause if it is an outage.
     ///
@@ -79,6 +77,7 @@ struct OutageRule {
         record.stoppedAt = takesSends && failing.isEmpty ? nil : record.stoppedAt ?? wallTime.milliseconds
         failing.removeAll { node.isDrainForced($0) }
         // A working group among them is drained in favour of one that has failed.
+        let failed = failing.isEmpty ? [] : named(seen.writable.filter { facts[$0]?.works == false })
         let blamed = failing.first(where: failed.contains) ?? failing.first
         return (record, blamed.map { Cause(problem: problem(of: $0, seen, node), broker: $0) })
     }
@@ -165,7 +164,7 @@ struct OutageRule {
         if let known = facts[index] { return known }
         let group = node.responder.group(shown, in: .mainPort, node.registry)
         let (name, mark) = (group.served.name, node.keyValues.drains[group.served.name])
-        let works = group.hasMaster && !group.isMasterExcluded && !failed.contains(name)
+        let works = group.hasMaster && group.served.master?.broker.map { node.detector.hasFailed($0) } != true
         names[index] = .init(name: name, cluster: group.served.cluster)
         unregistered[index] = node.registry.unregisteredTopics(of: shown)
         let found = Facts(

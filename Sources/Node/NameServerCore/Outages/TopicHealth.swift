@@ -21,11 +21,27 @@ extension NameServer {
         set { topicScan.memory = newValue }
     }
 
-    /// Call it once a second. It updates which masters work and which callers are monitors, and returns the brokers that need
-    /// `BrokerEvent.check`.
+    /// Call it once a second. It updates which callers are monitors and which masters have answered a probe. Returns the masters
+    /// that need `BrokerEvent.portExpected`.
     package mutating func watchTopics(now: Instant) -> [BrokerID] {
         callers.judgeListers(topics: topicScan.ordinaryTopics, now: now)
-        return topicScan.watchMasters(registry, now: now)
+        guard detector.policy.isWatching else { return [] }
+        var expected: [BrokerID] = []
+        for known in registry.knownGroups {
+            let group = responder.group(known, in: .mainPort, registry).served
+            guard let master = group.master, let id = master.broker else { continue }
+            if detector.expectsAnswers(id) {
+                topicScan.memory.set(port: master.address, of: group.name)
+            } else if topicScan.memory.ports[group.name] == master.address {
+                expected.append(id)
+            }
+        }
+        if topicScan.memory.ports.count > limits.brokers {
+            for group in topicScan.memory.ports.keys where !hasMaster(group) {
+                topicScan.memory.set(port: nil, of: group)
+            }
+        }
+        return expected
     }
 
     /// Does one step of the scan if the tables have changed, and returns whether more steps are needed.

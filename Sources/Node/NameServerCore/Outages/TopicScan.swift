@@ -21,7 +21,7 @@ struct TopicScan {
     /// All that a pass depends on.
     private struct Inputs: Equatable {
         var revision: UInt64
-        var failed: Set<String>, missing: Set<String>
+        var failed: [BrokerID], missing: Set<String>
         var goneRevision: Int
         /// It matters only while the memory has no room for idle topics.
         var firstLookups: Int
@@ -57,7 +57,6 @@ struct TopicScan {
     private var pass: Pass?
     /// Those of the last pass that began; nil if another one is needed in any case.
     private var scanned: Inputs?
-    private var masters = MasterWatch()
     /// See `OutageRule.orders`.
     private var orders: [String: Bool] = [:]
     /// For the topics of `unreadQueues`: the groups that have such queues.
@@ -70,14 +69,10 @@ struct TopicScan {
         scanned = nil
     }
 
-    mutating func watchMasters(_ registry: borrowing BrokerRegistry, now: Instant) -> [BrokerID] {
-        masters.update(registry, &memory, now: now)
-    }
-
     /// Does one step if anything has changed, and returns whether more steps are needed.
     mutating func advance(_ node: borrowing NameServer, _ time: Arrival) -> Bool {
         guard var pass = self.pass.take() ?? beginPass(node) else { return false }
-        var rule = OutageRule(orders: pass.orders, failed: masters.failed)
+        var rule = OutageRule(orders: pass.orders)
         // Reading both tables as one takes several times as long.
         var budget = Self.stepSize / (node.registry.learnedCount == 0 ? 1 : 4)
         while budget > 0, pass.remembered == nil, pass.position < node.registry.topicPositions {
@@ -101,7 +96,7 @@ struct TopicScan {
 
     private mutating func beginPass(_ node: borrowing NameServer) -> Pass? {
         let inputs = Inputs(
-            revision: node.revision, failed: masters.failed, missing: node.serving.missingGroups,
+            revision: node.revision, failed: node.detector.failed, missing: node.serving.missingGroups,
             goneRevision: node.registry.goneRevision,
             firstLookups: memory.count < TopicMemory.idleLimit ? 0 : node.callers.firstLookups)
         return exchange(&scanned, with: inputs) == inputs ? nil : Pass(orders: exchange(&orders, with: [:]))

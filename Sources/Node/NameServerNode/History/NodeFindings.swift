@@ -51,7 +51,7 @@ final class NodeFindings {
     /// Called once a second.
     func watchTopics() {
         for id in node.hot.pointee.core.watchTopics(now: node.platform.now) {
-            node.advance { node.detect(.broker(id, .check)) }
+            node.advance { node.detect(.broker(id, .portExpected)) }
         }
         scanTopics()
     }
