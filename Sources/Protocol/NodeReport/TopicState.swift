@@ -24,6 +24,8 @@ package struct TopicState: Codable, Sendable {
     /// The same for programs; nil from older nodes.
     package var obstacleKinds: [GroupObstacle]?
     package var notWritableIn: [Scope]?
+    /// True if some groups take sends, but its `orderTopicConf` also needs one that does not.
+    package var needsEveryGroup: Bool?
 
     package init(uptimeMillis: Int64) { self.uptimeMillis = uptimeMillis }
 

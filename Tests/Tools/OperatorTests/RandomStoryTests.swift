@@ -1,12 +1,15 @@
 import Basics
 import BrokerAgent
+import ClusterView
 import Foundation
 import GossipCore
+import NodeReport
 import Remoting
 import Simulator
 import Testing
 
 /// `status` and the critical alert's metric report an outage exactly if sends fail and no operator has ordered that.
+/// `explain`, `route` and `topics` call a topic writable exactly if sends succeed.
 ///
 /// `HEARSAY_STORIES=1-500` selects other seeds. docs/monitoring.md lists what no node can know, and no story draws that.
 @Suite struct RandomStoryTests {
@@ -102,7 +105,15 @@ private final class RandomStory {
             topic == "keyed" && !past.isDeleted
             ? Set(cluster.masters.map(\.identity.name)).subtracting(sends.stored)
             : sends.stored.isEmpty ? past.groups : []
-        return failing.contains { !past.closed.contains($0) && drains[$0] != true }
+        let isOutage = failing.contains { !past.closed.contains($0) && drains[$0] != true }
+        checkCommands(topic, at: node, isWritable: !isOutage && !sends.stored.isDisjoint(with: sends.writable))
+        return isOutage
+    }
+
+    private func checkCommands(_ topic: String, at node: SimulatedNode, isWritable: Bool) {
+        let (cause, queues) = (cluster.cause(of: topic, at: node), try? cluster.writableQueues(of: topic, at: node))
+        if (cause?.cause == .writable) == isWritable, queues.map({ $0 > 0 }) == isWritable { return }
+        Issue.record("\(topic) at \(node.host.name): \(cause?.text ?? "?"), \(queues ?? -1) writable queues in \(text)")
     }
 
     // MARK: The steps
@@ -124,6 +135,12 @@ private final class RandomStory {
             if master.host.pause != nil { master.host.resume(timersFirst: true, wallCatchesUp: true) }
             master.kill()
             if isEmpty { master.topics = [] }
+            // The master returns writable, apart from the topics that it has stored as read-only.
+            for node in pasts.indices {
+                for topic in cluster.topicsInUse where !master.topics.contains(topic) {
+                    pasts[node][topic]?.closed.remove(name)
+                }
+            }
             cluster.world.run(for: .seconds(5))
             for broker in group where !broker.isUp {
                 if !broker.host.isOn { broker.host.powerOn() }
@@ -182,6 +199,13 @@ private final class RandomStory {
             cluster.administer(RequestCode.wipeWritePermOfBroker, ["brokerName": name])
             close()
         }
+        func dropTopics() {
+            for topic in exchange(&master.topics, with: []).sorted() {
+                cluster.call(
+                    .init(request: RequestCode.deleteTopicInBroker, fields: ["topic": topic]),
+                    at: master.identity.address)
+            }
+        }
         func grant() { cluster.administer(RequestCode.addWritePermOfBroker, ["brokerName": name]) }
         func drain(isForced: Bool?) {
             drains[name] = isForced
@@ -193,6 +217,7 @@ private final class RandomStory {
         return [
             ("wipe \(name)", mayChange && master.topics.count == 3, wipe),
             ("add the permission of \(name)", mayChange && isClosed(name) && !master.isReadOnly, grant),
+            ("delete the topics only at \(name)", mayChange && !isClosed(name), dropTopics),
             ("make \(name) read-only", mayChange, { putTopics(isReadOnly: true) }),
             (
                 "create the topics of \(name)", mayChange && (master.isReadOnly || master.topics.count < 3),

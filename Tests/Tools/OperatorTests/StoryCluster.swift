@@ -4,6 +4,7 @@ import ClusterView
 import GossipCore
 import NameServerCore
 import NameServerNode
+import NodeReport
 import Platform
 import ProblemCatalogue
 import Remoting
@@ -137,6 +138,22 @@ final class StoryCluster {
         let verdict = Verdict(ClusterModel(cluster: "", readings: result { NodeReader(client).read(completion: $0) }))
         return verdict.problems.filter { $0.level == .critical && [.topicOutage, .orderedTopic].contains($0.kind) }.map(
             \.headline)
+    }
+
+    /// What `explain --topic` and `route` print about the topic at the node.
+    func cause(of topic: String, at node: SimulatedNode) -> TopicCause? {
+        let answer = NodeAnswer<TopicState>(node.host.name, call(TopicState.request(topic), at: node.address))
+        return TopicCause.all([answer], nearest: nil) { "\($0)" }.first
+    }
+
+    /// The column WRITABLE of `topics` and of the console.
+    func writableQueues(of topic: String, at node: SimulatedNode) throws -> Int {
+        let list = call(.init(request: RequestCode.getAllTopicListFromNameServer), at: node.address)
+        var table = TopicTable(
+            .init(text: topic, includesSystem: false),
+            in: try .init(lists: [(node.host.name, list)], CallerReport([], system: SystemTopics(of: nil)), nil))
+        table.take(table.nextRequests.map { call($0, at: node.address) })
+        return table.topics.first?.writableQueues ?? 0
     }
 
     /// The value of `hearsay_unwritable_topics` on the node's page /metrics.

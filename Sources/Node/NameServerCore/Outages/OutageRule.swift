@@ -1,10 +1,12 @@
 import Basics
+import NodeReport
 import ProblemCatalogue
 import Serving
 
 /// The one rule for outages: a topic that has had a working master, and has none, is an outage unless an operator has ordered that.
 /// A topic with an `orderTopicConf` needs a working master in each of those groups. The cause only words the message.
 ///
+/// `RouteResponder.obstacle` decides whether a group takes a topic's sends. This adds only the topic's past and the orders.
 /// It caches facts about each group, so the tables must not change while it is in use.
 struct OutageRule {
     /// The group that an outage is reported under, and why that takes no sends.
@@ -24,13 +26,10 @@ struct OutageRule {
     }
 
     private struct Facts {
-        var hasMaster: Bool
+        var group: ClientGroup
         var works: Bool
         /// Whether it works, and no drain can take its write bit.
         var isOpen: Bool
-        var isForced: Bool
-        /// Whether the tables have topics of the group that its master does not register.
-        var hasLeftovers: Bool
     }
 
     /// What it has done so far, in the unit of `TopicScan`'s steps.
@@ -39,10 +38,9 @@ struct OutageRule {
     private let orders: [String: Bool]
     /// By group: whether it has a master that is neither wiped nor read-only.
     private var writableMasters: [String: Bool] = [:]
-    /// These three are by `ShownGroup.index`, which also stands for a group in an `Observation`.
+    /// These two are by `ShownGroup.index`, which also stands for a group in an `Observation`.
     private var facts: [Facts?] = []
     private var names: [TopicMemory.Group] = []
-    private var unregistered: [Set<TopicID>] = []
 
     init(orders: [String: Bool]) { self.orders = orders }
 
@@ -55,7 +53,7 @@ struct OutageRule {
     ) -> (record: TopicMemory.Record, cause: Cause?) {
         let needed = node.orderedGroups(of: name)
         let seen = topic.map { observe($0, needsAll: !needed.isEmpty, node) } ?? Observation()
-        let takesSends = seen.isOpen || topic.map { isRouted($0, toOneOf: seen.writable, node) } == true
+        let takesSends = seen.isOpen || topic.map { isRouted($0, seen, node) } == true
         work +=
             (seen.isOpen ? 2 : 20) * (seen.writable.count + seen.readOnly.count + seen.masterless.count) + 40
             * needed.count
@@ -124,12 +122,11 @@ struct OutageRule {
 
     private func named(_ indices: [Int]) -> [String] { indices.map { names[$0].name } }
 
-    /// Whether the route sends producers to a working master of these groups, although they are drained.
-    private func isRouted(_ topic: ShownTopic, toOneOf groups: [Int], _ node: borrowing NameServer) -> Bool {
-        let working = Set(named(groups.filter { facts[$0]?.works == true && facts[$0]?.isForced == false }))
-        return !working.isEmpty
+    /// Whether a group takes the topic's sends, which it may do although it is drained.
+    private func isRouted(_ topic: ShownTopic, _ seen: Observation, _ node: borrowing NameServer) -> Bool {
+        seen.writable.contains { facts[$0]?.works == true }
             && node.route(of: topic, for: Audience()).entries.contains {
-                $0.takesSends && working.contains($0.group.served.name)
+                RouteResponder.obstacle(to: $0, of: topic, node.registry) == nil
             }
     }
 
@@ -138,17 +135,16 @@ struct OutageRule {
         var seen = Observation()
         node.registry.forEachQueue(of: topic) { queue in
             guard needsAll || !seen.isOpen || seen.writable.count < TopicMemory.groupLimit else { return }
-            let (index, group) = (queue.group.index, facts(of: queue.group, node))
-            if !group.hasMaster {
+            let (index, facts) = (queue.group.index, facts(of: queue.group, node))
+            switch RouteResponder.obstacle(in: queue.settings, of: topic, at: facts.group, node.registry) {
+            case nil:
+                seen.writable.append(index)
+                seen.isOpen = seen.isOpen || facts.isOpen
+            case .noMaster:
                 seen.masterless.append(index)
                 if queue.settings.isWritable { seen.writableAtSlave.append(index) }
-            } else if group.hasLeftovers, topic.firstHand.map(unregistered[index].contains) == true {
-                return
-            } else if queue.settings.isWritable {
-                seen.writable.append(index)
-                seen.isOpen = seen.isOpen || group.isOpen
-            } else {
-                seen.readOnly.append(index)
+            case .unregistered: break
+            default: seen.readOnly.append(index)
             }
         }
         return seen
@@ -159,17 +155,13 @@ struct OutageRule {
         while facts.count <= index {
             facts.append(nil)
             names.append(.init(name: "", cluster: ""))
-            unregistered.append([])
         }
         if let known = facts[index] { return known }
         let group = node.responder.group(shown, in: .mainPort, node.registry)
         let (name, mark) = (group.served.name, node.keyValues.drains[group.served.name])
-        let works = group.hasMaster && group.served.master?.broker.map { node.detector.hasFailed($0) } != true
+        let works = RouteResponder.obstacle(atMasterOf: group, node.registry) == nil
         names[index] = .init(name: name, cluster: group.served.cluster)
-        unregistered[index] = node.registry.unregisteredTopics(of: shown)
-        let found = Facts(
-            hasMaster: group.hasMaster, works: works, isOpen: works && mark == nil && !group.isMasterSilent,
-            isForced: mark?.isForced == true, hasLeftovers: !unregistered[index].isEmpty)
+        let found = Facts(group: group, works: works, isOpen: works && mark == nil && !group.isMasterSilent)
         facts[index] = found
         return found
     }

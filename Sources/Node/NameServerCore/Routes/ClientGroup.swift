@@ -22,6 +22,8 @@ final class ClientGroup {
     private let all: Addresses
     /// The usual BrokerData in each dialect; empty until it is needed.
     private var encoded: (standard: [UInt8], legacy: [UInt8]) = ([], [])
+    /// `BrokerRegistry.unregisteredTopics` as of a tick and a `goneRevision`.
+    private var unregistered: (topics: Set<TopicID>, asOf: (UInt64, Int)) = ([], (0, 0))
 
     /// - Parameter view: nil for the main port.
     init(_ served: ServedGroup, view: AddressView?, readAt: UInt64) {
@@ -48,6 +50,16 @@ final class ClientGroup {
             }
         }
         return replicas.first?.id == 0 && outer.first?.id != 0 ? [] : outer
+    }
+
+    /// Whether the group has the topic although its master does not register it.
+    func isUnregistered(_ topic: ShownTopic, _ registry: borrowing BrokerRegistry) -> Bool {
+        if unregistered.asOf != (registry.now, registry.goneRevision),
+            let group = served.name.withBytes({ registry.knownGroup(named: $0) })
+        {
+            unregistered = (registry.unregisteredTopics(of: group), (registry.now, registry.goneRevision))
+        }
+        return !unregistered.topics.isEmpty && topic.firstHand.map(unregistered.topics.contains) == true
     }
 
     /// What clients dial, by broker id; empty if the group is omitted.

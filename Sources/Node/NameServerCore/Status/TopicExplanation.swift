@@ -22,11 +22,16 @@ enum TopicExplanation {
             report.state = .notReady
         } else if let topic = node.registry.routedTopic(named: name) {
             let entries = node.route(of: topic, for: audience).entries
-            let found = obstacles(in: entries, for: audience, node)
-            (report.state, report.obstacles) = (
-                found.count < entries.count ? .writable : .notWritable, found.map(\.text)
-            )
-            if header.field("kinds") != nil { report.obstacleKinds = found.map(\.kind) }
+            var found = obstacles(in: entries, of: topic, node)
+            report.state = found.count < entries.count ? .writable : .notWritable
+            if report.state == .writable, let broker = groupThatBreaksOrder(of: topic, at: arrival.wallTime, node) {
+                (report.state, report.needsEveryGroup) = (.notWritable, true)
+                if !found.contains(where: { $0.broker == broker }) {
+                    found.append(GroupObstacle(broker, node.hasMaster(broker) ? .unregistered : .noMaster))
+                }
+            }
+            report.obstacles = sentences(found, for: audience, node)
+            if header.field("kinds") != nil { report.obstacleKinds = found }
             if report.state == .writable, audience == Audience() {
                 report.notWritableIn = blocked(topic, entries, node)
             }
@@ -50,25 +55,40 @@ enum TopicExplanation {
         for other in node.responder.audiences(zones: Array(zones))
         where !audiences.contains(where: { $0.includes(other) }) {
             let entries = node.route(of: topic, for: other).entries
-            if entries.contains(where: \.reachesMaster) { continue }
+            let found = obstacles(in: entries, of: topic, node)
+            if found.count < entries.count { continue }
             audiences.append(other)
-            let texts = obstacles(in: entries, for: other, node).map(\.text)
+            let texts = sentences(found, for: other, node)
             scopes.append(.init(view: node.responder.name(of: other.view), zone: other.zone, obstacles: texts))
         }
         return scopes.isEmpty ? nil : scopes
     }
 
-    /// One sentence for each group that takes no sends. Groups of other zones come last.
-    private static func obstacles(in entries: [RouteEntry], for audience: Audience, _ node: borrowing NameServer)
-        -> [(kind: GroupObstacle, text: String)]
+    /// The group for whose lack a topic with an `orderTopicConf` is an outage.
+    private static func groupThatBreaksOrder(of topic: ShownTopic, at time: WallTime, _ node: borrowing NameServer)
+        -> String?
     {
-        let (wiped, view) = (node.wipedBrokers, node.responder.name(of: audience.view))
-        let sorted = entries.filter { !$0.isInOtherZone } + entries.filter(\.isInOtherZone)
-        return sorted.compactMap { entry in
-            let name = entry.group.served.name
-            return RouteResponder.obstacle(to: entry, wiped: wiped, node.registry).map {
-                (GroupObstacle(name, $0), $0.sentence(about: name, view: view, zone: audience.zone))
+        let name = node.registry.text(of: topic)
+        guard !node.orderedGroups(of: name).isEmpty else { return nil }
+        var rule = OutageRule(orders: [:])
+        return rule.judge(name, topic, remembered: node.topicMemory.topics[name], node, at: time).cause?.broker
+    }
+
+    /// The groups that take no sends. Groups of other zones come last.
+    private static func obstacles(in entries: [RouteEntry], of topic: ShownTopic, _ node: borrowing NameServer)
+        -> [GroupObstacle]
+    {
+        (entries.filter { !$0.isInOtherZone } + entries.filter(\.isInOtherZone)).compactMap { entry in
+            RouteResponder.obstacle(to: entry, of: topic, node.registry).map {
+                GroupObstacle(entry.group.served.name, $0)
             }
         }
+    }
+
+    private static func sentences(_ found: [GroupObstacle], for audience: Audience, _ node: borrowing NameServer)
+        -> [String]
+    {
+        let view = node.responder.name(of: audience.view)
+        return found.compactMap { $0.obstacle?.sentence(about: $0.broker, view: view, zone: audience.zone) }
     }
 }

@@ -29,7 +29,8 @@ const causeParts = (cause) => {
   if (cause.obstacleCount > obstacles.length) obstacles.push(t("list.more", { count: cause.obstacleCount - obstacles.length }));
   const time = cause.wallMillis ? new Date(cause.wallMillis).toLocaleString(language, { hourCycle: "h23" }) : "?";
   return [make("p", { class: cause.state === "writable" ? "odd" : "bad" },
-    t(`topicCause.${cause.state}`, { broker: cause.broker, time, obstacles: obstacles.join(t("list.comma")) }))];
+    t(cause.needsEveryGroup ? "route.needsEveryGroup" : `topicCause.${cause.state}`,
+      { broker: cause.broker, time, obstacles: obstacles.join(t("list.comma")) }))];
 };
 
 const scopePart = (scope) => make("p", { class: "odd" }, t("route.notWritableIn",

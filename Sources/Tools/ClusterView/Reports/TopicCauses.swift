@@ -12,6 +12,7 @@ extension TopicState {
     package func encode(to json: inout JSONWriter) {
         json.member("cause") { json in
             json.member("state", state.rawValue)
+            json.member("needsEveryGroup", needsEveryGroup)
             json.member("view", view)
             json.member("broker", broker)
             json.member("wallMillis", wallMillis)
@@ -82,6 +83,7 @@ public struct TopicCause: Encodable, Hashable, Sendable {
         let others = state.obstacles ?? [] == [] ? "" : ", but \(list(state.obstacles ?? []))"
         return switch state.state {
         case .writable: "it has a route with writable queues\(place)\(others)\(exceptions.joined())"
+        case .notWritable where state.needsEveryGroup == true: "it needs every group of its orderTopicConf\(others)"
         case .notWritable: "it has no writable queue\(place): \(list(state.obstacles ?? []))"
         case .deleted: "it was deleted\(when)"
         case .dropped: "its last broker, \(broker), no longer registers it"

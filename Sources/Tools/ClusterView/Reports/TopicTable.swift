@@ -242,6 +242,6 @@ extension TopicTable.Row {
         brokers = route.queueDatas.map(\.brokerName).sorted()
         readQueues = route.queueDatas.reduce(0) { $0 + max(0, Int($1.readQueueNums)) }
         writeQueues = route.queueDatas.reduce(0) { $0 + max(0, Int($1.writeQueueNums)) }
-        writableQueues = writable.reduce(0) { $0 + max(0, Int($1.writeQueueNums)) }
+        writableQueues = state?.needsEveryGroup == true ? 0 : writable.reduce(0) { $0 + max(0, Int($1.writeQueueNums)) }
     }
 }
