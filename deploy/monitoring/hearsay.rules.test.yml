@@ -327,6 +327,22 @@ tests:
       - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
         eval_time: 60s
         exp_samples: []
+  - name: a critical finding pages once
+    interval: 10s
+    input_series:
+      - series: hearsay_critical_problems{job="hearsay",instance="ns-1:9878",problem="sharedAddress"}
+        values: 1x5
+      - series: hearsay_critical_problems{job="hearsay",instance="ns-2:9878",problem="sharedAddress"}
+        values: 1x5
+      - series: hearsay_critical_problems{job="hearsay",instance="ns-2:9878",problem="addressClash"}
+        values: 0x5
+      - series: hearsay_critical_problems{job="hearsay",instance="ns-2:9878",problem="topicOutage"}
+        values: 1x5
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 40s
+        exp_samples:
+          - {labels: '{alertname="HearsayCriticalProblem", severity="critical", problem="sharedAddress"}', value: 1}
   - name: a difference must last
     interval: 10s
     input_series:

@@ -141,6 +141,16 @@ groups:
           description: >-
             They have lost a master that they need, and no operator ordered that. hearsay status names the
             topics and the broker.
+      # The two problems that are left out have their own critical alerts.
+      - alert: HearsayCriticalProblem
+        expr: max by (job, cluster, namespace, service, problem) (hearsay_critical_problems{problem!~"topicOutage|contested"}) > 0
+        for: 15s
+        labels:
+          severity: critical
+        annotations:
+          summary: "A node reports the critical problem {{ $labels.problem }}"
+          description: >-
+            Clients fail, for example because their routes lead to the wrong broker. hearsay status names the brokers or the view, and what to do.
       - alert: HearsayIsolated
         expr: hearsay_gossip_state{state="isolated"} == 1
         for: 30s

@@ -86,10 +86,10 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                 adviceForSeveral: .runDiff)
         case .sharedAddress:
             Entry(
-                level: .critical,
+                level: .critical, alert: "HearsayCriticalProblem",
                 sentence: Text(
-                    "{brokers*} run on different hosts, but advertise the same address {subject}",
-                    "{brokers*} 运行在不同主机上，却注册了同一个地址 {subject}"),
+                    "{brokers*} advertise the same address {subject}",
+                    "{brokers*} 注册了同一个地址 {subject}"),
                 advice: Text(
                     "give each broker an address that leads only to it (brokerIP1 and listenPort), then restart it",
                     "请为每个 Broker 配置只指向它自己的地址（brokerIP1 和 listenPort），然后重启。"),
@@ -350,7 +350,7 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                 several: Text("{nodes*} {nodes|lacks|lack} {count} brokers", "{nodes*} 上缺少 {count} 个 Broker"))
         case .addressClash:
             Entry(
-                level: .critical,
+                level: .critical, alert: "HearsayCriticalProblem",
                 sentence: Text(
                     "outer addresses of view {subject} clash[: {detail}]", "地址视图 {subject} 中的外部地址有冲突[：{detail}]"),
                 advice: Text(
@@ -358,7 +358,7 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "请为每个 Broker 分配独立的外部地址。同一主机上的两个端口不能相差 2。"))
         case .changedBrokerID:
             Entry(
-                level: .critical,
+                level: .critical, alert: "HearsayCriticalProblem",
                 sentence: Text(
                     "view {subject} maps {brokers*} by broker id, but the ids have changed",
                     "地址视图 {subject} 按 brokerId 映射 {brokers*}，但其 brokerId 已变化"),

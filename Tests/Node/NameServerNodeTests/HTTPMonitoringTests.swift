@@ -96,6 +96,20 @@ import Testing
                 == (10..<20).map { #"hearsay_broker_problem{problem="masterless",broker="b-\#($0)",id="0"} 1"# })
     }
 
+    @Test func twoGroupsAtOneAddressAreCriticalOnceBothKeepRegistering() throws {
+        let node = try NodeUnderTest()
+        let connections = try (0..<2).map { _ in try RawConnection(port: node.port) }
+        func isCritical(after brokers: Int...) throws -> Bool {
+            for number in brokers {
+                let master = Registration.replica(0, "127.0.0.1:10") { $0.broker = "b-\(number)" }
+                #expect(try connections[number].register(master).code == 0)
+            }
+            return try node.get("/metrics").text.contains(#"hearsay_critical_problems{problem="sharedAddress"} 1"#)
+        }
+        #expect(try !isCritical(after: 0, 0, 1, 1))
+        #expect(try isCritical(after: 0, 1))
+    }
+
     /// Panels are distinct and none lies on another.
     @Test func laysOutPanels() throws {
         let panels = try JSONMeaning(file("hearsay.dashboard.json"))["panels"]?.elements ?? []

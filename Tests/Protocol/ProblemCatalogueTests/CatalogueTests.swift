@@ -48,6 +48,14 @@ import Testing
         #expect(Problem.allCases.map(\.level) == Problem.allCases.map(\.level).sorted(by: >))
     }
 
+    @Test(arguments: Problem.allCases.filter { $0.level == .critical })
+    func aCriticalProblemHasACriticalAlertOrTheManualNamesIt(_ problem: Problem) throws {
+        let alerts = try read("deploy/monitoring/hearsay.rules.yml").matches(of: /(?s)alert: (\w+)\n.*?severity: (\w+)/)
+        let hasAlert = alerts.contains { String($0.1) == problem.alert && $0.2 == "critical" }
+        let exceptions = try #require(try read("docs/monitoring.md").firstMatch(of: /(?s)Only `status` pages.*?\n\n/)).0
+        #expect(hasAlert != exceptions.contains("`\(problem.rawValue)`"))
+    }
+
     /// A critical alert must mean that clients fail, whichever of its problems has raised it.
     @Test func anAlertHasTheLowestLevelOfItsProblems() throws {
         let alerts = try read("deploy/monitoring/hearsay.rules.yml").matches(of: /(?s)alert: (\w+)\n.*?severity: (\w+)/)

@@ -2,6 +2,7 @@
 
 import Basics
 import FailureDetector
+import NodeReport
 import Remoting
 import Serving
 
@@ -22,8 +23,11 @@ extension NameServer {
         masterlessGroups.filter { $0.why == .lost && !isStoppedAsPlanned($0.name, at: wallTime) }.map(\.name)
     }
 
-    /// For each address that brokers of several groups have registered over open connections: those brokers.
-    package var brokersAtOneAddress: [[(broker: ReplicaIdentity, connection: UInt64)]] { registry.brokersAtOneAddress }
+    /// For each address that brokers of several groups have registered over open connections: those brokers, and whether each has
+    /// sent a heartbeat since the newest of them arrived.
+    package var brokersAtOneAddress: [[(broker: ReplicaIdentity, connection: UInt64, overlaps: Bool)]] {
+        registry.brokersAtOneAddress
+    }
 
     /// The brokers that disappeared without unregistering in the last hour, in the order in which they did.
     public func lostBrokers(at wallTime: WallTime) -> [ReplicaIdentity] {
@@ -143,6 +147,20 @@ extension NameServer {
                 }
             }
             return groups.isEmpty ? nil : (view.name, groups)
+        }
+    }
+
+    /// Each view with its faults.
+    package func viewReports(now: Instant) -> [NodeStatus.View] {
+        let changed = viewsWithChangedIDs
+        return viewFaults.map { view, unmapped, clashes in
+            var report = NodeStatus.View(
+                name: view.name, port: view.port, rules: view.rules, unmapped: unmapped, clashes: clashes,
+                changedIDs: changed.first { $0.view == view.name }?.groups)
+            if !clashes.isEmpty || report.changedIDs != nil {
+                report.isAsked = callers.isAsked(view: view.name, now: now)
+            }
+            return report
         }
     }
 }

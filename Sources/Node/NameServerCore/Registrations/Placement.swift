@@ -120,6 +120,7 @@ extension IncomingRegistration {
             tables.live[id.index].heard(at: arrival.now)
         }
         tables.noteHeard(id)
+        if tables.live[id.index].createdAt == .never { tables.live[id.index].createdAt = arrival.now }
         tables.live[id.index].registeredAt = arrival.now
         tables.live[id.index].brokerID = request.brokerID
         tables.live[id.index].layout = request.layout

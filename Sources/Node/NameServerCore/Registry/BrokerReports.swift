@@ -132,7 +132,7 @@ extension BrokerRegistry {
     /// The brokers that are excluded from routes.
     var excludedBrokers: [ReplicaIdentity] { detector.excluded.map { identity(of: $0) } }
 
-    var brokersAtOneAddress: [[(broker: ReplicaIdentity, connection: UInt64)]] {
+    var brokersAtOneAddress: [[(broker: ReplicaIdentity, connection: UInt64, overlaps: Bool)]] {
         // Nearly always, each broker has its own address.
         var (first, shared) = ([Int](repeating: -1, count: tables.addressNames.bound), [Int: [Int]]())
         for index in tables.live.indices where tables.live[index].isInUse && tables.live[index].connection != 0 {
@@ -144,7 +144,13 @@ extension BrokerRegistry {
             }
         }
         return shared.sorted { $0.key < $1.key }.map { _, indices in
-            indices.map { (tables.identity(of: LiveID(number: UInt32($0))), tables.live[$0].connection) }
+            let newest = indices.reduce(Instant.never) { max($0, tables.live[$1].createdAt) }
+            return indices.map {
+                (
+                    tables.identity(of: LiveID(number: UInt32($0))), tables.live[$0].connection,
+                    tables.live[$0].lastHeard > newest
+                )
+            }
         }
     }
 

@@ -25,7 +25,7 @@ enum StatusReport {
             json.member("otherSources", unlessEmpty: otherSources(node))
             encodeTroubles(at: arrival.wallTime, node, to: &json)
             encodeDrains(at: arrival.wallTime, node, to: &json)
-            json.member("views", unlessEmpty: views(node, now: arrival.now))
+            json.member("views", unlessEmpty: node.viewReports(now: arrival.now))
             json.member("brokenOrders", unlessEmpty: node.brokenOrders.map(NodeStatus.BrokenOrder.init))
             CallerReport.encodeMissingTopics(now: arrival.now, node, to: &json)
             json.member("findings", unlessEmpty: node.findings)
@@ -87,19 +87,6 @@ enum StatusReport {
             return isMapped
                 ? nil
                 : .init(name: broker.name, id: broker.id, host: node.otherSources[id] ?? "", address: broker.address)
-        }
-    }
-
-    private static func views(_ node: borrowing NameServer, now: Instant) -> [NodeStatus.View] {
-        let changed = node.viewsWithChangedIDs
-        return node.viewFaults.map { view, unmapped, clashes in
-            var report = NodeStatus.View(
-                name: view.name, port: view.port, rules: view.rules, unmapped: unmapped, clashes: clashes,
-                changedIDs: changed.first { $0.view == view.name }?.groups)
-            if !clashes.isEmpty || report.changedIDs != nil {
-                report.isAsked = node.callers.isAsked(view: view.name, now: now)
-            }
-            return report
         }
     }
 }

@@ -47,6 +47,7 @@ struct LiveEntry {
     /// The number of the registration whose topics are entering the tables (`RegistrationUnderWay`); 0 for none.
     var underWay: UInt64 = 0
 
+    var createdAt = Instant.never
     var registeredAt: Instant = .zero
     var dataVersion = DataVersion.zero
     /// Whether the next registration counts as a new DataVersion, whichever it has; see `forgetVersion`.

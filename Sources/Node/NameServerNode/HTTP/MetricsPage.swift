@@ -138,9 +138,13 @@ extension HTTPShell {
             "hearsay_masterless_groups", .gauge, troubles.masterless,
             "Broker groups that have writable topics but no master, and no slave that acts as master. A drained master that has unregistered does not count."
         )
+        let outages = node.inspectTables { $0.topicOutages(now: now, wallTime: wallTime) }
+        text.family("hearsay_critical_problems", .gauge, "Critical problems that this node has found by itself.")
+        for (problem, count) in node.findings.critical(outages: outages) {
+            text.sample(count, ["problem": problem.rawValue])
+        }
         text.single(
-            "hearsay_unwritable_topics", .gauge,
-            node.inspectTables { $0.topicOutages(now: now, wallTime: wallTime) }.reduce(0) { $0 + $1.count },
+            "hearsay_unwritable_topics", .gauge, outages.reduce(0) { $0 + $1.count },
             "Topics that applications ask this node for, and that have no working master although no operator ordered that."
         )
         text.single(

@@ -82,6 +82,17 @@ final class NodeFindings {
             + (sharedAddresses + expiringCertificates + node.inspectTables { $0.unreadQueues }).map { ($0, nil) }
     }
 
+    /// For each critical problem that one node can find: how many subjects have it.
+    func critical(outages: [TopicReport.Outage]) -> [(problem: Problem, count: Int)] {
+        let views = node.inspectTables { $0.viewReports(now: node.platform.now) }.filter { $0.isAsked == true }
+        return [
+            (.topicOutage, outages.count),
+            (.contested, node.inspectTables { $0.contestedBrokers }.count { $0.id == 0 }),
+            (.sharedAddress, sharedAddresses.count), (.addressClash, views.count { !$0.clashes.isEmpty }),
+            (.changedBrokerID, views.count { $0.changedIDs != nil }),
+        ]
+    }
+
     // MARK: Refused brokers and clients
 
     /// An access rule or a limit has refused a registration.
@@ -130,12 +141,12 @@ final class NodeFindings {
         displacement = (Statement(.connectionLimit, node.name, [.host: host, .number: "\(count)"]), first ?? now, now)
     }
 
-    /// Brokers on one host may follow each other at an address, so only those on different hosts count.
+    /// Brokers on one host may follow each other at an address, so they count only while both send heartbeats.
     private var sharedAddresses: [Statement] {
         node.inspectTables { $0.brokersAtOneAddress }.compactMap { brokers in
             let hosts = Set(brokers.compactMap { node.connections[$0.connection]?.remoteAddress.host })
             let labels = Set(brokers.map(\.broker.label))
-            guard hosts.count > 1, labels.count > 1 else { return nil }
+            guard hosts.count > 1 || brokers.count(where: \.overlaps) > 1, labels.count > 1 else { return nil }
             return Statement(.sharedAddress, brokers[0].broker.address, [.brokers: labels.sorted().listed])
         }
     }
