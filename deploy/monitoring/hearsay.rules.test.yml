@@ -343,6 +343,20 @@ tests:
         eval_time: 40s
         exp_samples:
           - {labels: '{alertname="HearsayCriticalProblem", severity="critical", problem="sharedAddress"}', value: 1}
+  - name: two slaves with one id are a warning
+    interval: 10s
+    input_series:
+      - series: hearsay_contested_brokers{job="hearsay",instance="ns-1:9878"}
+        values: 1x5
+      - series: hearsay_broker_problem{job="hearsay",instance="ns-1:9878",problem="contested",broker="broker-a",id="1"}
+        values: 1x5
+      - series: hearsay_critical_problems{job="hearsay",instance="ns-1:9878",problem="contested"}
+        values: 0x5
+    promql_expr_test:
+      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
+        eval_time: 30s
+        exp_samples:
+          - {labels: '{alertname="HearsaySlavesContested", severity="warning"}', value: 1}
   - name: a difference must last
     interval: 10s
     input_series:

@@ -261,7 +261,7 @@ groups:
             The cause may be the network, so the brokers stay in the routes until their timeout. Check their hosts, and
             the network between them and the nodes.
       - alert: HearsayBrokersContested
-        expr: (max by (job, cluster, namespace, service, broker, id) (hearsay_broker_problem{problem="contested"} and on (job, cluster, namespace, service, instance) hearsay_contested_brokers <= 5)) or on (job, cluster, namespace, service) max by (job, cluster, namespace, service) (hearsay_contested_brokers) > 0
+        expr: (max by (job, cluster, namespace, service, broker, id) (hearsay_broker_problem{problem="contested",id="0"} and on (job, cluster, namespace, service, instance) hearsay_contested_brokers <= 5)) or on (job, cluster, namespace, service) max by (job, cluster, namespace, service) (hearsay_contested_brokers unless on (job, cluster, namespace, service, instance) hearsay_critical_problems{problem="contested"} == 0) > 0
         labels:
           severity: critical
         annotations:
@@ -269,6 +269,14 @@ groups:
           description: >-
             The routes alternate between them. Give each broker its own brokerName or brokerId. hearsay diff shows their
             addresses.
+      - alert: HearsaySlavesContested
+        expr: count by (job, cluster, namespace, service) (group by (job, cluster, namespace, service, broker, id) (hearsay_broker_problem{problem="contested",id!="0"}))
+        labels:
+          severity: warning
+        annotations:
+          summary: "Several slaves register under one name and id, in {{ $value }} case(s)"
+          description: >-
+            The routes alternate between them. Give each slave its own brokerId. hearsay diff shows their addresses.
       - alert: HearsayRegistrationsRefused
         expr: sum by (job, cluster, namespace, service, kind) (increase(hearsay_table_events_total{kind=~"refused|conflict"}[10m])) > 0
         for: 10m

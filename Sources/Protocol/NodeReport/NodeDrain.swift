@@ -11,6 +11,8 @@ package struct NodeDrain: Decodable, Sendable {
     package var uptimeMillis: Int64
     /// Whether it lists the broker.
     package var isKnown: Bool
+    /// True if it does not list the broker, but has had it.
+    package var isRemembered: Bool?
     /// The broker's mark; nil if it is not drained.
     package var mark: String?
     /// Pairs of connection and topic that poll the broker's routes.

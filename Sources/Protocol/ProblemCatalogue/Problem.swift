@@ -4,12 +4,12 @@
 /// raw values, so they must not change. `Template` describes the placeholders.
 package enum Problem: String, CaseIterable, Sendable, Encodable {
     // Critical: clients fail now.
-    case allNodesDown, topicOutage, unreachableTopics, lostTopics, unregisteredTopics, routesDiffer, contested
-    case sharedAddress, missedElection, duplicateID, addressClash, changedBrokerID
+    case allNodesDown, topicOutage, unreachableTopics, lostTopics, unregisteredTopics, orderedOutage, routesDiffer
+    case contested, sharedAddress, missedElection, duplicateID, addressClash, changedBrokerID
     // Warnings: brokers are missing, or do not reach a node.
     case mostNodesDown, isolated, masterless, masterLost, masterSilent, masterOutOfReach, silentBroker, silentAtNode
     case excludedBroker, silentPort, autoDrained, lostBroker, replacedMaster, noBrokers, allBrokersCut, noHeartbeats
-    case refusedBroker, refusedClient, refused, missing, unmappedBroker, orderedTopic
+    case refusedBroker, refusedClient, refused, missing, unmappedBroker, orderedTopic, contestedSlave, movedSlave
     // Warnings: clients must use another node.
     case nodeHung, nodeDown, nodeCloses, nodeDenies, connectionLimit, notReady, awaitsMasters, delaysService
     // Warnings: the answer depends on the node that a client asks.
@@ -84,6 +84,35 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "consumers[ of {topics*}] get different queues from different nodes: the nodes differ about {count} broker groups",
                     "[{topics*} 的]消费者从不同节点得到不同的队列：各节点上 {count} 个 Broker 组的信息不一致"),
                 adviceForSeveral: .runDiff)
+        case .orderedOutage:
+            Entry(
+                kind: .topicOutage, level: .critical, alert: "HearsayTopicsUnwritable",
+                sentence: Text(
+                    "{number} {number|topic|topics} cannot be written ({topics*}): {number|its|their} orderTopicConf lists {subject}, which takes no sends[ at {nodes*}]",
+                    "{number} 个 Topic 无法写入（{topics*}）：其 orderTopicConf 包含[在 {nodes*} 上]无法写入的 {subject}"),
+                advice: Text(
+                    "bring the master of {subject} back with these topics, or remove {subject} from their orderTopicConf (the topic's key in ORDER_TOPIC_CONFIG)",
+                    "请恢复 {subject} 的 Master 及这些 Topic，或将 {subject} 从其 orderTopicConf（ORDER_TOPIC_CONFIG 中该 Topic 的键）中移除。"
+                ),
+                several: Text(
+                    "[{number} ]topics cannot be written[ ({topics*})]: their orderTopicConf lists {count} broker groups that take no sends",
+                    "[{number} 个 ]Topic 无法写入[（{topics*}）]：其 orderTopicConf 包含 {count} 个无法写入的 Broker 组"),
+                adviceForSeveral: Text(
+                    "bring these masters back, or remove their groups from the orderTopicConf (the topic's key in ORDER_TOPIC_CONFIG)",
+                    "请恢复这些 Master，或将其 Broker 组从 orderTopicConf（ORDER_TOPIC_CONFIG 中该 Topic 的键）中移除。"))
+        case .contestedSlave:
+            Entry(
+                kind: .duplicateID, alert: "HearsaySlavesContested",
+                sentence: Text(
+                    "{number} slaves register as {subject}, from {addresses*}, and the routes alternate between them",
+                    "{number} 个 Slave（{addresses*}）都以 {subject} 的身份注册，路由在它们之间来回切换"),
+                advice: Problem.contested.entry.advice)
+        case .movedSlave:
+            Entry(
+                kind: .duplicateID, alert: "HearsayDivergence",
+                sentence: Text(
+                    "the address of slave {subject} is {address} at {others*}, but {addresses*} at {nodes*}",
+                    "Slave {subject} 的地址在 {others*} 上是 {address}，在 {nodes*} 上却是 {addresses*}"))
         case .sharedAddress:
             Entry(
                 level: .critical, alert: "HearsayCriticalProblem",

@@ -13,6 +13,8 @@ struct OutageRule {
     struct Cause {
         var problem: Problem
         var broker: String
+        /// Whether the topic needs this very group, so that creating it on another broker does not help.
+        var isOrdered = false
     }
 
     /// What the tables show about one topic.
@@ -77,7 +79,8 @@ struct OutageRule {
         // A working group among them is drained in favour of one that has failed.
         let failed = failing.isEmpty ? [] : named(seen.writable.filter { facts[$0]?.works == false })
         let blamed = failing.first(where: failed.contains) ?? failing.first
-        return (record, blamed.map { Cause(problem: problem(of: $0, seen, node), broker: $0) })
+        let isOrdered = !needed.isEmpty && topic != nil
+        return (record, blamed.map { Cause(problem: problem(of: $0, seen, node), broker: $0, isOrdered: isOrdered) })
     }
 
     /// Decides which groups should take the topic's sends from now on.

@@ -72,7 +72,11 @@ extension NameServer {
             let index = places[cause.broker] ?? found.count
             if index == found.count {
                 places[cause.broker] = index
-                found.append(.init(cause.problem, broker: cause.broker, topics: [], count: 0, sinceMillis: 0))
+                found.append(.init(.orderedOutage, broker: cause.broker, topics: [], count: 0, sinceMillis: 0))
+            }
+            // The first topic without an `orderTopicConf` gives the outage its wording.
+            if !cause.isOrdered, found[index].problem.problem == .orderedOutage {
+                found[index].problem = EventCause(rawValue: cause.problem.rawValue)
             }
             found[index].add(
                 outage.topic, hasRoute: outage.hasRoute, since: since, opened: wallTime.age(of: outage.openedAt ?? 0))

@@ -31,6 +31,7 @@ enum DrainReport {
             json.member("uptimeMillis", arrival.now.milliseconds(since: node.startedAt))
             json.member("node", node.name)
             json.member("isKnown", group != nil)
+            if group == nil, node.remembers(group: broker) { json.member("isRemembered", true) }
             json.member("mark", node.keyValues[DrainMark.namespace, broker])
             json.member("topicCount", topics.count)
             json.member("lastWritable", Array(effect.last[0].prefix(CallerReport.listLimit)))

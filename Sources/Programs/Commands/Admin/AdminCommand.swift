@@ -1,5 +1,6 @@
 import Arguments
 import Basics
+import ClusterView
 import Remoting
 import TerminalText
 
@@ -117,7 +118,7 @@ struct AdminCommand: ParsableCommand {
 
             func run() throws {
                 let target = try admin.target()
-                try target.checkKnown(broker, as: .broker)
+                try target.checkKnownOrRemembered(broker: broker)
                 try admin.send(
                     RemotingCommand(request: RequestCode.addWritePermOfBroker, fields: ["brokerName": broker]),
                     to: target
@@ -134,7 +135,7 @@ struct AdminCommand: ParsableCommand {
         struct Delete: ParsableCommand {
             static let configuration = CommandConfiguration(
                 abstract: "Delete a topic from the routes.",
-                discussion: "If a broker still has the topic, it returns with that broker's next changed registration."
+                discussion: "Delete it at its brokers first. Otherwise it returns with their next registration."
             )
             @Argument(help: "The topic.") var topic: String
             @Option(parsing: .list, help: "Delete it only from the brokers of this RocketMQ cluster.") var cluster:
@@ -150,6 +151,13 @@ struct AdminCommand: ParsableCommand {
                 // Not a fault: what is to be gone is gone.
                 for notice in try target.unknown([topic], .topic) {
                     printError("hearsay: deleting it although \(printable(notice))")
+                }
+                let masters = try target.lastMasters(of: topic, in: cluster)
+                if !masters.isEmpty {
+                    let warning =
+                        "\(topic) was last registered by \(enumeration(shortened(masters))). It returns with the next "
+                        + "registration unless it is deleted there too, for example with mqadmin deleteTopic"
+                    printError("hearsay: warning: \(printable(warning))")
                 }
                 try admin.send(request, to: target)
             }

@@ -38,7 +38,7 @@ struct DrainChange {
     /// Whether the drain leaves the broker writable for some topics.
     private var staysWritable = false
 
-    /// Ends with exit status 2 if no node knows the broker or has a mark of it.
+    /// Ends with exit status 2 if no node knows the broker, remembers it or has a mark of it.
     init(broker: String, admin: AdminOptions, pollPeriod: Duration?) throws {
         guard !broker.isEmpty, broker.utf8.count <= 1_024 else {
             throw failUsage("a broker name must have 1 to 1024 bytes")
@@ -48,7 +48,7 @@ struct DrainChange {
         report = Report(broker: broker, leftOut: target.leftOut.isEmpty ? nil : target.leftOut.map(\.name))
         readings = try target.readings()
         before = try target.ask(RemotingCommand(request: RequestCode.getDrain, fields: ["brokerName": broker]))
-        if marks.isEmpty, !before.contains(where: { $0.content?.isKnown == true }) {
+        if marks.isEmpty, !before.contains(where: { $0.content?.isKnown == true || $0.content?.isRemembered == true }) {
             try target.checkKnown(broker, as: .broker)
         }
     }
@@ -76,6 +76,12 @@ struct DrainChange {
         let effect = DrainEffect(nodes, system: SystemTopics(of: ClusterModel(cluster: "", readings: readings)))
         report.effect = effect
         staysWritable = effect.isLastWritable && !mark.isForced
+        guard nodes.contains(where: \.isKnown) else {
+            let outage =
+                mark.isForced
+                ? "Its topics no longer count as an outage." : "Only --force ends an outage of its topics."
+            return say("\(report.broker) is not in the routes, and will be drained when it returns. \(outage)")
+        }
         for line in effect.lines(broker: report.broker, isForced: mark.isForced) { say(line) }
     }
 

@@ -1,5 +1,7 @@
 import Basics
+import ClusterView
 import NameServerCore
+import NodeReport
 import Remoting
 import TerminalText
 
@@ -57,10 +59,33 @@ extension ClusterTarget {
         throw failUsage("no node knows a namespace '\(printable(namespace))'")
     }
 
+    /// The same for a broker, which may also be one that has left.
+    func checkKnownOrRemembered(broker: String) throws {
+        guard let unknown = try unknown([broker], .broker).first else { return }
+        let drains: [NodeAnswer<NodeDrain>] = try ask(
+            .init(request: RequestCode.getDrain, fields: ["brokerName": broker]))
+        if !drains.contains(where: { $0.content?.isRemembered == true }) { throw failUsage(printable(unknown)) }
+    }
+
     /// The same for a list.
     func checkKnown(_ names: [String], as kind: AdministeredName) throws {
         let unknown = try unknown(names, kind)
         if !unknown.isEmpty { throw failUsage(unknown.map(printable).joined(separator: "\n")) }
+    }
+
+    /// The groups whose masters register the topic at some node, or did so until they left. Sorted.
+    func lastMasters(of topic: String, in cluster: String?) throws -> [String] {
+        let states: [NodeAnswer<TopicState>] = try ask(TopicState.request(topic))
+        var names: Set<String> = []
+        for (state, route) in zip(states.map(\.content), try answers(.init(inspectingRouteOf: topic))) {
+            let groups = route.decoded(TopicRouteData.self)?.brokerDatas.filter {
+                cluster == nil || $0.cluster == cluster
+            }
+            let dropped = state?.obstacleKinds?.filter { $0.obstacle == .unregistered }.map(\.broker) ?? []
+            names.formUnion(Set(groups?.map(\.brokerName) ?? []).subtracting(dropped))
+            if state?.state == .brokerLeft, let broker = state?.broker { names.insert(broker) }
+        }
+        return names.sorted()
     }
 }
 

@@ -141,7 +141,9 @@ public enum ClusterComparison {
             ClusterDifference(
                 .duplicateID, "\(key)", broker: key.name, there: told.map(\.0), since: told.map(\.1.sinceMillis).max(),
                 isReported: true,
-                Statement(.contested, "\(key)", [.number: "\(addresses.count)", .addresses: addresses.listed]))
+                Statement(
+                    key.id == 0 ? .contested : .contestedSlave, "\(key)",
+                    [.number: "\(addresses.count)", .addresses: addresses.listed]))
         ]
     }
 
@@ -154,7 +156,9 @@ public enum ClusterComparison {
             ClusterDifference(
                 .duplicateID, "\(key)", broker: key.name, here: sides[0].members.map(\.node.name),
                 there: others.flatMap(\.members).map(\.node.name),
-                Statement(.duplicateID, "\(key)", [.address: sides[0].value, .addresses: others.map(\.value).listed]))
+                Statement(
+                    key.id == 0 ? .duplicateID : .movedSlave, "\(key)",
+                    [.address: sides[0].value, .addresses: others.map(\.value).listed]))
         ]
     }
 

@@ -16,9 +16,10 @@ enum MissedElection {
     static func explain(_ differences: [ClusterDifference], _ readings: [NodeReading]) -> [ClusterDifference] {
         func mayFollow(_ one: ClusterDifference) -> Bool {
             [.missing, .late, .duplicateID, .content].contains(one.kind) && one.topics.isEmpty
-                && one.statement?.problem != .contested
+                && ![.contested, .contestedSlave].contains(one.statement?.problem)
         }
-        let contested = differences.filter { $0.statement?.problem == .contested }.compactMap(\.broker)
+        let contested = differences.filter { [.contested, .contestedSlave].contains($0.statement?.problem) }.compactMap(
+            \.broker)
         let groups = Set(differences.filter(mayFollow).compactMap(\.broker)).subtracting(contested)
         if groups.isEmpty { return differences }
         var missed: [String: ClusterDifference] = [:]
