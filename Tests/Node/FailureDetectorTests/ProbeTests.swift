@@ -42,6 +42,37 @@ import Testing
         #expect(bench.detector.counters.exclusions == 0 && bench.probe == .noAnswer)
     }
 
+    @Test(arguments: [nil, ProbeEnd.refused, .closed], [false, true])
+    func aPortFailsAfter34SecondsAndWorksAtItsNextAnswer(end: ProbeEnd?, isRemembered: Bool) {
+        let bench = Bench(.protect)
+        func pass(seconds: Int) {
+            for _ in 0..<seconds {
+                bench.wait(.seconds(1)) {
+                    if let end { bench.end(end) }
+                    bench.heartbeat()
+                }
+            }
+        }
+        // A port that has only ever closed its connections is not probed.
+        if isRemembered, end != .closed { bench.send(.portExpected) } else { bench.answer() }
+        pass(seconds: 33)
+        #expect(bench.detector.failed == [])
+        pass(seconds: 2)
+        #expect(bench.detector.failed == [Bench.id] && bench.state == .alive)
+        bench.wait(.seconds(3)) { bench.answer() }
+        #expect(bench.detector.failed == [])
+    }
+
+    @Test func aPauseOfTheNodeFailsNoPort() {
+        let bench = Bench(.protect)
+        bench.answer()
+        bench.pause(.seconds(60))
+        bench.wait(.milliseconds(500))
+        bench.heartbeat()
+        bench.wait(.seconds(5))
+        #expect(bench.detector.failed == [])
+    }
+
     @Test func underAccessControlOnlyAnOverdueBrokerIsProbed() {
         let bench = Bench(.protect)
         run(bench) { bench.answer(isAccessDenied: true) }

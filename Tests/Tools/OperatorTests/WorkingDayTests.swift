@@ -152,7 +152,7 @@ import Testing
             begin: { $0.cluster.nodes.forEach { $0.kill() } }, end: { $0.cluster.nodes.forEach { $0.start() } }),
         outage(
             "two hosts advertise one address", polling: "topic-1",
-            "broker-2:0 at 10.1.0.2:10911 and twin:0 at 10.1.0.2:10911 run on different hosts",
+            "broker-2:0 at 10.1.0.2:10911 and twin:0 at 10.1.0.2:10911 advertise the same address",
             begin: { $0.startTwin(of: 1) }, end: { $0.twin?.stop {} }),
         Story(
             testDescription: "a host leaks connections",
