@@ -1,4 +1,4 @@
-// What admin tools and other brokers ask: 17, 215, 21, 43, 45, 201, 402, 28, 300, 202, 203, 208, 33.
+// What admin tools and other brokers ask: 17, 215, 21, 43, 45, 201, 402, 28, 300, 202, 203, 208, 303, 307, 33.
 
 import Basics
 import Remoting
@@ -81,7 +81,8 @@ extension BrokerCore {
             case RequestCode.getAllSubscriptionGroupConfig:
                 version(&body)
                 body.member("forbiddenTable") { _ in }
-                body.member("subscriptionGroupTable") { _ in }
+                // Slaves send this request regularly, and do not read the table.
+                body.member("subscriptionGroupTable") { if command["hearsayInspects"] != nil { groupTable(&$0) } }
             case RequestCode.getAllMessageRequestMode: body.member("messageRequestModeMap") { _ in }
             default: body.member("table") { runtimeInfo(&$0, origin) }
             }
@@ -94,6 +95,18 @@ extension BrokerCore {
             $0.member("counter", topics.dataVersion.counter ?? 0)
             $0.member("stateVersion", 0)
             $0.member("timestamp", topics.dataVersion.timestamp)
+        }
+    }
+
+    /// One of RocketMQ's built-in groups, and those with members or offsets. None can be disabled.
+    private func groupTable(_ body: inout JSONWriter) {
+        for name in Set(["TOOLS_CONSUMER"] + consumers.names + offsets.groupNames).sorted() {
+            body.key(name)
+            body.object {
+                $0.member("consumeBroadcastEnable", true)
+                $0.member("consumeEnable", true)
+                $0.member("groupName", name)
+            }
         }
     }
 
@@ -186,7 +199,9 @@ extension BrokerCore {
     private func consumeStatistics(_ command: RemotingCommand) -> RemotingCommand {
         let group = command["consumerGroup"] ?? ""
         let topic = command["topic"].flatMap { $0.isEmpty ? nil : $0 }
-        let own = offsets.all.filter { $0.group == group && (topic == nil || topic == $0.queue.topic) }
+        let own =
+            topic.map(readQueues)?.map { (group: group, queue: $0, offset: offsets.offset(of: group, at: $0) ?? 0) }
+            ?? offsets.all.filter { $0.group == group }
         let body = JSONWriter.object(.legacy) { body in
             body.member("consumeTps", 0)
             body.member("offsetTable") { table in
@@ -202,6 +217,43 @@ extension BrokerCore {
             }
         }
         return .response(to: command, code: ResponseCode.success, body: body)
+    }
+
+    private func readQueues(of topic: String) -> [MessageQueueKey] {
+        (0..<max(0, topics[topic]?.readQueueNums ?? 0)).map { MessageQueueKey(topic: topic, queueID: $0) }
+    }
+
+    static let queryConsumeTimeSpan: Int32 = 303
+
+    /// QUERY_CONSUME_TIME_SPAN (303): for each queue, the age of the first message that the group has not consumed.
+    func consumeDelays(_ command: RemotingCommand, _ origin: Origin) -> RemotingCommand {
+        let body = JSONWriter.object(.legacy) { body in
+            body.member("consumeTimeSpanSet", readQueues(of: command["topic"] ?? "")) { set, queue in
+                let offset = offsets.offset(of: command["group"] ?? "", at: queue) ?? 0
+                let stored = messages.storeTimestamp(of: queue, from: offset) ?? origin.wallTime
+                set.object {
+                    $0.member("delayTime", origin.wallTime.milliseconds - stored.milliseconds)
+                    $0.member("messageQueue") { write(queue, &$0) }
+                }
+            }
+        }
+        return .response(to: command, code: ResponseCode.success, body: body)
+    }
+
+    /// GET_CONSUMER_RUNNING_INFO (307), which the member answers itself.
+    mutating func askMember(_ command: RemotingCommand, _ origin: Origin, _ directives: inout [Directive])
+        -> RemotingCommand?
+    {
+        if command.isOneway { return nil }
+        let (group, id) = (command["consumerGroup"] ?? "", command["clientId"] ?? "")
+        guard let member = consumers.member(id, of: group) else {
+            return .response(
+                to: command, code: ResponseCode.systemError, remark: "The Consumer <\(group)> <\(id)> not online")
+        }
+        nextOpaque &+= 1
+        directives.append(
+            relay.forward(command, from: origin.connection, to: member.connection, opaque: nextOpaque, now: origin.now))
+        return nil
     }
 
     private func consumerConnections(_ command: RemotingCommand) -> RemotingCommand {
@@ -222,8 +274,9 @@ extension BrokerCore {
                 }
             }
             body.member("consumeFromWhere", "CONSUME_FROM_LAST_OFFSET")
-            body.member("consumeType", "CONSUME_PASSIVELY")
-            body.member("messageModel", "CLUSTERING")
+            let mode = consumers[modeOf: group]
+            body.member("consumeType", mode.pulls ? "CONSUME_ACTIVELY" : "CONSUME_PASSIVELY")
+            body.member("messageModel", mode.broadcasts ? "BROADCASTING" : "CLUSTERING")
             body.member("subscriptionTable") { _ in }
         }
         return .response(to: command, code: ResponseCode.success, body: body)

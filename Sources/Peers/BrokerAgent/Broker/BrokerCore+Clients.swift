@@ -15,12 +15,13 @@ extension BrokerCore {
                 group: group, clientID: heartbeat.clientID, subscriptions: [], from: origin.connection,
                 now: origin.now)
         }
-        for (group, subscriptions) in heartbeat.consumerGroups {
+        for (group, subscriptions, mode) in heartbeat.consumerGroups {
             // Failed messages come back here, so the consumer must find a route to it.
             if identity.isMaster { _ = groupTopic("%RETRY%" + group, origin.wallTime, &directives) }
             let changed = consumers.heartbeat(
                 group: group, clientID: heartbeat.clientID, subscriptions: subscriptions, from: origin.connection,
                 now: origin.now)
+            consumers[modeOf: group] = mode
             if changed { notifyMembers(of: group, &directives) }
         }
         return .response(

@@ -44,6 +44,7 @@ public struct BrokerCore: Sendable {
     var producers: ConsumerGroups
     var locks: QueueLocks
     var heldPulls = HeldPulls()
+    var relay = MemberRelay()
     var copies = CopyProgress()
     /// Commit-log offsets of messages in SCHEDULE_TOPIC_XXXX by the time of their delivery.
     var delayed = DeadlineHeap<Int64>()
@@ -89,7 +90,7 @@ public struct BrokerCore: Sendable {
 
     /// When `advance` is due at the latest.
     public var nextDeadline: Instant {
-        min(heldPulls.nextDeadline, copies.nextDeadline, delayed.next, nextExpiry)
+        min(heldPulls.nextDeadline, copies.nextDeadline, delayed.next, nextExpiry, relay.nextDeadline)
     }
 
     /// Takes one request of a client, an admin tool or a slave.
@@ -97,7 +98,7 @@ public struct BrokerCore: Sendable {
         _ command: RemotingCommand, from connection: UInt64, at address: Address, now: Instant, wallTime: WallTime,
         directives: inout [Directive]
     ) {
-        if command.isResponse { return }
+        if command.isResponse { return relay.received(command, from: connection, &directives) }
         let origin = Origin(connection: connection, address: address, now: now, wallTime: wallTime)
         guard let answer = answer(to: command, origin, &directives),
             !command.isOneway || answer.code == ResponseCode.requestCodeNotSupported
@@ -118,6 +119,7 @@ public struct BrokerCore: Sendable {
         deliverDelayed(now: now, wallTime: wallTime, &directives)
         answerOverdueSends(now: now, &directives)
         while let pull = heldPulls.popOverdue(now: now) { answerWithoutWaiting(pull, &directives) }
+        relay.expire(now: now, &directives)
         guard nextExpiry <= now else { return }
         nextExpiry = now + BrokerCore.expiryPeriod
         _ = producers.expire(now: now)
@@ -153,6 +155,8 @@ public struct BrokerCore: Sendable {
         case RequestCode.queryTopicConsumeByWho, RequestCode.getTopicStatsInfo, RequestCode.getConsumerConnectionList,
             RequestCode.getConsumeStats, RequestCode.viewMessageByID:
             inspect(command)
+        case BrokerCore.queryConsumeTimeSpan: consumeDelays(command, origin)
+        case MemberRelay.requestCode: askMember(command, origin, &directives)
         case RequestCode.checkClientConfig, RequestCode.updateAndCreateSubscriptionGroup,
             RequestCode.notifyMinBrokerIDChange:
             .response(to: command, code: ResponseCode.success)

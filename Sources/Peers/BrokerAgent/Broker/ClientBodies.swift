@@ -8,7 +8,7 @@ import Remoting
 struct ClientHeartbeat {
     var clientID = ""
     var producerGroups: [String] = []
-    var consumerGroups: [(name: String, subscriptions: [Subscription])] = []
+    var consumerGroups: [(name: String, subscriptions: [Subscription], mode: ConsumerGroups.Mode)] = []
 
     /// Nil when it is no JSON, or names no client.
     init?(_ body: [UInt8]) {
@@ -41,9 +41,14 @@ struct ClientHeartbeat {
     private mutating func readConsumer(_ reader: inout JSONReader) throws(RemotingError) {
         var name: String?
         var subscriptions: [Subscription] = []
+        var mode = ConsumerGroups.Mode()
         try reader.members { reader, key throws(RemotingError) in
             switch key {
             case "groupName": name = try reader.readString()
+            // An enumeration may come as its name or as its number.
+            case "messageModel":
+                mode.broadcasts = ["BROADCASTING", "0"].contains(try reader.readString()?.uppercased())
+            case "consumeType": mode.pulls = ["CONSUME_ACTIVELY", "0"].contains(try reader.readString())
             case "subscriptionDataSet":
                 try reader.elements { reader throws(RemotingError) in
                     if let subscription = try ClientHeartbeat.subscription(&reader) {
@@ -53,7 +58,7 @@ struct ClientHeartbeat {
             default: try reader.skipValue()
             }
         }
-        if let name { consumerGroups.append((name, subscriptions)) }
+        if let name { consumerGroups.append((name, subscriptions, mode)) }
     }
 
     private static func subscription(_ reader: inout JSONReader) throws(RemotingError) -> Subscription? {

@@ -15,7 +15,14 @@ public struct ConsumerGroups: Sendable {
         public var lastHeartbeat: Instant
     }
 
+    /// How a group consumes, according to its last heartbeat.
+    struct Mode: Sendable {
+        var broadcasts = false
+        var pulls = false
+    }
+
     private struct Group: Sendable {
+        var mode = Mode()
         var members: [String: Member] = [:]
         var subscriptions: [String: Subscription] = [:]
     }
@@ -66,6 +73,16 @@ public struct ConsumerGroups: Sendable {
     /// The live members of a group, by client id.
     public func members(of group: String) -> [Member] {
         (groups[group]?.members.values.map { $0 } ?? []).sorted { $0.clientID < $1.clientID }
+    }
+
+    func member(_ clientID: String, of group: String) -> Member? { groups[group]?.members[clientID] }
+
+    /// The groups with a live member, in any order.
+    var names: [String] { Array(groups.keys) }
+
+    subscript(modeOf group: String) -> Mode {
+        get { groups[group]?.mode ?? Mode() }
+        set { groups[group]?.mode = newValue }
     }
 
     /// What a group subscribed of a topic; nil when no live member said so.

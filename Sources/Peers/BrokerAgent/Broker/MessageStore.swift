@@ -167,6 +167,13 @@ public struct MessageStore: Sendable {
         return queue.min + Int64(low)
     }
 
+    /// When the first message at or after an offset was stored; nil if there is none.
+    func storeTimestamp(of key: MessageQueueKey, from offset: Int64) -> WallTime? {
+        guard let queue = queues[key] else { return nil }
+        let index = Int(max(offset, queue.min) - queue.min)
+        return index < queue.entries.count ? queue.entries[index].storeTimestamp : nil
+    }
+
     /// When the newest message of a queue was stored; nil for an empty one.
     public func lastStoreTimestamp(of key: MessageQueueKey) -> WallTime? { queues[key]?.entries.last?.storeTimestamp }
 

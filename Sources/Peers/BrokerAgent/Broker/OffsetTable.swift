@@ -42,6 +42,9 @@ public struct OffsetTable: Sendable {
         }
     }
 
+    /// The groups that have committed an offset, in any order.
+    var groupNames: [String] { Array(offsets.keys) }
+
     /// The groups that committed an offset for a topic, sorted.
     public func groups(consuming topic: String) -> [String] {
         offsets.filter { $0.value[topic]?.isEmpty == false }.keys.sorted()
