@@ -56,6 +56,9 @@ final class JavaConnection {
         connection.connectIfNeeded()
     }
 
+    /// Answers a request of the other side.
+    func answer(_ response: RemotingCommand) { connection.answer(response) }
+
     /// Fails all calls.
     func close() {
         connection.close()

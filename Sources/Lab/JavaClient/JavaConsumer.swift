@@ -172,6 +172,12 @@ package final class JavaConsumer {
         call(BrokerRequests.commitOffset(offset, of: queue, group: group), at: master) { _ in }
     }
 
+    private func reportState(_ request: RemotingCommand, to broker: Address) {
+        let queues = readers.keys.sorted().map { ($0, readers[$0]?.offset) }
+        brokers.first { $0.address == broker }?.answer(
+            RunningInfo.answer(to: request, topics: [route.topic], queues: queues))
+    }
+
     /// Calls back with nil if there is no answer, and not at all after `close`.
     private func call(
         _ request: RemotingCommand, at text: String, timeout: Duration = timeout,
@@ -182,6 +188,7 @@ package final class JavaConsumer {
             brokers.append(JavaConnection(platform: platform, address: address))
             brokers.last?.onRequest = { [weak self] in
                 if $0.code == RequestCode.notifyConsumerIDsChanged { self?.wake() }
+                if $0.code == RequestCode.getConsumerRunningInfo { self?.reportState($0, to: address) }
             }
         }
         brokers.first { $0.address == address }?.call(request, timeout: timeout) { [weak self] in

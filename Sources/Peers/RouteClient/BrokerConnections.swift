@@ -5,8 +5,8 @@ import RemotingTransport
 
 /// One connection per broker address, made when first needed.
 final class BrokerConnections {
-    /// Requests that brokers send us.
-    var onRequest: ((RemotingCommand) -> Void)?
+    /// Requests that brokers send us. It returns the answer, if there is one.
+    var onRequest: ((RemotingCommand) -> RemotingCommand?)?
 
     private let platform: any Platform
     private let options: RouteClientOptions
@@ -82,7 +82,9 @@ final class BrokerConnections {
     private func link(to text: String) -> Result<Link, RouteClientError> {
         if isClosed { return .failure(.closed) }
         if let link = links[text] { return .success(link) }
-        guard let address = Address(text) else { return .failure(.limit("\(text) is not a valid broker address")) }
+        guard let address = Address(text) ?? Address(asInJava: text[...]) else {
+            return .failure(.limit("\(text) is not a valid broker address"))
+        }
         guard links.count < options.brokerConnectionLimit else {
             return .failure(.limit("\(options.brokerConnectionLimit) broker connections"))
         }
@@ -91,7 +93,9 @@ final class BrokerConnections {
         connectionOptions.sign = options.sign
         connectionOptions.closesOnTimeout = false
         let connection = RemotingConnection(platform: platform, address: address, options: connectionOptions)
-        connection.onRequest = { [weak self] in self?.onRequest?($0) }
+        connection.onRequest = { [weak self, weak connection] in
+            if let answer = self?.onRequest?($0) { connection?.answer(answer) }
+        }
         let link = Link(connection, address)
         links[text] = link
         return .success(link)

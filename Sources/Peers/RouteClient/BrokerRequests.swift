@@ -78,7 +78,7 @@ package enum BrokerRequests {
     }
 
     /// GET_MIN_OFFSET or GET_MAX_OFFSET.
-    static func endOffset(_ end: StartingPoint, of queue: MessageQueue) -> RemotingCommand {
+    package static func endOffset(_ end: StartingPoint, of queue: MessageQueue) -> RemotingCommand {
         RemotingCommand(
             request: end == .first ? RequestCode.getMinOffset : RequestCode.getMaxOffset,
             fields: ["topic": queue.topic, "queueId": "\(queue.queueID)", "bname": queue.brokerName])

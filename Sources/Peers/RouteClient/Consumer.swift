@@ -47,6 +47,8 @@ public final class Consumer {
     public var onError: ((RouteClientError) -> Void)?
     /// The queues being read, in order.
     public var queues: [MessageQueue] { assignments.map(\.queue) }
+    /// The same, each with the offset of its next message.
+    var positions: [(MessageQueue, Int64?)] { assignments.map { ($0.queue, $0.reader.offset) } }
 
     private let client: RouteClient
     private var assignments: [Assignment] = []

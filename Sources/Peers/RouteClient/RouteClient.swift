@@ -210,10 +210,13 @@ public final class RouteClient {
         selectors = selectors.filter { topics.contains($0.key) }
     }
 
-    /// Brokers tell consumers that their group has changed (40).
-    private func received(_ request: RemotingCommand) {
-        guard request.code == RequestCode.notifyConsumerIDsChanged, let group = request["consumerGroup"] else { return }
-        for consumer in consumers where consumer.options.group == group { consumer.groupChanged() }
+    /// Brokers tell consumers that their group has changed (40), and ask for their state (307).
+    private func received(_ request: RemotingCommand) -> RemotingCommand? {
+        guard let group = request["consumerGroup"] else { return nil }
+        let members = consumers.filter { $0.options.group == group }
+        if request.code == RequestCode.notifyConsumerIDsChanged { for member in members { member.groupChanged() } }
+        guard request.code == RequestCode.getConsumerRunningInfo else { return nil }
+        return RunningInfo.answer(to: request, topics: members.map(\.topic), queues: members.flatMap(\.positions))
     }
 
     // MARK: Detector (protocol.md 7.6)
