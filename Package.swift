@@ -298,7 +298,10 @@ let package = Package(
         tests("Machine/RemotingTransportTests", ["Basics", "Platform", "Remoting", "RemotingTransport", "EventLoop"]),
         tests(
             "Tools/DoctorTests",
-            ["Basics", "Platform", "Remoting", "RemotingTransport", "ClusterView", "Doctor", "Simulator"]),
+            [
+                "Basics", "Platform", "Remoting", "RemotingTransport", "ClusterView", "Doctor", "Simulator",
+                "BrokerAgent", "RouteClient", "JavaClient", "TestSupport",
+            ], exclude: ["consumer-groups.jsonl"]),
         tests(
             "Tools/ClusterViewTests",
             [

@@ -62,8 +62,26 @@ import Testing
             poll(within: .seconds(90)) { producer.numbers("sent").count == 16 || producer.numbers("retry").count >= 2 })
         let seen =
             producer.numbers("retry").isEmpty
-            ? "all sends succeed" : producer.numbers("sent").isEmpty ? "all sends fail" : "some"
-        #expect(doctor.lines.contains("A Java producer of \(topic): \(seen)"), "\(doctor)")
+            ? (situation == .healthy ? "no fault found" : "it can avoid the failed steps")
+            : producer.numbers("sent").isEmpty ? "all sends fail" : "some"
+        #expect(doctor.output.contains("A Java producer of \(topic): \(seen)"), "\(doctor)")
+    }
+
+    @Test(.cppClient) func apachesConsumerReportsItsQueues() throws {
+        let node = try startNode()
+        let broker = try startBroker(1, at: node)
+        let consumer = try CppClient.consumer(node, topics: ["orders"], group: "billing")
+        defer { withExtendedLifetime((node, broker, consumer)) {} }
+        _ = try Command(["produce", "orders", "--count", "1", "-n", node.address])
+        try consumer.process.line(within: .seconds(90)) { $0.hasPrefix("received") ? () : nil }
+        let doctor = try Command(["doctor", "orders", "--group", "billing", "--timeout", "50s", "-n", node.address])
+        #expect(
+            doctor.status == .exit(0) && doctor.lines.contains("Consumer group billing: no fault found"), "\(doctor)")
+    }
+
+    @Test(arguments: [[], ["a", "b"]]) func aGroupNeedsOneTopic(topics: [String]) throws {
+        let doctor = try Command(["doctor", "--group", "billing", "-n", ports[0].address] + topics)
+        #expect(doctor.status == .exit(2) && doctor.errors.contains("exactly one topic"), "\(doctor)")
     }
 
     @Test func itKnowsTheConsoleAndEnforcedTLS() throws {
@@ -71,6 +89,7 @@ import Testing
         for (words, text) in [
             ([ports[4].address], "HTTP port"), ([node.address], "requires TLS"),
             ([node.address, "--tls"], "has no broker"),
+            (["http://\(ports[4].address)/rocketmq/nsaddr", "--tls"], "has no broker"),
         ] {
             let doctor = try Command(["doctor", "--timeout", "50s", "-n"] + words)
             #expect(doctor.status == .exit(1) && doctor.output.contains(text), "\(doctor)")

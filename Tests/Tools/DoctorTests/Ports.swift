@@ -8,11 +8,25 @@ final class Port: ListenerHandler, StreamHandler {
     enum Kind: Equatable, Sendable {
         case nameServer, oldNameServer, emptyNameServer, notReady, denying, clientsOnly
         case broker(disk: String? = "0.10")
+        /// Up to 4.9.0, a broker ignores unknown requests.
+        case oldBroker
+        /// A broker of the group "other".
+        case otherBroker(hasTopic: Bool)
+        /// It gives this answer, without a body, to every request.
+        case always(Int32, String)
+        /// It sends this HTTP response.
+        case page(String)
         case authentication, acl, enforcedTLS, proxy, grpc, http, hung
         /// These two do not listen.
         case refusing, silent
     }
 
+    typealias Reply = (code: Int32, remark: String?, body: [UInt8])
+
+    /// Its broker group.
+    var name = ""
+    /// Changes the answer to a request; nil is silence.
+    var rewrite: (_ request: RemotingCommand, _ answer: inout RemotingCommand?) -> Void = { _, _ in }
     private(set) var requests: [RemotingCommand] = []
     private let kind: Kind
     private let routes: [String: TopicRouteData]
@@ -28,13 +42,18 @@ final class Port: ListenerHandler, StreamHandler {
     func stream(_ stream: any ByteStream, received bytes: UnsafeRawBufferPointer, output: inout ByteWriter)
         -> Consumption
     {
+        if case .page(let response) = kind {
+            output.append(Array(response.utf8))
+            stream.closeAfterWriting()
+            return Consumption(consumed: bytes.count)
+        }
         let consumption = try? Consumption.frames(in: bytes) { frame throws(RemotingError) in
             let request = try RemotingCommand(decoding: frame)
             requests.append(request)
-            guard let (code, remark, body) = answer(request) else { return true }
-            var answer = RemotingCommand.response(to: request, code: code, remark: remark, body: body)
-            if kind == .oldNameServer { answer.version = RemotingVersion.v4_9_8 }
-            output.append(answer.encoded())
+            var answer = answer(request).map { RemotingCommand.response(to: request, code: $0, remark: $1, body: $2) }
+            if kind == .oldNameServer { answer?.version = RemotingVersion.v4_9_8 }
+            rewrite(request, &answer)
+            if let answer { output.append(answer.encoded()) }
             return true
         }
         if kind == .grpc { output.append([0, 0, 0x12, 4, 0, 0, 0, 0, 0] as [UInt8]) }
@@ -43,13 +62,25 @@ final class Port: ListenerHandler, StreamHandler {
         return consumption ?? Consumption(consumed: bytes.count)
     }
 
-    private func answer(_ request: RemotingCommand) -> (Int32, String?, [UInt8])? {
-        let unsupported: (Int32, String?, [UInt8]) = (3, " request type \(request.code) not supported", [])
+    private func answer(_ request: RemotingCommand) -> Reply? {
+        func statistics(of name: String) -> Reply {
+            (
+                0, nil,
+                Array(#"{"offsetTable":{{"brokerName":"\#(name)","queueId":0,"topic":"T"}:{"maxOffset":0}}}"#.utf8)
+            )
+        }
+        let unsupported: Reply = (3, " request type \(request.code) not supported", [])
         switch (kind, request.code) {
         case (.hung, _), (.grpc, _), (.http, _), (.enforcedTLS, _): return nil
         case (.authentication, _): return (16, "username cannot be null.", [])
         case (.acl, _): return (1, "org.apache.rocketmq.acl.common.AclException: No accessKey is configured", [])
         case (.denying, _): return (16, "see access.lookup.networks", [])
+        case (.always(let code, let remark), _): return (code, remark, [])
+        case (.broker, 202), (.oldBroker, 202): return statistics(of: name)
+        case (.otherBroker(let hasTopic), 202):
+            return hasTopic || request["topic"] == "SELF_TEST_TOPIC" ? statistics(of: "other") : (17, "not exist", [])
+        case (.oldBroker, 28): return (0, nil, KVTable(table: ["commitLogDiskRatio": "0.1"]).encoded(.standard))
+        case (.oldBroker, _): return nil
         case (.broker, 46), (.proxy, 46): return (0, nil, [])
         case (.broker(let disk), 28):
             return disk.map { (0, nil, KVTable(table: ["commitLogDiskRatio": $0]).encoded(.standard)) }
@@ -63,7 +94,7 @@ final class Port: ListenerHandler, StreamHandler {
         case (.clientsOnly, _): return (16, "see views.clientsOnly", [])
         case (_, 106):
             var info = ClusterInfo()
-            for group in routes["Orders"]?.brokerDatas ?? [] { info.brokerAddrTable[group.brokerName] = group }
+            for group in routes.values.flatMap(\.brokerDatas) { info.brokerAddrTable[group.brokerName] = group }
             return (0, nil, info.encoded(.standard))
         case (_, 206): return (0, nil, Array(#"{"topicList":["Orders"]}"#.utf8))
         default: return kind == .oldNameServer ? nil : unsupported

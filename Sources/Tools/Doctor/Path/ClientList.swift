@@ -1,4 +1,5 @@
 import Basics
+import RouteClient
 
 /// A list of NameServers as RocketMQ's clients read it. They are stricter than Hearsay's commands, each in its own way.
 package struct ClientList {
@@ -9,7 +10,8 @@ package struct ClientList {
     /// The entries as Java splits them; nil for one that it cannot use.
     let forJava: [Address?]
     /// What a client would misread, one sentence each.
-    private(set) var faults: [String] = []
+    private var faults: [String] = []
+    private var hasBareName = false
 
     private static let quotes: Set<Character> = ["\"", "'", "“", "”", "‘", "’"]
 
@@ -19,14 +21,17 @@ package struct ClientList {
         let rest =
             text.hasPrefix("http://")
             ? text.split(separator: "/", omittingEmptySubsequences: false).last ?? "" : text[...]
-        forJava = rest.split(separator: ";").map { Self.address($0) }
+        var entries = rest.split(separator: ";", omittingEmptySubsequences: false)
+        while entries.last == "" { entries.removeLast() }
+        forJava = entries.map { Address(asInJava: $0) }
         for word in text.split(whereSeparator: { ";,；，".contains($0) || $0.isWhitespace || Self.quotes.contains($0) }) {
             let bare = word.trimmingPrefix("http://").trimmingPrefix("https://").prefix { $0 != "/" }
-            guard let address = Self.address(bare, defaultPort: 9876) else {
+            guard let address = Address(asInJava: bare, defaultPort: 9876) else {
                 faults.append("'\(word)' is not host:port")
                 continue
             }
-            if Self.address(bare) == nil { faults.append("'\(word)' has no port, and clients have no default") }
+            if Address(asInJava: bare) == nil { faults.append("'\(word)' has no port, and clients have no default") }
+            if !address.isNumeric, bare.startIndex == word.startIndex { hasBareName = true }
             if !addresses.contains(address) { addresses.append(address) }
         }
         let rules = [
@@ -37,22 +42,36 @@ package struct ClientList {
                 "Java and Go take a space or a line break for a part of the address"
             ),
             (text.contains(where: Self.quotes.contains), "clients take quotation marks for a part of the address"),
+            (entries.contains(""), "Java takes an empty entry for an address"),
             (
                 text.split(separator: ";", omittingEmptySubsequences: false).contains("") && !addresses.isEmpty,
                 "an empty entry stops the Go client from starting"
             ),
+            (rest.contains("/"), "Java accepts a slash only in a list that begins with http://"),
             (
-                text.trimmingPrefix("http://").contains("/"),
-                "Java accepts no slash but those of one http:// at the beginning"
+                text.hasPrefix("http://") && rest != text.trimmingPrefix("http://"),
+                "Java reads only what follows the last slash: '\(rest)'"
             ),
         ]
         faults += rules.filter(\.0).map(\.1)
     }
 
-    private static func address(_ text: Substring, defaultPort: UInt16? = nil) -> Address? {
-        guard let address = Address(text, defaultPort: defaultPort), address.port != 0,
-            address.host.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "-_.:%".contains($0)) })
-        else { return nil }
-        return address
+    /// The addresses in the form that the Go client needs. Nil if it accepts Java's form, which has no `http://`.
+    package static func forGo(_ addresses: [Address]) -> String? {
+        addresses.allSatisfy(\.isNumeric) ? nil : addresses.map { "http://\($0)" }.joined(separator: ";")
+    }
+
+    /// It fails only for what stops Java. The rules of other clients are remarks.
+    var verdict: Verdict {
+        let forGo = Self.forGo(addresses)
+        if forJava.isEmpty || forJava.contains(nil) {
+            let meant =
+                addresses.isEmpty ? "host1:9876;host2:9876" : addresses.map(\.description).joined(separator: ";")
+            return .failed(
+                faults.isEmpty ? "Java cannot read it" : faults.joined(separator: "; "),
+                fix: "write it as \(meant)" + (forGo.map { " for Java, or as \($0) for Go" } ?? ""))
+        }
+        let remarks = faults + (hasBareName ? ["the Go client starts only with http:// before each host name"] : [])
+        return .ok(remarks.isEmpty ? "it is well formed" : "Java accepts it").remarking(remarks)
     }
 }

@@ -42,6 +42,21 @@ enum PortFailure: Error, Equatable {
         case .tls(let reason): "TLS failed: \(reason)"
         }
     }
+
+    /// Nil if the port belongs to another service.
+    func fix(for server: String) -> String? {
+        switch self {
+        case .unknownHost: "correct the name, or the DNS of this host"
+        case .refused: "check that the \(server) runs and listens at this port"
+        case .silent: "check that its host is up, and that firewalls let this host reach the port"
+        case .hung:
+            "check whether the \(server) is hung or overloaded, and that this is not a broker's replication port (10912)"
+        case .closed:
+            "check the port; if it is right, turn on TLS in the client (-Dtls.enable=true), and repeat this command with --tls"
+        case .tls: "check the port, the TLS mode and the certificates of both sides; the \(server)'s log has the reason"
+        case .http, .grpc, .replication, .otherProtocol: nil
+        }
+    }
 }
 
 /// Sends one request in one write to a port of which nothing is known, and classifies the first bytes that come back.

@@ -4,6 +4,8 @@ import Remoting
 import RouteClient
 
 /// What a new Java producer with default settings gets from its synchronous sends. The best case is first.
+///
+/// `allSucceed` is the name in JSON for "no check predicts a failure". No check sends a message.
 enum SendForecast: String, CaseIterable, Comparable, Encodable {
     case allSucceed, unknown, ifCreated, someFail, someTimeOut, allFail
 
@@ -16,9 +18,10 @@ enum SendForecast: String, CaseIterable, Comparable, Encodable {
 
     static func < (left: Self, right: Self) -> Bool { allCases.drop { $0 != left }.dropFirst().contains(right) }
 
+    /// For a report in which a step has failed.
     var text: String {
         switch self {
-        case .allSucceed: "all sends succeed"
+        case .allSucceed: "it can avoid the failed steps, but other clients may fail"
         case .unknown: "not known, because not everything could be checked"
         case .ifCreated:
             "the first send creates the topic if the brokers have autoCreateTopicEnable; otherwise none succeeds"
@@ -28,19 +31,26 @@ enum SendForecast: String, CaseIterable, Comparable, Encodable {
         }
     }
 
-    /// For a producer that sends to these masters in turn; nil stands for a group without one.
+    /// For the sends that go to one master.
+    private init(_ topic: String?, to master: ListedBroker, _ path: PathFacts) {
+        switch path.brokers[master.address] {
+        case .answers(let answers) where answers.disk ?? 0 > Self.fullDisk: self = .someFail
+        case .answers(let answers) where topic.map(answers.missingTopics.contains) == true:
+            let mayCreate = path.servers.contains { $0.routes[Examination.defaultTopic] != nil }
+            self = mayCreate ? .ifCreated : .someFail
+        case .answers(let answers):
+            let mayBeOther = answers.isOther(than: master.name) || !path.rivals(of: master).isEmpty
+            self = mayBeOther || answers.disk ?? 0 > Self.freedDisk ? .unknown : .allSucceed
+        case nil, .denies(.rejected), .isNameServer, .fails(.refused), .fails(.unknownHost): self = .someFail
+        case .denies, .isProxy: self = .unknown
+        case .fails: self = .someTimeOut
+        }
+    }
+
+    /// For a producer that sends to several masters in turn.
     ///
     /// - Parameter isKeyed: whether each message has its queue, so that no other broker is tried.
-    init(masters: [BrokerFacts?], isKeyed: Bool) {
-        let each: [SendForecast] = masters.map { facts in
-            switch facts {
-            case .answers(let disk):
-                disk ?? 0 > Self.fullDisk ? .someFail : disk ?? 0 > Self.freedDisk ? .unknown : .allSucceed
-            case .wantsCredentials, .isProxy: .unknown
-            case nil, .isNameServer, .fails(.refused), .fails(.unknownHost): .someFail
-            case .fails: .someTimeOut
-            }
-        }
+    private init(masters each: [SendForecast], isKeyed: Bool) {
         let areRetried = !isKeyed && each.count { $0 == .someFail } < Self.tries
         self =
             each.allSatisfy { $0 >= .someFail }
@@ -54,19 +64,25 @@ enum SendForecast: String, CaseIterable, Comparable, Encodable {
     }
 
     /// For a producer that asks this server. Without a topic, it is for one that all masters have.
-    init(_ topic: String?, at server: ServerFacts, brokers: [String: BrokerFacts]) {
+    init(_ topic: String?, at server: ServerFacts, _ path: PathFacts) {
+        func forecast(_ group: String, at address: String?) -> SendForecast {
+            address.map { SendForecast(topic, to: ListedBroker(name: group, id: 0, address: $0), path) } ?? .someFail
+        }
         func through(_ route: TopicRouteData) -> SendForecast {
-            let masters = route.targets(of: topic ?? "").map { route.master(of: $0).flatMap { brokers[$0] } }
+            let masters = route.targets(of: topic ?? "").map { forecast($0, at: route.master(of: $0)) }
             return SendForecast(masters: masters, isKeyed: route.orderTopicConf != nil)
         }
         if !server.givesRoutes {
             self = .allFail
         } else if let topic, let route = server.routes[topic] {
             self = through(route)
+        } else if let topic, server.missingRight(on: topic) != nil {
+            self = .unknown
         } else if let topic {
             self = server.mayCreate(topic).map { max(.ifCreated, through($0)) } ?? .allFail
         } else if let groups = server.groups ?? server.routes[Examination.defaultTopic]?.brokerDatas {
-            self.init(masters: groups.compactMap { $0.brokerAddrs[0] }.map { brokers[$0] }, isKeyed: false)
+            let masters = ListedBroker.all(in: groups).filter { $0.id == 0 }
+            self.init(masters: masters.map { forecast($0.name, at: $0.address) }, isKeyed: false)
         } else {
             self = .unknown
         }
@@ -74,6 +90,12 @@ enum SendForecast: String, CaseIterable, Comparable, Encodable {
 }
 
 extension ServerFacts {
+    /// The refusal of a lookup by a valid account.
+    func missingRight(on topic: String) -> Denial? {
+        let denial = Denial(try? lookups[topic]?.get())
+        return if case .lacks = denial { denial } else { nil }
+    }
+
     /// The route that a producer borrows for a missing topic. A broker may still register it after automatic creation was turned off.
     func mayCreate(_ topic: String) -> TopicRouteData? {
         guard let lookup = lookups[topic], lookup.code == ResponseCode.topicNotExist,

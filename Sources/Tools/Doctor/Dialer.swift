@@ -1,0 +1,58 @@
+import Basics
+import ClusterView
+import Platform
+import Remoting
+import RemotingTransport
+
+/// Sends requests with the TLS mode and the credentials of the client.
+struct Dialer {
+    /// Addresses that are asked at the same time. An ordinary user may open 1,024 files.
+    static let batchSize = 400
+
+    let platform: any Platform
+    /// The same platform with TLS; nil without TLS.
+    let secured: (any Platform)?
+    let sign: RequestSigner?
+    var timeout: Duration
+
+    /// Sends a request to a port of which nothing is known: padded, and first without TLS, so that it is harmless at any port.
+    func greet(_ address: Address, with request: RemotingCommand, _ done: @escaping (FirstContact.Outcome) -> Void) {
+        var first = request.harmlessAtAnyPort
+        // A signature can be replayed, so one that is meant for TLS does not leave without it.
+        if secured == nil { sign?(&first) }
+        FirstContact(first, to: address, on: platform, timeout: timeout) { outcome in
+            if case .failure(let failure) = outcome, failure != .closed { return done(outcome) }
+            guard secured != nil else { return done(outcome) }
+            ask(address, [request.harmlessAtAnyPort]) { done($0[0].mapError { .tls($0.description) }) }
+        }
+    }
+
+    /// Sends the requests at once on a new connection, and closes it. The port must have answered a greeting.
+    func ask(_ address: Address, _ requests: [RemotingCommand], _ done: @escaping ([CallResult]) -> Void) {
+        var options = RemotingConnectionOptions()
+        (options.connectTimeout, options.sign) = (timeout, sign)
+        let connection = RemotingConnection(platform: secured ?? platform, address: address, options: options)
+        let finish: ([CallResult]) -> Void = {
+            connection.close()
+            done($0)
+        }
+        gather(requests, finish) { connection.call($0, timeout: timeout, completion: $1) }
+    }
+
+    /// A client that can also send Hearsay's own requests to a NameServer. The caller closes it.
+    func client(of address: Address) -> ClusterClient {
+        ClusterClient(platform: secured ?? platform, nodes: [("\(address)", address)], timeout: timeout, sign: sign)
+    }
+}
+
+/// Like `gather`, with at most `size` tasks at a time.
+func inBatches<Input, Output>(
+    _ inputs: [Input], size: Int = Dialer.batchSize, start: @escaping (Input, @escaping (Output) -> Void) -> Void,
+    then done: @escaping ([Output]) -> Void
+) {
+    func proceed(after found: [Output]) {
+        if found.count == inputs.count { return done(found) }
+        gather(inputs[found.count...].prefix(size), { proceed(after: found + $0) }, start: start)
+    }
+    proceed(after: [])
+}

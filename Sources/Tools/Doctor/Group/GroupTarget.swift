@@ -1,0 +1,35 @@
+import Basics
+import Remoting
+import RouteClient
+
+/// A consumer group, the queues that it should read, and the masters that can be asked about it.
+struct GroupTarget {
+    let name: String
+    let topic: String
+    /// Of all NameServers' routes together, sorted.
+    let queues: [MessageQueue]
+    /// Members know the queues of a static topic under other names.
+    let isStatic: Bool
+    let faultOfName: Verdict?
+    /// By broker group.
+    private(set) var masters: [String: Address] = [:]
+
+    /// Nil for a producer.
+    init?(_ question: Question, _ path: PathFacts) {
+        guard let name = question.group, let topic = question.topics.first else { return nil }
+        (self.name, self.topic, faultOfName) = (name, topic, question.faultOfGroup)
+        let routes = faultOfName == nil ? path.servers.compactMap { $0.routes[topic] } : []
+        queues = Set(routes.flatMap { QueueDerivation.subscribeQueues(of: topic, in: $0) }).sorted()
+        isStatic = routes.contains { $0.topicQueueMappingByBroker?.isEmpty == false }
+        let sources = Set(queues.map(\.brokerName))
+        for broker in path.used.keys.sorted() where broker.id == 0 && sources.contains(broker.name) {
+            let canBeAsked =
+                switch path.brokers[broker.address] {
+                case .answers(let answers): !answers.isOther(than: broker.name) && answers.missingTopics.isEmpty
+                case .denies(.lacks): !path.isBehindProxy(broker)
+                default: false
+                }
+            if canBeAsked { masters[broker.name] = Address(asInJava: broker.address[...]) }
+        }
+    }
+}

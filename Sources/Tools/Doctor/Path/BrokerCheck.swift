@@ -1,0 +1,94 @@
+import Basics
+import RouteClient
+
+/// Judges one broker at its advertised address.
+struct BrokerCheck {
+    let broker: ListedBroker
+    let path: PathFacts
+    /// A full disk does not stop consumers.
+    let isForReading: Bool
+
+    var step: Step { Step(.broker, "\(clipped(broker.name)):\(broker.id) at \(clipped(broker.address))", verdict) }
+
+    private var verdict: Verdict {
+        let (own, rivals) = (verdictOnAnswer, path.rivals(of: broker))
+        if rivals.isEmpty { return own }
+        let text = "the same address is advertised by \(listed(rivals))"
+        if own.result == .failed { return own.remarking([text]) }
+        return .failed(
+            text + ", and only one broker can be there",
+            fix: "give each broker its own brokerIP1 or listenPort, or its own address in the view")
+    }
+
+    private var verdictOnAnswer: Verdict {
+        switch path.brokers[broker.address] {
+        case nil: .notChecked("it was not asked")
+        case .answers(let answers): verdict(on: answers)
+        case .denies(let denial): Self.verdict(on: denial)
+        case .isProxy: .notChecked("a proxy answers; the broker behind it cannot be checked")
+        case .isNameServer: .failed("this is the port of a NameServer", fix: correctAddress)
+        case .fails(let failure): verdict(on: failure)
+        }
+    }
+
+    private var correctAddress: String {
+        path.isBehindProxy(broker)
+            ? "set remotingAccessAddr in the proxy's configuration to an address at which clients reach the proxy"
+            : "correct brokerIP1 and listenPort in its broker.conf and restart it, or map its address in a view"
+    }
+
+    private static func verdict(on denial: Denial) -> Verdict {
+        guard case .rejected = denial else { return .notChecked("it answers, but \(denial.text)") }
+        return .failed(denial.text, fix: "correct the access key and the secret key, or the account on this broker")
+    }
+
+    private func verdict(on answers: BrokerFacts.Answers) -> Verdict {
+        if answers.isOther(than: broker.name) {
+            return .failed(
+                "another broker answers at this address: \(clipped(answers.name ?? ""))", fix: correctAddress)
+        }
+        // A slave gets a new topic some seconds after its master.
+        let missing = answers.missingTopics.intersection(path.used[broker] ?? [])
+        if broker.id == 0, !missing.isEmpty {
+            return .failed(
+                "the broker at this address does not have \(listed(missing))",
+                fix: "if it is another broker, \(correctAddress). Otherwise create the topic with mqadmin updateTopic")
+        }
+        let verdict = broker.id == 0 && !isForReading ? Self.verdict(onDiskOf: answers) : .ok("it answers")
+        guard answers.name == nil, verdict.result != .failed else { return verdict }
+        return .notChecked(verdict.text + "; its answer does not show which broker it is")
+    }
+
+    private static func verdict(onDiskOf answers: BrokerFacts.Answers) -> Verdict {
+        let denial = answers.denial.map { [$0.text] } ?? []
+        guard let disk = answers.disk else {
+            return .notChecked("it answers, but does not report its disk").remarking(denial)
+        }
+        let text = "it answers, and its disk is \(Int((disk * 100).rounded()))% full"
+        if disk > SendForecast.fullDisk {
+            return .failed(text + ", so it refuses sends", fix: "free its disk until less than 85% is in use")
+        }
+        if disk > SendForecast.freedDisk {
+            return .notChecked(text + "; if that was above 90%, it may still refuse sends")
+        }
+        return denial.isEmpty ? .ok(text) : .notChecked(text).remarking(denial)
+    }
+
+    private func verdict(on failure: PortFailure) -> Verdict {
+        let server = path.isBehindProxy(broker) ? "proxy" : "broker"
+        guard let fix = failure.fix(for: server) else { return .failed(failure.text, fix: correctAddress) }
+        switch failure {
+        case .refused, .silent, .unknownHost:
+            let remark = Address(asInJava: broker.address[...]).flatMap { Self.reach(of: $0, server) }
+            return .failed(failure.text + (remark ?? ""), fix: "\(fix). If the address is wrong, \(correctAddress)")
+        default: return .failed(failure.text, fix: fix)
+        }
+    }
+
+    /// A remark on an address that usually works only on the broker's own host.
+    private static func reach(of address: Address, _ server: String) -> String? {
+        if address.isLoopback { return "; this loopback address works only on the \(server)'s own host" }
+        let networks = ["172.16.0.0/12", "10.88.0.0/16", "10.244.0.0/16"].compactMap { AddressBlock($0) }
+        return networks.contains { $0.contains(address.host) } ? "; this may be the address of a container" : nil
+    }
+}

@@ -1,0 +1,77 @@
+import Basics
+import Remoting
+
+/// A master or a slave, as the NameServers list it.
+struct ListedBroker: Hashable, Comparable {
+    var name: String
+    var id: Int64
+    var address: String
+
+    static func < (left: Self, right: Self) -> Bool {
+        (left.name, left.id, left.address) < (right.name, right.id, right.address)
+    }
+
+    static func all(in groups: [BrokerData]) -> [ListedBroker] {
+        groups.flatMap { group in group.brokerAddrs.map { ListedBroker(name: group.brokerName, id: $0, address: $1) } }
+    }
+}
+
+/// What the NameServers and the brokers of a client have answered.
+struct PathFacts {
+    var servers: [ServerFacts]
+    /// The brokers that the client would use, each with the topics that it should have.
+    private(set) var used: [ListedBroker: Set<String>] = [:]
+    /// By advertised address.
+    var brokers: [String: BrokerFacts] = [:]
+
+    /// Without topics, all brokers count as used. Only a producer borrows the route of the default topic.
+    init(_ servers: [ServerFacts], _ question: Question) {
+        self.servers = servers
+        for server in servers {
+            let borrowed = question.group == nil ? server.routes[Examination.defaultTopic]?.brokerDatas ?? [] : []
+            if question.topics.isEmpty { use(server.groups ?? borrowed, for: []) }
+            for topic in question.legalTopics {
+                let own = server.routes[topic]?.brokerDatas
+                use(own ?? borrowed, for: own == nil ? [] : [topic])
+            }
+        }
+    }
+
+    private mutating func use(_ groups: [BrokerData], for topics: [String]) {
+        for broker in ListedBroker.all(in: groups) { used[broker, default: []].formUnion(topics) }
+    }
+
+    /// Whether its address has answered with its name.
+    func isIdentified(_ broker: ListedBroker) -> Bool {
+        if case .answers(let answers) = brokers[broker.address] { answers.name == broker.name } else { false }
+    }
+
+    /// A proxy's routes have the proxy's own address for every broker.
+    func isBehindProxy(_ broker: ListedBroker) -> Bool {
+        // A proxy that refuses the account's other requests is recognised by the routes that it has given.
+        if case .denies(.lacks) = brokers[broker.address],
+            servers.contains(where: { "\($0.address)" == broker.address && !$0.routes.isEmpty })
+        {
+            return true
+        }
+        return brokers[broker.address] == .isProxy
+            || servers.contains { $0.state == .isProxy && $0.names(at: broker.address).contains(broker.name) }
+    }
+
+    /// The other groups at its address. If it has answered there, a group that the client does not use is no obstacle.
+    func rivals(of broker: ListedBroker) -> [String] {
+        if isBehindProxy(broker) { return [] }
+        let names =
+            isIdentified(broker)
+            ? used.keys.filter { $0.address == broker.address }.map(\.name)
+            : servers.flatMap { $0.names(at: broker.address) }
+        return Set(names).subtracting([broker.name]).sorted()
+    }
+}
+
+extension ServerFacts {
+    fileprivate func names(at address: String) -> [String] {
+        ((groups ?? []) + routes.values.flatMap(\.brokerDatas)).filter { $0.brokerAddrs.values.contains(address) }
+            .map(\.brokerName)
+    }
+}

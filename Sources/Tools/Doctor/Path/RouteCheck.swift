@@ -1,0 +1,157 @@
+import Basics
+import ClusterView
+import NodeReport
+import Remoting
+import TerminalText
+
+/// Judges the routes of one topic, for a producer or for a consumer.
+struct RouteCheck {
+    let topic: String
+    /// Those that give routes.
+    let servers: [ServerFacts]
+    let isForReading: Bool
+
+    private static let emptyView = "give its brokers outer addresses in the view of this port"
+
+    /// One step for the servers that give the same answer, and one more if their routes differ.
+    var steps: [Step] {
+        if let fault = Question.fault(ofTopic: topic) { return [Step(.topic, topic, fault)] }
+        if servers.isEmpty { return [Step(.topic, topic, .notChecked("no NameServer gives routes"))] }
+        let isKnown = servers.contains { $0.routes[topic] != nil }
+        let sides = ClusterComparison.sides(servers) { server -> Verdict? in
+            guard let route = server.routes[topic] else { return judgeMissing(server, isElsewhere: isKnown) }
+            return isForReading ? judgeReading(route) : judgeWriting(route, server)
+        }
+        let steps = sides.map { verdict, members in
+            Step(
+                .topic, topic + (sides.count == 1 ? "" : " at \(enumeration(members.map { "\($0.address)" }))"), verdict
+            )
+        }
+        guard let verdict = (isForReading ? missingBrokers : nil) ?? difference else { return steps }
+        return steps + [Step(.topic, topic, verdict)]
+    }
+
+    private var missingBrokers: Verdict? {
+        let all = Set(servers.flatMap { $0.routes[topic]?.queueDatas ?? [] }.filter(\.isReadable).map(\.brokerName))
+        let gaps = servers.compactMap { server -> String? in
+            let route = server.routes[topic]
+            guard route != nil || server.lookups[topic]?.code == ResponseCode.topicNotExist else { return nil }
+            let missing = all.subtracting(route?.queueDatas.map(\.brokerName) ?? [])
+            return missing.isEmpty ? nil : "NameServer \(server.address) lacks \(listed(missing))"
+        }
+        if gaps.isEmpty { return nil }
+        return .failed(
+            "\(gaps.joined(separator: "; ")), so members that ask different NameServers divide different queues",
+            fix: "check that broker's namesrvAddr, and its link to that NameServer. "
+                + "Hearsay's gossip (gossip.mode: protect) prevents this fault when a link fails")
+    }
+
+    private var difference: Verdict? {
+        let routes = ClusterComparison.sides(servers) { $0.routes[topic].map(relevantParts) }
+        guard routes.count > 1 else { return nil }
+        return .failed(
+            "its route differs between \(enumeration(routes.map { "\($0.members[0].address)" }))",
+            fix:
+                "check that all addresses belong to one cluster, and that every broker registers with each; hearsay diff shows the details"
+        )
+    }
+
+    /// A broker that is read-only at one node, as after a failed link, makes no difference to consumers.
+    private func relevantParts(of route: TopicRouteData) -> Set<String> {
+        if isForReading {
+            return Set(
+                route.queueDatas.filter(\.isReadable).map {
+                    "\($0.brokerName) \($0.readQueueNums) \(route.master(of: $0.brokerName) ?? "")"
+                })
+        }
+        let queues = route.queueDatas.map { "\($0.brokerName) \($0.readQueueNums) \($0.writeQueueNums) \($0.perm)" }
+        let brokers = ListedBroker.all(in: route.brokerDatas).map { "\($0.name):\($0.id) \($0.address)" }
+        return Set(queues + brokers + [route.orderTopicConf ?? ""])
+    }
+
+    private func judgeReading(_ route: TopicRouteData) -> Verdict {
+        if route.queueDatas.isEmpty { return .failed("the route lists no broker", fix: Self.emptyView) }
+        let sources = route.queueDatas.filter(\.isReadable).map(\.brokerName)
+        // A broker with neither permission has been taken out of use, which is no fault while another one is readable.
+        let inUse = route.queueDatas.filter { sources.isEmpty || $0.isReadable || $0.perm & PermissionBits.write != 0 }
+        let closed = inUse.filter { $0.perm & PermissionBits.read == 0 }.map(\.brokerName)
+        if !closed.isEmpty {
+            return .failed(
+                "it is not readable on \(listed(closed)): its perm lacks the read permission (4)",
+                fix: "set perm 6 with mqadmin updateTopicPerm, and check brokerPermission in broker.conf")
+        }
+        let uneven = inUse.filter { $0.writeQueueNums > $0.readQueueNums }
+            .map { "\($0.brokerName) (\($0.writeQueueNums) write, \($0.readQueueNums) read)" }
+        let raise = "raise its readQueueNums with mqadmin updateTopic"
+        if !uneven.isEmpty {
+            return .failed(
+                "it has more write queues than read queues on \(listed(uneven)), and nobody reads the extra ones",
+                fix: raise)
+        }
+        if sources.isEmpty { return .failed("it has no read queue", fix: raise) }
+        let masterless = sources.filter { route.master(of: $0) == nil }
+        if masterless.isEmpty { return .ok("consumers read from \(listed(sources))") }
+        return .failed(
+            "there is no master of \(listed(masterless)), so reading depends on a slave", fix: ServerCheck.noMaster)
+    }
+
+    private func judgeWriting(_ route: TopicRouteData, _ server: ServerFacts) -> Verdict {
+        let targets = route.targets(of: topic)
+        let wanted = route.queueDatas.filter { $0.perm & PermissionBits.write != 0 }.map(\.brokerName)
+        let masterless = Set(wanted + targets).filter { route.master(of: $0) == nil }.sorted()
+        let readOnly = Set(route.queueDatas.map(\.brokerName)).subtracting(targets + masterless).sorted()
+        var obstacles = server.reasons[topic]?.obstacles ?? []
+        if obstacles.isEmpty {
+            obstacles = masterless.map { "\($0) has no master" } + readOnly.map { "it is read-only on \($0)" }
+        }
+        let head = targets.isEmpty ? "it has no writable queue" : "producers send to \(enumeration(shortened(targets)))"
+        let text = ([head] + shortened(obstacles)).joined(separator: "; ")
+        // Where a slave acts as master, only the node knows that the group is not meant to be read-only.
+        if !masterless.isEmpty
+            || server.reasons[topic]?.obstacleKinds?.contains(where: { $0.obstacle == .noMaster }) == true
+        {
+            return .failed(text, fix: ServerCheck.noMaster)
+        }
+        if route.queueDatas.isEmpty {
+            return .failed(text + "; the route lists no broker", fix: Self.emptyView)
+        }
+        let fix =
+            "if it should not be read-only, run hearsay undrain after a drain, hearsay admin perm add after a wipe, or mqadmin updateTopicPerm -p 6"
+        return targets.isEmpty ? .failed(text, fix: fix) : .ok(text)
+    }
+
+    private func judgeMissing(_ server: ServerFacts, isElsewhere: Bool) -> Verdict {
+        let lookup = server.lookups[topic]
+        if lookup?.isNotReady == true {
+            return .failed("the NameServer is not ready, and refuses the lookup", fix: ServerCheck.notReady)
+        }
+        if let right = server.missingRight(on: topic) { return .notChecked(right.text) }
+        guard lookup?.code == ResponseCode.topicNotExist else {
+            return .failed("the lookup fails: \(clipped(lookup?.reason ?? ""))", fix: "see the NameServer's log")
+        }
+        var text = "it has no route"
+        if var state = server.reasons[topic], [.deleted, .dropped, .brokerLeft].contains(state.state) {
+            state.wallMillis = nil
+            text += ": \(TopicCause.text(of: state) { _ in "" })"
+        }
+        if server.hasNoBroker { return .notChecked(text + "; the NameServer has no broker") }
+        if server.mayCreate(topic) != nil { text += "; a send may create it automatically" }
+        if isElsewhere {
+            return .failed(
+                text, fix: "add this NameServer to the brokers' namesrvAddr, and check the network between them")
+        }
+        if let state = server.reasons[topic], state.state == .brokerLeft {
+            return .failed(text, fix: "start \(state.broker ?? "that broker")")
+        }
+        let hint = nearestName(to: topic, among: server.topics.sorted()).map { "; did you mean '\($0)'?" } ?? ""
+        return .failed(
+            text + hint,
+            fix:
+                "check its spelling and the client's namespace, and that its broker runs; or create it with mqadmin updateTopic"
+        )
+    }
+}
+
+extension QueueData {
+    var isReadable: Bool { perm & PermissionBits.read != 0 && readQueueNums > 0 }
+}

@@ -1,0 +1,48 @@
+import Remoting
+import TerminalText
+
+/// Judges one address of the list.
+enum ServerCheck {
+    private static let wrongPort = "give clients the port of a NameServer, usually 9876"
+    static let notReady =
+        "wait for it, usually 65 s at most; if it stays so, check that the brokers list it in their namesrvAddr"
+    static let noMaster = "start the master (brokerId=0), and check that its namesrvAddr lists all NameServers"
+
+    /// - Parameter coversAllGroups: whether no topic was given, so that every broker group matters.
+    static func verdict(on server: ServerFacts, coversAllGroups: Bool) -> Verdict {
+        switch server.state {
+        case .fails(.grpc):
+            .failed(
+                "\(PortFailure.grpc.text); it is right for a gRPC client, and for no other",
+                fix:
+                    "for a gRPC client, keep it, and repeat this command on the proxy's host with the proxy's NameServers. "
+                    + "Give other clients the port of a NameServer, usually 9876")
+        case .fails(let failure): .failed(failure.text, fix: failure.fix(for: "NameServer") ?? wrongPort)
+        case .isBroker: .failed("this is the port of a broker, which has no routes", fix: wrongPort)
+        case .denies(let remark):
+            .failed(
+                "an access rule refuses lookups: \(remark)",
+                fix: "allow this host in access.lookup, or give the client valid credentials (--access-key)")
+        case .isProxy: .ok("this is a proxy, which serves Java clients, but not those in Go or C++")
+        case .answers: coversAllGroups || server.hasNoBroker ? verdict(onGroupsOf: server) : .ok("it answers")
+        }
+    }
+
+    private static func verdict(onGroupsOf server: ServerFacts) -> Verdict {
+        if server.lookups[Examination.defaultTopic]?.isNotReady == true {
+            return .failed(
+                "it answers, but is not ready" + (server.hasNoBroker ? ", and has no broker" : ""), fix: notReady)
+        }
+        guard let groups = server.groups else {
+            return .notChecked("it answers, but does not list all brokers at this port; name a topic")
+        }
+        if groups.isEmpty {
+            return .failed(
+                "it answers, but has no broker",
+                fix: "start a broker, and check that its namesrvAddr lists this NameServer")
+        }
+        let masterless = groups.filter { $0.brokerAddrs[0] == nil }.map(\.brokerName)
+        if masterless.isEmpty { return .ok("it answers, and has \(counted(groups.count, "broker group"))") }
+        return .failed("it answers, but has no master of \(listed(masterless))", fix: noMaster)
+    }
+}

@@ -1,0 +1,113 @@
+import Basics
+import ClusterView
+import NodeReport
+import Remoting
+
+/// What one address of the list has answered.
+struct ServerFacts {
+    enum State: Equatable {
+        case answers, isProxy, isBroker
+        case denies(String)
+        case fails(PortFailure)
+    }
+
+    var address: Address
+    var state = State.answers
+    /// The answers to the lookups, that of `Examination.defaultTopic` included.
+    var lookups: [String: CallResult] = [:]
+    var routes: [String: TopicRouteData] = [:]
+    /// What a Hearsay node says about the topics that do not fully work.
+    var reasons: [String: TopicState] = [:]
+    /// All its topics, if one was missing.
+    var topics: [String] = []
+    /// All its broker groups, if it was asked for them and lists them.
+    var groups: [BrokerData]?
+
+    var givesRoutes: Bool { state == .answers || state == .isProxy }
+    var hasNoBroker: Bool { groups?.isEmpty == true && routes.isEmpty }
+}
+
+/// Asks one address of the list for routes.
+struct ServerSurvey {
+    let dialer: Dialer
+
+    func examine(_ address: Address, topics: [String], _ done: @escaping (ServerFacts) -> Void) {
+        dialer.greet(address, with: RemotingCommand(inspectingRouteOf: Examination.defaultTopic)) { outcome in
+            var facts = ServerFacts(address: address, state: Self.state(after: outcome))
+            if facts.state == .fails(.hung) { return ruleOutOldBroker(facts, done) }
+            guard facts.givesRoutes, case .success(let first) = outcome else { return done(facts) }
+            let client = dialer.client(of: address)
+            client.call(topics.map { .init(inspectingRouteOf: $0) }, at: 0) { results in
+                facts.lookups = Dictionary(zip([Examination.defaultTopic] + topics, [.success(first)] + results)) { $1 }
+                facts.routes = facts.lookups.compactMapValues { $0.decoded(TopicRouteData.self) }
+                if results.first?.code == ResponseCode.requestCodeNotSupported { facts.state = .isBroker }
+                explain(topics, facts, client) {
+                    client.close()
+                    done($0)
+                }
+            }
+        }
+    }
+
+    /// Adds its broker groups. A proxy reveals itself by refusing the request.
+    func listGroups(_ facts: ServerFacts, _ done: @escaping (ServerFacts) -> Void) {
+        guard facts.state == .answers else { return done(facts) }
+        dialer.ask(facts.address, [RemotingCommand(request: RequestCode.getBrokerClusterInfo)]) { results in
+            var facts = facts
+            facts.groups = results[0].decoded(ClusterInfo.self).map { Array($0.brokerAddrTable.values) }
+            if results[0].code == ResponseCode.requestCodeNotSupported { facts.state = .isProxy }
+            done(facts)
+        }
+    }
+
+    /// A healthy broker up to 4.9.0 does not answer a lookup.
+    private func ruleOutOldBroker(_ facts: ServerFacts, _ done: @escaping (ServerFacts) -> Void) {
+        dialer.greet(facts.address, with: BrokerSurvey.greeting(nil)) { outcome in
+            let isBroker = (try? outcome.get())?.code == ResponseCode.success
+            done(isBroker ? ServerFacts(address: facts.address, state: .isBroker) : facts)
+        }
+    }
+
+    private static func state(after outcome: FirstContact.Outcome) -> ServerFacts.State {
+        switch outcome {
+        case .failure(let failure): return .fails(failure)
+        case .success(let answer):
+            let remark = answer.remark ?? ""
+            if answer.code == ResponseCode.requestCodeNotSupported
+                || answer.code == ResponseCode.success && answer.body.isEmpty
+                || remark.contains("AclException") || remark.hasPrefix("username cannot be null")
+            {
+                return .isBroker
+            }
+            // An account without a right on the default topic may still look up its own topics.
+            if case .lacks = Denial(answer) { return .answers }
+            return answer.code == ResponseCode.noPermission
+                ? .denies(clipped(remark)) : remark.hasPrefix("CODE: 17") ? .isProxy : .answers
+        }
+    }
+
+    /// Asks for the reasons, and for similar names. A healthy topic causes no request that a server would refuse and log.
+    private func explain(
+        _ topics: [String], _ facts: ServerFacts, _ client: ClusterClient, _ done: @escaping (ServerFacts) -> Void
+    ) {
+        guard facts.state == .answers else { return done(facts) }
+        let odd = topics.filter { topic in
+            facts.lookups[topic]?.code != nil
+                && facts.routes[topic].map {
+                    $0.queueDatas.isEmpty || $0.targets(of: topic).count < $0.queueDatas.count
+                } != false
+        }
+        let isMissing = topics.contains { facts.lookups[$0]?.code == ResponseCode.topicNotExist }
+        let listing = isMissing ? [RemotingCommand(request: RequestCode.getAllTopicListFromNameServer)] : []
+        client.call(odd.map(TopicState.request) + listing, at: 0) { results in
+            var facts = facts
+            for (topic, result) in zip(odd, results) { facts.reasons[topic] = result.document(TopicState.self) }
+            if isMissing { facts.topics = results.last?.decoded(TopicList.self)?.topicList ?? [] }
+            done(facts)
+        }
+    }
+}
+
+extension CallResult {
+    var isNotReady: Bool { code == ResponseCode.systemError && reason.contains("not ready") }
+}

@@ -1,0 +1,54 @@
+import ClusterView
+import TerminalText
+
+/// The result of one check.
+struct Step: Encodable, Equatable {
+    enum Kind: String, Encodable {
+        case list, nameServer, topic, broker, group, members, subscriptions, queues, listeners
+    }
+    enum Outcome: String, Encodable { case ok, failed, notChecked }
+
+    var kind: Kind
+    var subject: String
+    var result: Outcome
+    var text: String
+    var fix: String?
+
+    init(_ kind: Kind, _ subject: String, _ verdict: Verdict) {
+        (self.kind, self.subject) = (kind, subject)
+        (result, text, fix) = (verdict.result, verdict.text, verdict.fix)
+    }
+
+    var label: String {
+        switch kind {
+        case .nameServer: "NameServer \(subject)"
+        case .list, .topic, .broker, .group: "\(kind.rawValue) \(subject)"
+        case .members, .subscriptions, .queues, .listeners: "\(kind.rawValue) of \(subject)"
+        }
+    }
+}
+
+/// What a check has found. Every failure has a fix.
+struct Verdict: Hashable {
+    let result: Step.Outcome
+    let text: String
+    let fix: String?
+
+    static func ok(_ text: String) -> Verdict { Verdict(result: .ok, text: text, fix: nil) }
+    static func notChecked(_ text: String) -> Verdict { Verdict(result: .notChecked, text: text, fix: nil) }
+    static func failed(_ text: String, fix: String) -> Verdict { Verdict(result: .failed, text: text, fix: fix) }
+
+    /// Appends remarks, which do not change the result.
+    func remarking(_ remarks: [String]) -> Verdict {
+        Verdict(result: result, text: ([text] + remarks).joined(separator: "; "), fix: fix)
+    }
+}
+
+/// The beginning of a text that another program has sent: enough for a name or the first sentence of an exception.
+func clipped(_ text: String) -> String {
+    let kept = text.unicodeScalars.prefix(200).prefix { $0 != "\n" }
+    return String(kept) + (kept.endIndex < text.endIndex ? "..." : "")
+}
+
+/// `a, b and c`: sorted, without duplicates, and of a bounded length.
+func listed(_ names: some Sequence<String>) -> String { enumeration(shortened(Set(names).sorted()).map(clipped)) }

@@ -1,0 +1,196 @@
+import Basics
+import Remoting
+import Simulator
+import Testing
+
+@testable import Doctor
+
+/// Brokers replay the captures, in which the group `shopN` reads the topic `OrdersN`.
+@Suite struct GroupTests {
+    /// A change of the captured answers to one request.
+    enum Edit: Sendable {
+        case replace(Int32, String, String)
+        case body(Int32, String)
+        case silence(Int32, clientSuffix: String = "")
+        /// The account has only the right `Sub`.
+        case subscriber(ids: [String], consumed: Int)
+
+        func apply(_ request: RemotingCommand, _ answer: inout RemotingCommand?) {
+            func respond(_ body: String) { answer = .response(to: request, code: 0, body: Array(body.utf8)) }
+            switch (self, request.code) {
+            case (.replace(request.code, let old, let new), _):
+                respond(String(decoding: answer?.body ?? [], as: UTF8.self).replacing(old, with: new))
+            case (.body(request.code, let body), _): respond(body)
+            case (.silence(request.code, let suffix), _) where (request["clientId"] ?? "").hasSuffix(suffix):
+                answer = nil
+            case (.subscriber(let ids, _), 38):
+                respond(#"{"consumerIdList":\#(ids)}"#)
+                if ids.isEmpty { answer = .response(to: request, code: 1, remark: "no consumer for this group, shop") }
+            case (.subscriber, 30): answer = .response(to: request, code: 0, fields: ["offset": "10"])
+            case (.subscriber(_, let consumed), 14):
+                answer = .response(to: request, code: 0, fields: ["offset": "\(consumed)"])
+            case (.subscriber, _):
+                answer = .response(
+                    to: request, code: 16, remark: "User:c has no permission to access Group:shop from x")
+            default: break
+            }
+        }
+    }
+
+    struct Case: Sendable, CustomTestStringConvertible {
+        var version = "5.5.1"
+        var group: Int
+        var edits: [Edit] = []
+        /// The seconds from the start in which the edits apply.
+        var during: Range<Int64> = 0..<30
+        var route: @Sendable (inout TopicRouteData) -> Void = { _ in }
+        var fails: [Step.Kind] = []
+        var prints: String
+
+        var testDescription: String { "\(version) shop\(group) \(during): \(prints)" }
+    }
+
+    private static let healthy = "no fault found\n"
+
+    private static let captured: [Case] = [
+        .init(group: 1, prints: healthy), .init(group: 21, prints: healthy),
+        .init(version: "4.9.7", group: 20, prints: healthy),
+        .init(group: 2, fails: [.members], prints: "no member is online"),
+        .init(group: 3, fails: [.group, .members], prints: "does not exist on broker-a"),
+        .init(version: "4.9.7", group: 4, fails: [.group], prints: "autoCreateSubscriptionGroup"),
+        .init(group: 5, fails: [.group], prints: "consumeEnable=false"),
+        .init(
+            version: "4.9.7", group: 6, route: { $0.queueDatas[0].perm = 2 }, fails: [.topic], prints: "not readable"),
+        .init(group: 7, fails: [.members], prints: "same client id"),
+        .init(version: "4.9.7", group: 8, fails: [.subscriptions], prints: "differ in topics"),
+        .init(group: 9, fails: [.subscriptions], prints: "subscribes to Orders9 (B)"),
+        .init(group: 12, fails: [.listeners], prints: "broker-a queue 0; a message has waited for 140 s"),
+        .init(version: "4.9.7", group: 15, prints: healthy),
+        .init(
+            version: "4.9.7", group: 16, fails: [.members, .queues],
+            prints: "no owner reads broker-b queue 0 and broker-b queue 1; two or more owners read broker-a queue 1"),
+        .init(version: "4.9.7", group: 17, fails: [.subscriptions], prints: "no member subscribes to Orders17"),
+        .init(version: "4.9.7", group: 22, prints: "only for push consumers"),
+    ]
+
+    private static let failing = Edit.replace(307, #"FailedTPS":0.0"#, #"FailedTPS":0.4"#)
+    private static let oneQueue = Edit.replace(307, #""queueId":1"#, #""queueId":0"#)
+    private static let noBroadcasting = Edit.replace(201, #"BroadcastEnable":true"#, #"BroadcastEnable":false"#)
+    private static let tagA = Edit.body(321, Capture.all.first { $0.request == 321 }?.body ?? "")
+
+    private static let faults: [Case] = [
+        .init(group: 1, edits: [failing], fails: [.listeners], prints: "fails for every message"),
+        .init(group: 1, edits: [oneQueue], fails: [.queues], prints: "no owner reads broker-a queue 1"),
+        .init(
+            group: 1, edits: [.replace(307, #"droped":false"#, #"droped":true"#)], fails: [.queues], prints: "no owner"),
+        .init(version: "4.9.7", group: 15, edits: [noBroadcasting], fails: [.group], prints: "consumeBroadcastEnable"),
+        .init(group: 1, route: { $0.queueDatas[0].writeQueueNums = 3 }, fails: [.topic], prints: "3 write, 2 read"),
+        .init(group: 12, edits: [.silence(307, clientSuffix: "408")], fails: [.listeners], prints: "blocked"),
+        .init(group: 1, edits: [.subscriber(ids: ["x", "x"], consumed: 3)], fails: [.members], prints: "0    7  ?"),
+        .init(group: 1, edits: [.subscriber(ids: [], consumed: 3)], fails: [.members], prints: "no member"),
+    ]
+
+    private static let noFaults: [Case] = [
+        .init(group: 1, edits: [oneQueue, failing], during: 0..<5, prints: healthy),
+        .init(
+            group: 1, edits: [.replace(208, #"brokerOffset":10"#, #"brokerOffset":90010"#)], prints: "90000  10.90.1.2@"
+        ),
+        .init(
+            group: 1, edits: [failing, .replace(307, #"OKTPS":0.0"#, #"OKTPS":9.0"#), noBroadcasting], prints: healthy),
+        .init(group: 1, edits: [.silence(307, clientSuffix: "959")], prints: "owners of 1 queue are not known"),
+        .init(group: 1, edits: [.silence(307)], during: 0..<5, prints: healthy),
+        .init(group: 1, edits: [.silence(201), .silence(303)], prints: "its settings on broker-a are not known"),
+        .init(
+            group: 1, edits: [oneQueue, .replace(307, #"PopTable":{}"#, #"PopTable":{"q":{}}"#)], prints: "not known"),
+        .init(group: 1, route: { $0.queueDatas[0].perm = 4 }, prints: healthy),
+        .init(group: 1, edits: [.replace(28, "0.10", "0.99")], prints: healthy),
+        .init(group: 1, edits: [tagA, .replace(307, "*", "Z")], prints: "none of 8 recent messages"),
+        .init(
+            group: 9, edits: [tagA, .replace(307, #":"A""#, #":"A||B""#), .replace(307, #":"B""#, #":"B || A""#)],
+            prints: "(A || B)\n"),
+        .init(
+            group: 12, edits: [.replace(307, #"commitOffset":0"#, #"commitOffset":1"#)], during: 5..<30, prints: healthy
+        ),
+        .init(group: 12, edits: [oneQueue, .replace(303, "140537", "0")], during: 5..<30, prints: "only one sample"),
+        .init(group: 12, edits: [.replace(303, "140537", "60000")], prints: healthy),
+        .init(group: 12, edits: [.replace(303, "140537", "1798721552066")], prints: "may be blocked"),
+        .init(
+            group: 2, edits: [.replace(208, #"consumerOffset":0"#, #"consumerOffset":5"#)], during: 5..<30,
+            prints: "offsets advance"),
+        .init(
+            group: 1, edits: [.subscriber(ids: ["x", "y"], consumed: 3)], prints: "lacks the right Get on Group:shop"),
+        .init(group: 1, edits: [.subscriber(ids: ["x", "x"], consumed: 0)], prints: "unless they use broadcasting"),
+    ]
+
+    private static let badAnswers: [Case] =
+        [201, 203, 307].flatMap { code in
+            ["", "{}", #"{"a":"\"#, String(repeating: "{", count: 1_000)].map {
+                Case(group: 1, edits: [.body(code, $0)], prints: "its answer cannot be read")
+            }
+        } + [
+            .init(
+                group: 1, edits: [.replace(208, #"merOffset":10"#, #"merOffset":\#(Int64.min)"#)], prints: "?  10.90"),
+            .init(
+                group: 1, edits: [.replace(203, "@", String(repeating: "x", count: 2_000))], prints: "cannot be read"),
+            .init(group: 1, edits: [.replace(307, "*", #"\u001b[31m\n"#)], prints: "(\u{FFFD}[31m..."),
+        ]
+
+    @Test(arguments: [captured, faults, noFaults, badAnswers].flatMap { $0 }) func verdict(_ test: Case) throws {
+        let (site, group, topic) = (Site(), "shop\(test.group)", "Orders\(test.group)")
+        let captures = Capture.all.filter { $0.version == test.version }
+        let ports = Set(captures.filter { $0.fields["consumerGroup"] == group }.map(\.broker)).sorted().map { name in
+            let port = Port(.broker(), routes: [:])
+            port.name = name
+            port.rewrite = { [unowned world = site.world, start = site.world.time] request, answer in
+                let capture = captures.first {
+                    $0.broker == name && $0.request == request.code && $0.fields.allSatisfy { request[$0] == $1 }
+                }
+                if let capture { answer = capture.answer(to: request) }
+                guard test.during.contains((world.time - start) / 1_000_000_000) else { return }
+                for edit in test.edits { edit.apply(request, &answer) }
+            }
+            return port
+        }
+        try site.addNameServer(topic, on: ports.map { ($0.name, try site.open($0)) }, change: test.route)
+        let report = try site.examine(group, reading: topic)
+        #expect(report.failures == test.fails && report.text.contains(test.prints), "\(report.text)")
+        #expect(
+            Set(ports.flatMap(\.requests).map(\.code)).isSubset(of: [14, 28, 30, 38, 201, 202, 203, 208, 303, 307, 321])
+        )
+    }
+
+    @Test(arguments: [100, 3_000]) func silentMembersTakeLessThan30Seconds(count: Int) throws {
+        let (site, port) = (Site(), Port(.always(0, ""), routes: [:]))
+        let members = (0..<count).map { #"{"clientId":"m\#($0)"}"# }.joined(separator: ",")
+        port.rewrite = { request, answer in
+            for edit in [Edit.body(203, #"{"connectionSet":[\#(members)]}"#), .silence(307)] {
+                edit.apply(request, &answer)
+            }
+        }
+        try site.addNameServer("Orders", on: [("a", site.open(port))])
+        let report = try site.examine("billing", reading: "Orders")
+        #expect(
+            report.isOK && report.text.count < 2_000 && port.requests.count { $0.code == 307 } == 200, "\(report.text)")
+        #expect(try site.examine("my group", reading: "Orders").text.contains("illegal characters"))
+    }
+
+    @Test func aCppMemberWithoutQueuesSendsInvalidJSON() {
+        let bodies = Capture.all.filter { $0.situation == "member without a queue, C++" }.map {
+            LooseJSON(Array($0.body.utf8))
+        }
+        #expect(bodies.map { MemberSample($0, topic: "One3270")?.queues?.count } == [1, 0, 0])
+    }
+
+    @Test(arguments: [
+        ("wrong secret", "signature"), ("unknown account", "is unknown"), ("disabled", "is disabled"),
+        ("no credentials", "--access-key"), ("may publish", "lacks the right"), ("may subscribe", "Get on Group:shop"),
+    ])
+    func refusalsOfBothVersions(account: String, text: String) {
+        let refusals = Capture.all.filter { $0.situation == "account: \(account)" && $0.code != 0 }.map {
+            Denial($0.answer())
+        }
+        #expect(
+            !refusals.isEmpty
+                && refusals.allSatisfy { $0?.text.contains(text) == true && $0?.text.contains("refuses") == false })
+    }
+}
