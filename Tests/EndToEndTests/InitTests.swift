@@ -12,6 +12,7 @@ import Testing
     @Test func writesAFileAndAKeyForHosts() throws {
         let made = try run("init", "host1", "host2:9886;10.0.0.3", "--directory", "new/etc")
         #expect(made.lines.contains("     hearsay serve --config new/etc/cluster.yaml --node host2-9886"), "\(made)")
+        #expect(made.lines.contains("     http://host1:9876;http://host2:9886;http://10.0.0.3:9876"), "\(made)")
         let checked = try run("check", "new/etc/cluster.yaml", "--node", "host1")
         #expect(checked.status == .exit(0) && checked.setting("gossip.mode")?.last == "protect", "\(checked)")
         let key = directory.file("new/etc/gossip.key")

@@ -1,6 +1,7 @@
 import Arguments
 import Basics
 import ClusterConfiguration
+import Doctor
 import Glibc
 import NameServerCore
 import NameServerNode
@@ -176,6 +177,12 @@ struct InitCommand: ParsableCommand {
         printLine(
             "   They must reach port \(list(cluster.nodes.map(\.listen.port))), and each node must reach the brokers' listen ports (usually 10911)."
         )
+        if let list = ClientList.forGo(cluster.nodes.map(\.listen)) {
+            printLine("   The Go client starts only with http:// before each host name:\n     \(list)")
+            if cluster.nodes.count > 1 {
+                printLine("   Do not give Java that list: it would read only the last entry.")
+            }
+        }
         printLine("4. Check the cluster:\n     hearsay status\(usesService ? "" : " --config \(file)")")
         if let node = cluster.nodes.first, let http = node.http {
             let address = Address(host: http.isEveryAddress ? node.listen.host : http.host, port: http.port)
