@@ -35,7 +35,7 @@ final class DemoClients {
         sends.start()
         for (index, route) in nodes.map(route).enumerated() {
             let consumer = JavaConsumer(
-                platform: platform, route: route, group: "billing", readsFromSlaves: false,
+                platform: platform, route: route, group: DemoCluster.consumerGroup, readsFromSlaves: false,
                 clientID: "member-\(index + 1)", clockRate: 1, seed: UInt64(index), scaled: { $0 / DemoCluster.speed })
             consumer.onQueues = { [unowned self] in members[index].queues = $0 }
             consumer.onMessage = { [unowned self] in

@@ -4,12 +4,19 @@ import LocalCluster
 package struct DemoCluster {
     package static let speed = 10
     static let topic = "Orders", groups = ["broker-a", "broker-b"], queuesPerGroup = 4
+    static let consumerGroup = "billing"
 
     /// They stay reserved while this value lives, so that a killed process can start again.
     private let ports = (0..<9).compactMap { _ in ReservedPort() }
 
     /// Returns nil if the system has no free ports.
     package init?() { if ports.count < 9 { return nil } }
+
+    /// The command that checks its consumer group.
+    package var doctorCommand: String {
+        let nodes = [0, 2, 4].map { "\(ports[$0].address)" }.joined(separator: ";")
+        return "hearsay doctor \(Self.topic) --group \(Self.consumerGroup) -n '\(nodes)'"
+    }
 
     /// Its cluster.yaml.
     package var text: String {

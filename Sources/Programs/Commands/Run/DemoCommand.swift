@@ -21,7 +21,9 @@ struct DemoCommand: ParsableCommand {
         guard mkdir(run.logs, 0o700) == 0 else { throw failUsage("\(run.logs): \(String(cString: strerror(errno)))") }
         let result = Result {
             try writeNewFile(run.config, Array(cluster.text.utf8))
-            try withExtendedLifetime(cluster) { try run.run(demo: DemoScreen(exitsAtEnd: once)) }
+            try withExtendedLifetime(cluster) {
+                try run.run(demo: DemoScreen(exitsAtEnd: once, doctorCommand: cluster.doctorCommand))
+            }
         }
         // Status 1 means that a process has died. Its log stays.
         if case .failure(let error) = result, error as? ExitCode == ExitCode(1) { throw error }

@@ -4,12 +4,15 @@ import TerminalText
 /// Prints the steps of the demo in the console's words. On a terminal the current counts stay below the last step.
 final class DemoScreen {
     let exitsAtEnd: Bool
+    private let doctorCommand: String
     private let terminal = Terminal()
     private var printed: DemoReport.Step?
     /// The number of lines at the bottom that the next report replaces.
     private var liveLines = 0
 
-    init(exitsAtEnd: Bool) { self.exitsAtEnd = exitsAtEnd }
+    init(exitsAtEnd: Bool, doctorCommand: String) {
+        (self.exitsAtEnd, self.doctorCommand) = (exitsAtEnd, doctorCommand)
+    }
 
     func show(_ report: DemoReport, page: String?) {
         guard printed != .ended else { return }
@@ -19,6 +22,7 @@ final class DemoScreen {
         if printed == nil {
             print(report.text("about"), "Console: \(page ?? "off; choose a free port with --page")")
             print(report.text("models"), "  \(report.text("command"))")
+            ["To check the consumers from another terminal:", "  \(doctorCommand)", ""].forEach(printLine)
         }
         if report.step != printed { print(report.text(report.step.rawValue)) }
         printed = report.step
