@@ -1,12 +1,6 @@
 import Remoting
 
 /// The requests with which admin tools inspect consumers.
-extension RequestCode {
-    package static let queryConsumeTimeSpan: Int32 = 303
-    package static let getConsumerRunningInfo: Int32 = 307
-    package static let queryConsumeQueue: Int32 = 321
-}
-
 /// A consumer's answer to GET_CONSUMER_RUNNING_INFO (307), which a broker passes on from an admin tool.
 package enum RunningInfo {
     /// For a consumer that subscribes to all tags, and delivers each message as it arrives.

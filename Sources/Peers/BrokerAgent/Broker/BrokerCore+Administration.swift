@@ -223,8 +223,6 @@ extension BrokerCore {
         (0..<max(0, topics[topic]?.readQueueNums ?? 0)).map { MessageQueueKey(topic: topic, queueID: $0) }
     }
 
-    static let queryConsumeTimeSpan: Int32 = 303
-
     /// QUERY_CONSUME_TIME_SPAN (303): for each queue, the age of the first message that the group has not consumed.
     func consumeDelays(_ command: RemotingCommand, _ origin: Origin) -> RemotingCommand {
         let body = JSONWriter.object(.legacy) { body in

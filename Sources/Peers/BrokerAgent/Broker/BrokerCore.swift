@@ -155,8 +155,8 @@ public struct BrokerCore: Sendable {
         case RequestCode.queryTopicConsumeByWho, RequestCode.getTopicStatsInfo, RequestCode.getConsumerConnectionList,
             RequestCode.getConsumeStats, RequestCode.viewMessageByID:
             inspect(command)
-        case BrokerCore.queryConsumeTimeSpan: consumeDelays(command, origin)
-        case MemberRelay.requestCode: askMember(command, origin, &directives)
+        case RequestCode.queryConsumeTimeSpan: consumeDelays(command, origin)
+        case RequestCode.getConsumerRunningInfo: askMember(command, origin, &directives)
         case RequestCode.checkClientConfig, RequestCode.updateAndCreateSubscriptionGroup,
             RequestCode.notifyMinBrokerIDChange:
             .response(to: command, code: ResponseCode.success)

@@ -3,8 +3,6 @@ import Remoting
 
 /// Requests of admin tools that the broker has passed on to consumers, and whose answers it passes back.
 struct MemberRelay: Sendable {
-    /// GET_CONSUMER_RUNNING_INFO.
-    static let requestCode: Int32 = 307
     /// CONSUME_MSG_TIMEOUT.
     private static let timeoutCode: Int32 = 207
     /// As in RocketMQ.
@@ -41,7 +39,7 @@ struct MemberRelay: Sendable {
         waiting.append(
             Waiting(asker: asker, member: member, opaque: opaque, deadline: now + Self.timeout, failure: failure))
         var forwarded = RemotingCommand(
-            request: Self.requestCode,
+            request: RequestCode.getConsumerRunningInfo,
             fields: [
                 "consumerGroup": request["consumerGroup"] ?? "", "clientId": request["clientId"] ?? "",
                 "jstackEnable": request["jstackEnable"] ?? "false",

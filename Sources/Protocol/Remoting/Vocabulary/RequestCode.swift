@@ -77,6 +77,9 @@ public enum RequestCode {
     public static let getTopicStatsInfo: Int32 = 202
     public static let getConsumerConnectionList: Int32 = 203
     public static let getConsumeStats: Int32 = 208
+    package static let queryConsumeTimeSpan: Int32 = 303
+    package static let getConsumerRunningInfo: Int32 = 307
+    package static let queryConsumeQueue: Int32 = 321
     public static let deleteTopicInBroker: Int32 = 215
     public static let queryTopicConsumeByWho: Int32 = 300
     public static let sendMessageV2: Int32 = 310
