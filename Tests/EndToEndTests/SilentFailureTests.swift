@@ -36,6 +36,21 @@ import Testing
         withExtendedLifetime(brokers) {}
     }
 
+    @Test func ordersNameTheirBrokersAndAcceptOneThatHasLeft() throws {
+        let node = try NameServerProcess()
+        let (broker, place) = (try node.connect(), address(node))
+        try broker.register(.replica(0, "127.0.0.1:10")).expectOK()
+        let deletion = try run("admin", "topic", "delete", "A", "-n", place)
+        #expect(deletion.status == .exit(0) && deletion.text.contains("last registered by broker-a"), "\(deletion)")
+        try broker.call(
+            104, ["clusterName": "C", "brokerName": "broker-a", "brokerId": "0", "brokerAddr": "127.0.0.1:10"]
+        ).expectOK()
+        for (name, status) in [("broker-a", 0), ("broker-x", 2)] as [(String, Int32)] {
+            #expect(try run("admin", "perm", "add", name, "-n", place).status == .exit(status))
+            #expect(try run("drain", name, "--force", "-n", place).status == .exit(status))
+        }
+    }
+
     @Test func repeatedListsAddUpAndMisspeltNamesFail() throws {
         let nodes = try (0..<2).map { _ in try NameServerProcess() }
         let brokers = try nodes.map { try $0.connect() }

@@ -130,6 +130,18 @@ import Testing
         #expect(node.core.wipedBrokers == [])
     }
 
+    @Test(arguments: [(["A"], "orderedOutage"), (["A", "B"], "topicOutage")])
+    func anOrderedTopicHasItsOwnAdvice(topics: [String], problem: String) {
+        _ = node.call(RequestCode.updateNameServerConfig, body: "orderMessageEnable=true")
+        _ = node.call(RequestCode.putKVConfig, ["namespace": "ORDER_TOPIC_CONFIG", "key": "A", "value": "broker-a:4"])
+        node.register()
+        node.register(.slave(), from: 2)
+        poll(topics)
+        node.unregister()
+        poll(topics)
+        #expect(node.core.topicOutages(now: node.now, wallTime: node.wallTime).map(\.problem.rawValue) == [problem])
+    }
+
     @Test func aNodeWithoutBrokersPagesOnceApplicationsHaveAskedFor45Seconds() {
         poll(["once"])
         #expect(poll(["A", "TBW102"], for: 40) == [])

@@ -113,6 +113,7 @@ import Testing
         }
         let rows = Problem.allCases.map { problem in
             values[.detail] = required(problem.one.sentence.english).contains("detail") ? "DETAIL" : nil
+            values[.argument] = problem.kind == .topicOutage ? "TOPIC" : "NAME"
             // The ordinary message lacks "at NODE only", and a reader searches for that message.
             let forms = texts(problem).map { $0.english.replacing("[ at {nodes*} only]", with: "") }
             let cells = forms.map { Template.fill($0, values).replacing(/--\w+/) { "`\($0.0)`" } }

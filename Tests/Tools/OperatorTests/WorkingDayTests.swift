@@ -3,6 +3,7 @@ import BrokerAgent
 import ClusterView
 import GossipCore
 import NameServerNode
+import NodeReport
 import Platform
 import ProblemCatalogue
 import Remoting
@@ -197,6 +198,20 @@ import Testing
             }
             #expect(day.verdict.level == step.end, "\(step.what): \(day.lines)")
             if let headline = step.headline { #expect(day.lines.first?.hasPrefix(headline) == true, "\(day.lines)") }
+        }
+    }
+
+    @Test func aRestartedNodeLearnsThatAnOperatorHasWipedABroker() {
+        let day = Day(.protect, polling: [])
+        day.now(.command(.wipeWritePermission(broker: "broker-1"), nodes: 0b111))
+        day.now(.partition(.node(0), .broker(0), for: 20_000_000_000))
+        day.pass(seconds: 1)
+        day.now(.restart(node: 0, after: 0))
+        // First the broker is learned, and then it is first-hand.
+        for seconds in [10, 60] {
+            day.pass(seconds: seconds)
+            let state = day.ask([TopicState.request("topic-0")], at: 0)[0].document(TopicState.self)
+            #expect(state?.obstacleKinds == [GroupObstacle("broker-1", .wiped)])
         }
     }
 }
