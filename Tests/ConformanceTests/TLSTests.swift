@@ -85,11 +85,19 @@ import struct Foundation.URL
         let node = try NameServerProcess()
         func rsaKeys() -> Int { node.process.errorText.ranges(of: "RSA test certificate").count }
         for version in ["1.3", "1.2"] { #expect(try answer(of: node, "--version", version)?.opaque == 7) }
+        #expect(try answer(of: node, "--dribble")?.opaque == 7)
         #expect(rsaKeys() == 0)
         for ciphers in ["aRSA", "aECDSA", "aRSA"] {
             #expect(try answer(of: node, "--version", "1.2", "--ciphers", ciphers)?.opaque == 7, "\(ciphers)")
         }
         #expect(poll { rsaKeys() == 1 }, "\(node.process.errorText)")
+    }
+
+    @Test(.ownThread) func noClientWaitsForAnRSAKeyThatAllOfThemNeed() throws {
+        let node = try NameServerProcess(["tls.ciphers": "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"])
+        #expect(try answer(of: node, "--version", "1.2")?.opaque == 7)
+        #expect(try node.process.terminate() == .exit(0))
+        #expect(!node.process.errorText.contains("added an RSA test certificate"))
     }
 
     @Test(.ownThread) func aClientThatLeavesDuringTheHandshakeIsNotLoggedAsRefused() throws {

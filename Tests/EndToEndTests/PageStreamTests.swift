@@ -80,7 +80,7 @@ import Testing
             "listenPort=0\nbindAddress=127.0.0.1\nkvConfigPath=\(directory.file("kv.json"))\ntls.server.mode=enforcing\n",
             to: "node.properties")
         let (node, port) = try serve(["-c", file], in: directory)
-        // A round gives a node one second, and the first handshake also generates the test certificate's RSA key.
+        // A round gives a node one second, and the first handshake also generates the test certificate.
         let isUp = try poll(within: .seconds(60), every: .milliseconds(100)) {
             try watch(port).round["nodes"]?.elements.map { $0["up"] } == [.boolean(true)]
         }

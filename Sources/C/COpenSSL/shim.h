@@ -63,9 +63,8 @@ static inline int hearsay_x509_draw_serial(X509 *certificate) {
     return isDone;
 }
 
-// Makes a certificate for the key, signed by itself, uses both, and frees the key. It never expires (RFC 5280, 4.1.2.5), whatever
-// the clock says now or later.
-static inline int hearsay_ssl_use_self_signed(SSL_CTX *context, EVP_PKEY *key) {
+// A certificate for the key, signed by itself, or NULL. It never expires (RFC 5280, 4.1.2.5), whatever the clock says now or later.
+static inline X509 *hearsay_self_signed(EVP_PKEY *key) {
     X509 *certificate = X509_new();
     int isDone = 0;
     if (key && certificate) {
@@ -75,18 +74,32 @@ static inline int hearsay_ssl_use_self_signed(SSL_CTX *context, EVP_PKEY *key) {
                  ASN1_TIME_set_string_X509(X509_getm_notAfter(certificate), "99991231235959Z") &&
                  X509_NAME_add_entry_by_txt(name, "CN", MBSTRING_ASC, (const unsigned char *)"hearsay, for testing", -1, -1, 0) &&
                  X509_set_issuer_name(certificate, name) && X509_set_pubkey(certificate, key) &&
-                 X509_sign(certificate, key, EVP_sha256()) && SSL_CTX_use_certificate(context, certificate) == 1 &&
-                 SSL_CTX_use_PrivateKey(context, key) == 1;
+                 X509_sign(certificate, key, EVP_sha256());
     }
+    if (isDone) return certificate;
     X509_free(certificate);
-    EVP_PKEY_free(key);
-    return isDone;
+    return NULL;
 }
 
-// An ECDSA certificate, and optionally an RSA one, because some clients and some values of tls.ciphers allow RSA only.
-static inline int hearsay_ssl_use_generated_certificate(SSL_CTX *context, int with_rsa) {
-    if (with_rsa && !hearsay_ssl_use_self_signed(context, EVP_RSA_gen(2048))) return 0;
-    return hearsay_ssl_use_self_signed(context, EVP_EC_gen("P-256"));
+static inline EVP_PKEY *hearsay_generate_ecdsa_key(void) { return EVP_EC_gen("P-256"); }
+
+static inline EVP_PKEY *hearsay_generate_rsa_key(void) { return EVP_RSA_gen(2048); }
+
+// Whether the client's hello allows a certificate with a P-256 key. For a server's certificate callback.
+static inline int hearsay_ssl_can_use_ecdsa(SSL *ssl) {
+    int hasSignature = 0, hasCurve = 0, algorithm;
+    for (int i = 0; SSL_get_shared_sigalgs(ssl, i, NULL, NULL, &algorithm, NULL, NULL); i++)
+        hasSignature |= algorithm == NID_ecdsa_with_SHA256;
+    // In TLS 1.3, the groups and cipher suites do not restrict the certificate.
+    if (!hasSignature || SSL_version(ssl) >= TLS1_3_VERSION) return hasSignature;
+    for (int i = 0, count = (int)SSL_get_shared_group(ssl, -1); i < count && !hasCurve; i++)
+        hasCurve = SSL_get_shared_group(ssl, i) == NID_X9_62_prime256v1;
+    STACK_OF(SSL_CIPHER) *own = SSL_get_ciphers(ssl), *offered = SSL_get_client_ciphers(ssl);
+    for (int i = 0; hasCurve && i < sk_SSL_CIPHER_num(own); i++) {
+        const SSL_CIPHER *cipher = sk_SSL_CIPHER_value(own, i);
+        if (SSL_CIPHER_get_auth_nid(cipher) == NID_auth_ecdsa && sk_SSL_CIPHER_find(offered, cipher) >= 0) return 1;
+    }
+    return 0;
 }
 
 // What every HMAC-SHA1 begins as: finding the algorithms by their names costs more than a short message. NULL = there is none.

@@ -41,6 +41,9 @@ public struct CipherChoice: Hashable, Sendable {
         (self.oldest, self.newest) = (oldest, newest)
     }
 
+    /// Whether no client can use an ECDSA certificate. Every suite of TLS 1.3 allows one.
+    package var needsRSA: Bool { newest == TLS1_2_VERSION && ciphers?.split(separator: "-").contains("ECDSA") == false }
+
     private static func refusal(_ key: String, _ reason: String) -> SecureTransportError {
         SecureTransportError(subject: key, reason: reason)
     }

@@ -1,7 +1,6 @@
 // TLS as RocketMQ's programs use it on their own port (protocol.md 5.6): the server has a certificate, clients may have one, and
 // whom to trust is optional on both sides. Nodes among themselves use `Credentials`, which always prove both sides.
 
-import Basics
 import COpenSSL
 
 /// What a server of the remoting protocol shows, and what it asks of its clients.
@@ -11,6 +10,7 @@ public struct ServerCredentials: Sendable {
         /// A certificate (followed by intermediate ones), and its key with the key's password if it has one. All in PEM.
         case files(certificate: CredentialFile, privateKey: CredentialFile, password: String?)
         /// A new key and a certificate that nobody vouches for, as in RocketMQ's test mode: hides what is sent, proves nothing.
+        /// The first client that cannot use ECDSA blocks its loop while an RSA key is made.
         case generated
     }
 
@@ -32,8 +32,6 @@ public struct ServerCredentials: Sendable {
     public var authority: CredentialFile?
     /// What it agrees on. Default: TLS 1.2 and 1.3, with OpenSSL's choice of ciphers.
     public var ciphers = CipherChoice()
-    /// Whether a generated identity has an RSA key beside its ECDSA key. Making one takes up to a second of CPU time.
-    package var generatesRSA = true
 
     /// A server that asks its clients for nothing.
     public init(identity: Identity) { self.identity = identity }
@@ -66,7 +64,7 @@ extension TLSContext {
         switch credentials.identity {
         case .files(let certificate, let privateKey, let password):
             try show(certificate, privateKey, password: password, allowsShortKeys: true)
-        case .generated: try showGenerated(withRSA: credentials.generatesRSA)
+        case .generated: try showGenerated(for: credentials.ciphers)
         }
         let demand =
             switch credentials.clientCertificates {
@@ -88,19 +86,6 @@ extension TLSContext {
         try demandCertificate(SSL_VERIFY_PEER, from: credentials.authority)
     }
 
-    /// Whether the first record is a complete ClientHello that this server accepts. The trial handshake sends nothing.
-    package func accepts(hello records: UnsafeRawBufferPointer) -> Bool {
-        guard case .complete(let length) = TLSRecord.first(in: records[...]) else { return false }
-        var reply = ByteWriter()
-        let progress = withUnsafeMutablePointer(to: &reply) { writer in
-            let engine = TLSEngine(self)
-            engine.lend(writer)
-            return engine.handshake(UnsafeRawBufferPointer(rebasing: records[..<length]))
-        }
-        guard case .waiting = progress else { return false }
-        return reply.count > 0
-    }
-
     private func demandCertificate(_ demand: Int32, from authority: CredentialFile?) throws(SecureTransportError) {
         if let authority {
             try trust(authority)
@@ -108,11 +93,5 @@ extension TLSContext {
             SSL_CTX_set_cert_verify_callback(raw, { _, _ in 1 }, nil)
         }
         SSL_CTX_set_verify(raw, demand, nil)
-    }
-
-    private func showGenerated(withRSA: Bool) throws(SecureTransportError) {
-        guard hearsay_ssl_use_generated_certificate(raw, withRSA ? 1 : 0) == 1 else {
-            throw SecureTransportError(subject: "a certificate for testing", reason: OpenSSLErrors.words())
-        }
     }
 }

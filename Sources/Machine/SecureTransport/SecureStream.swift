@@ -142,7 +142,13 @@ public final class SecureStream: ByteStream {
 
     /// One step of the handshake.
     func shakeHands(_ record: UnsafeRawBufferPointer) {
+        let hadKey = engine.context.hasFallbackKey
         let progress = withCiphertext { engine.handshake(record) }
+        if !hadKey, engine.context.hasFallbackKey {
+            // On a busy host, making the key can use up the time that the client has for the handshake.
+            timer?.start(at: platform.now + options.handshakeTimeout)
+            engine.context.onFallbackKey?()
+        }
         switch progress {
         case .waiting: break
         case .done: open()

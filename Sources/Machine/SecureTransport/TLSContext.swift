@@ -42,6 +42,10 @@ public final class TLSContext: @unchecked Sendable {
     package internal(set) var expiry: WallTime?
     /// The keys in OpenSSL's form; nil with certificates. Set once, by `init`.
     private(set) var keys: KeyTable?
+    /// Nil unless the certificate is a generated ECDSA one. Set once, by `init`.
+    var rsaFallback: RSAFallback?
+    /// Called after a handshake has made an RSA key. Only for a context that one thread uses.
+    package var onFallbackKey: (() -> Void)?
 
     /// Checks and loads the credentials.
     public convenience init(

@@ -155,14 +155,7 @@ final class ClientConnection: StreamHandler {
         _ output: inout ByteWriter
     ) -> Consumption {
         let records = UnsafeRawBufferPointer(rebasing: bytes[header...])
-        if tls.needsKey(for: records) {
-            // The same bytes are offered again when the key is there.
-            isGreeting = true
-            beginWaiting()
-            tls.generateKey { [weak self] in self?.endWaiting() }
-            return Consumption(consumed: 0)
-        }
-        guard let context = tls.context else { return refuse(outer, bytes, behind: nil, .noCertificate) }
+        guard let context = tls.contextForClient() else { return refuse(outer, bytes, behind: nil, .noCertificate) }
         var limits = SecureOptions()
         limits.plaintextLimit = 2 * node.options.frameLimit
         let secured = SecureStream.accept(outer, on: node.platform, context: context, secure: limits)

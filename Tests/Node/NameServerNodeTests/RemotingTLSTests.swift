@@ -71,7 +71,6 @@ import Testing
         #expect(try codes(of: node, client(trusting: TestAuthority("stranger"))) == [nil])
     }
 
-    /// They all wait for the one key that a worker makes.
     @Test func theFirstClientsOfANodeWithoutACertificateAreAnswered() throws {
         let (node, loop) = (try NameServerProcess([:]), try EventLoop())
         let platform = SecuredPlatform(loop, client: try TLSContext(client: client()))
@@ -87,14 +86,6 @@ import Testing
         }
         loop.run()
         #expect(codes == [0, 0, 0, 0])
-    }
-
-    /// Without the RSA key, the node does each handshake twice.
-    @Test func aNodeWithManyClientsMakesItsRSAKey() throws {
-        let node = try NameServerProcess([:])
-        for _ in 0..<100 { try #require(try codes(of: node, client()) == [0]) }
-        #expect(poll(within: .seconds(60)) { node.process.errorText.contains("RSA test certificate") })
-        #expect(try codes(of: node, client()) == [0])
     }
 
     /// By what clients show: nothing, a certificate of the right authority, one of another.

@@ -10,14 +10,10 @@ final class RemotingTLS {
     private let platform: any Platform
     private let log: NodeLog
     /// What a new connection is secured with; nil while there is no certificate.
-    private(set) var context: TLSContext?
+    private var context: TLSContext?
     private var probeContext: TLSContext?
-    /// Whether keys for testing are made on demand, and the RSA key is still missing. A failure ends this, too.
-    private var canGenerate = false
-    /// A trial doubles the cost of a handshake. After this many, the RSA key is made in the background, which ends the trials.
-    private var trialsLeft = 100
-    /// What to do when the worker has made the key; empty while none works on it.
-    private var waiting: [() -> Void] = []
+    /// Whether the node uses a certificate for testing, and has had no TLS client yet.
+    private var awaitsFirstClient = false
     private var watch: CertificateWatch?
 
     /// Loads the files, if any are named.
@@ -28,14 +24,9 @@ final class RemotingTLS {
         self.platform = platform
         self.log = log
         guard let files = options.files else {
-            // At once, for who may connect must not depend on a file that nobody has looked at.
-            if let path = options.authority, options.isForTesting {
-                var credentials = generatedCredentials
-                credentials.authority = try CredentialFile(reading: path, from: platform.files)
-                context = try TLSContext(server: credentials)
-                log.certificateGenerated()
-            }
-            canGenerate = options.isForTesting && context == nil
+            awaitsFirstClient = options.isForTesting
+            // A faulty authority file must abort startup, and no client should wait for an RSA key that all of them need.
+            if options.isForTesting, options.authority != nil || options.ciphers.needsRSA { context = try generate() }
             return
         }
         let paths = CertificateWatch.Paths(
@@ -69,37 +60,18 @@ final class RemotingTLS {
 
     func stop() { watch?.stop() }
 
-    /// Whether a TLS connection that begins with these records must wait for `generateKey`.
-    func needsKey(for records: UnsafeRawBufferPointer) -> Bool {
-        guard canGenerate else { return false }
-        guard context?.accepts(hello: records) == true else { return true }
-        trialsLeft -= 1
-        if trialsLeft == 0 { generateKey {} }
-        return false
-    }
-
-    /// Makes a certificate for testing on a worker: with an ECDSA key at the first call, and also an RSA key at the second.
-    /// Few clients need RSA, and on a busy host that key takes longer than the 3 s that they wait.
-    func generateKey(then resume: @escaping () -> Void) {
-        waiting.append(resume)
-        guard waiting.count == 1 else { return }
-        let addsRSA = context != nil
-        var credentials = generatedCredentials
-        credentials.generatesRSA = addsRSA
-        platform.offload { [credentials] in
-            Result { () throws(SecureTransportError) in try TLSContext(server: credentials) }
-        } completion: { [self] result in
-            switch result {
-            case .success(let generated):
-                context = generated
-                canGenerate = !addsRSA
-                if addsRSA { log.rsaCertificateGenerated() } else { log.certificateGenerated() }
-            case .failure(let error):
-                canGenerate = false
-                log.certificateRefused(error, isRenewal: false)
-            }
-            for resume in exchange(&waiting, with: []) { resume() }
+    /// What a new connection is secured with; nil if there is no certificate. The one for testing is made at the first call,
+    /// so that a node without TLS clients does not spend time and memory on OpenSSL.
+    func contextForClient() -> TLSContext? {
+        guard awaitsFirstClient else { return context }
+        awaitsFirstClient = false
+        do throws(SecureTransportError) {
+            if context == nil { context = try generate() }
+            log.certificateGenerated()
+        } catch {
+            log.certificateRefused(error, isRenewal: false)
         }
+        return context
     }
 
     /// What brokers that registered over TLS are probed with; nil if OpenSSL cannot make it. It accepts any certificate, because
@@ -118,11 +90,16 @@ final class RemotingTLS {
     }
 
     /// With a certificate that proves nothing; those of clients are judged all the same.
-    private var generatedCredentials: ServerCredentials {
+    private func generate() throws(SecureTransportError) -> TLSContext {
         var credentials = ServerCredentials(identity: .generated)
         credentials.clientCertificates = options.clientCertificates
         credentials.ciphers = options.ciphers
-        return credentials
+        if let path = options.authority {
+            credentials.authority = try CredentialFile(reading: path, from: platform.files)
+        }
+        let context = try TLSContext(server: credentials)
+        context.onFallbackKey = log.rsaCertificateGenerated
+        return context
     }
 
     private static func load(
