@@ -18,6 +18,8 @@ struct HeldBytes {
         set { size = UInt32(newValue) }
     }
 
+    var block: UnsafeMutableRawBufferPointer { UnsafeMutableRawBufferPointer(start: base, count: capacity) }
+
     var bytes: UnsafeRawBufferPointer { UnsafeRawBufferPointer(start: base, count: count) }
 
     /// Keeps exactly these bytes, in a block of exactly their size. They may lie inside the block, at its end.
@@ -47,13 +49,12 @@ struct HeldBytes {
     /// `length` bytes were read into the room.
     mutating func filled(_ length: Int) { count += length }
 
-    /// Moves into a larger block.
-    mutating func move(into block: HeldBytes) {
-        let old = self
-        self = block
-        count = old.count
-        if let source = old.base { base!.copyMemory(from: source, byteCount: old.count) }
-        Glibc.free(old.base)
+    /// Moves into a larger block from `malloc`, and takes ownership of it.
+    mutating func move(into block: UnsafeMutableRawBufferPointer) {
+        block.copyMemory(from: bytes)
+        Glibc.free(base)
+        base = block.baseAddress
+        capacity = block.count
     }
 
     mutating func free() {

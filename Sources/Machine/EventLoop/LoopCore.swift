@@ -1,4 +1,5 @@
 import Basics
+import Glibc
 
 /// The loop's hot state, kept behind a `let` pointer: class variables would pay a dynamic exclusivity check per access,
 /// half of the user time of a plain design.
@@ -30,7 +31,7 @@ struct LoopCore: ~Copyable {
     var bulkBytesLeft = bulkBytesPerTurn
     /// The block of a large frame that was handed out, for the next one: the system takes as long to map and clear a new one
     /// as to read into it.
-    var spare: HeldBytes?
+    var spare: UnsafeMutableRawBufferPointer?
     /// The stream whose handler is in `received`; 0 = none.
     var delivering: UInt64 = 0
 
@@ -56,7 +57,6 @@ struct LoopCore: ~Copyable {
 
     deinit {
         readBuffer.deallocate()
-        var block = spare
-        block?.free()
+        free(spare?.baseAddress)
     }
 }

@@ -77,14 +77,16 @@ extension TCPStream {
         let core = loop.core
         let held = state.pointee.held.count
         let isShareUsed = core.pointee.bulkBytesLeft <= 0
-        if isShareUsed, state.pointee.needed > TCPStream.directReadBytes || held >= TCPStream.directReadBytes {
+        if isShareUsed,
+            state.pointee.needed > TCPStream.directReadBytes || held >= TCPStream.directReadBytes
+                || state.pointee.flags.contains(.carriesLargeFrame)
+        {
             return UnsafeMutableRawBufferPointer(start: nil, count: 0)
         }
         if held >= TCPStream.directReadBytes {
             let needed = state.pointee.needed
             let room = changeHeld { held in
-                if held.capacity == held.count, let spare = core.pointee.spare, spare.capacity > held.count {
-                    core.pointee.spare = nil
+                if held.capacity == held.count, let spare = takeSpare(atLeast: held.count + 1) {
                     held.move(into: spare)
                 }
                 return held.room(needed: needed)
@@ -160,12 +162,8 @@ extension TCPStream {
     func releaseHeld() {
         let core = loop.core
         changeHeld { held in
-            if core.pointee.spare == nil, LoopCore.spareBytes.contains(held.capacity) {
-                core.pointee.spare = held
-                held = HeldBytes()
-            } else {
-                held.free()
-            }
+            recycle(held.block)
+            held = HeldBytes()
         }
         core.pointee.liveBlocks -= 1
     }
@@ -189,6 +187,30 @@ extension TCPStream {
         guard uv_fileno(uvHandle, &descriptor) == 0 else { return }
         for _ in 0..<16 {
             if read(descriptor, loop.core.pointee.readBuffer, LoopCore.readBufferBytes) <= 0 { return }
+        }
+    }
+}
+
+extension TCPStream: LargeFrameStream {
+    func expectFrame(of bytes: Int) {
+        if bytes > TCPStream.directReadBytes {
+            state.pointee.flags.insert(.carriesLargeFrame)
+        } else {
+            state.pointee.flags.remove(.carriesLargeFrame)
+        }
+    }
+
+    func takeSpare(atLeast bytes: Int) -> UnsafeMutableRawBufferPointer? {
+        guard let spare = loop.core.pointee.spare, spare.count >= bytes else { return nil }
+        loop.core.pointee.spare = nil
+        return spare
+    }
+
+    func recycle(_ block: UnsafeMutableRawBufferPointer) {
+        if loop.core.pointee.spare == nil, LoopCore.spareBytes.contains(block.count) {
+            loop.core.pointee.spare = block
+        } else {
+            free(block.baseAddress)
         }
     }
 }

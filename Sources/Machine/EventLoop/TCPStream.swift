@@ -59,6 +59,8 @@ struct StreamState {
         static let reading = Flags(rawValue: 4)
         static let offersHeld = Flags(rawValue: 8)
         static let awaitsRedelivery = Flags(rawValue: 16)
+        /// The layer above waits for the rest of a large frame; see `LargeFrameStream`.
+        static let carriesLargeFrame = Flags(rawValue: 32)
     }
 
     init(handler: (any StreamHandler)?, group: StreamGroup, remote: Address) {

@@ -91,6 +91,7 @@ extension SecureStream {
             "stream \(id): consumed \(used.consumed) of \(plain.count), needs \(used.needed)")
         guard phase != .closed else { return }
         plain.consume(used.consumed)
+        if needed != used.needed { plain.source?.expectFrame(of: used.needed) }
         needed = used.needed
         encrypt(output.bytes)
         if !afterOutput.isEmpty {

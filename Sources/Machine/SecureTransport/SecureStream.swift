@@ -158,6 +158,7 @@ public final class SecureStream: ByteStream {
 
     private func open() {
         phase = .open
+        plain.source = outer as? any LargeFrameStream
         timer?.cancel()
         timer = nil
         early.withUnsafeBytes { encrypt($0) }

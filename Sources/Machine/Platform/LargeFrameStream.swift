@@ -1,0 +1,13 @@
+/// A stream that treats the large frames of a layer above it, such as TLS, like its own.
+///
+/// A loop reads large frames mostly one after the other, so that one block of memory can serve them all.
+package protocol LargeFrameStream: AnyObject {
+    /// The layer waits for a frame of this many bytes; 0 for none.
+    func expectFrame(of bytes: Int)
+
+    /// The block of an earlier frame, if the loop has one of at least this size. It is from `malloc`, and the caller owns it.
+    func takeSpare(atLeast bytes: Int) -> UnsafeMutableRawBufferPointer?
+
+    /// Takes ownership of a block from `malloc`, and keeps it for the next frame or frees it.
+    func recycle(_ block: UnsafeMutableRawBufferPointer)
+}
