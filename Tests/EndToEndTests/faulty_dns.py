@@ -4,6 +4,7 @@ usage: unshare -rnmupf --kill-child python3 faulty_dns.py HEARSAY STORY, in an e
 """
 
 import json
+import re
 import socket
 import struct
 import subprocess
@@ -93,6 +94,14 @@ def peers(host: str, port: int = 9876) -> dict[str, bool]:
         return {peer["name"]: peer["connected"] for peer in call(connection, 29002)["peers"]}
 
 
+def listen_as_systemd() -> socket.socket:
+    """The socket for nodes with NOTIFY_SOCKET=@notify."""
+    systemd = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+    systemd.bind("\0notify")
+    systemd.settimeout(120)
+    return systemd
+
+
 def slow() -> None:
     """Each lookup takes longer than a connect timeout. One list has absolute names."""
     records.update({"a.test": ["127.0.0.2"], "b.test": ["127.0.0.3"]})
@@ -112,12 +121,15 @@ def late_entry() -> None:
     checked = run("check n.properties")
     assert "DNS does not resolve any entry" in checked
     assert "not known yet" in checked
-    node = serve("a", "-c n.properties")
+    systemd = listen_as_systemd()
+    node = serve("a", "-c n.properties", NOTIFY_SOCKET="@notify")
+    assert re.fullmatch(b"READY=1\nSTATUS=.*DNS does not resolve any entry.*", systemd.recv(4096))
     serve("b", "-c n.properties --listen 127.0.0.3:9886")
     client = socket.create_connection(("127.0.0.2", 9876))
     assert call(client, 29002)["node"] == "container"
     records["a.test"] = ["127.0.0.2"]
     until(lambda: peers("127.0.0.3", 9886) == {"gone.test": False, "a.test": True})
+    assert systemd.recv(4096) == b"STATUS=listening at 0.0.0.0:9876"
     node.send_signal(1)
     until(lambda: "configuration reloaded" in log("a"))
     assert "needs a restart" not in log("a")
@@ -138,11 +150,15 @@ def late_address() -> None:
     until(lambda: "waits and opens no port" in log("a"))
     waiting.terminate()
     assert waiting.wait() == 0
-    start("a", "serve --config cluster.yaml", HEARSAY_NODE="a")
+    systemd = listen_as_systemd()
+    start("a", "serve --config cluster.yaml", HEARSAY_NODE="a", NOTIFY_SOCKET="@notify")
+    assert re.fullmatch(b"STATUS=DNS does not resolve container.*\nEXTEND_TIMEOUT_USEC=90000000", systemd.recv(4096))
     serve("b", "--node b")
     until(lambda: "waits and opens no port" in log("a"))
     assert not any(is_open("127.0.0.9", port) for port in (9876, 9877, 9878))
     records["container"] = ["127.0.0.2"]
+    until(lambda: systemd.recv(4096).startswith(b"READY=1\n"))
+    assert all(is_open("127.0.0.2", port) for port in (9876, 9877, 9878))
     until(lambda: peers("127.0.0.2") == {"b": True})
     assert not any(is_open("127.0.0.9", port) for port in (9876, 9877, 9878))
 
@@ -165,18 +181,36 @@ def is_open(host: str, port: int) -> bool:
 def local_node() -> None:
     """Nothing names a node. The first one is watched as systemd would."""
     assert "none listens at 127.0.0.1:9876" in run("diff", 2)
-    systemd = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
-    systemd.bind("\0notify")
-    systemd.settimeout(60)
+    systemd = listen_as_systemd()
     words = "--peers 127.0.0.1;127.0.0.3 --bind"
     serve("a", f"{words} 127.0.0.1", NOTIFY_SOCKET="@notify", WATCHDOG_USEC="200000")
     serve("b", f"{words} 127.0.0.3")
+    assert systemd.recv(4096) == b"READY=1\nSTATUS=listening at 127.0.0.1:9876"
     assert [systemd.recv(64) for _ in range(3)] == [b"WATCHDOG=1"] * 3
     # A command follows only the peers that the first node has met.
     until(lambda: peers("127.0.0.1") == {"127.0.0.3": True})
     said = run("admin kv put N k v")
     assert "so this uses 127.0.0.1:9876" in said
     assert said.count(": done") == 2
+
+
+def failed_start() -> None:
+    """systemd gets the reason in one line, and no report that the node is ready."""
+    systemd = listen_as_systemd()
+    Path("cluster.yaml").write_text("nodes: [{name: a, listen: '127.0.0.1:9876', http: '127.0.0.1:9878'}]\n")
+    Path("wrong.yaml").write_text("".join(f"unknown{number}: 1\n" for number in range(100)))
+    reasons = {
+        "--node other": "other",
+        "--node a --bind other.test": "the DNS lookup failed",
+        "--node a": "9878",
+        "--node a --config wrong.yaml": "unknown1",
+    }
+    with socket.create_server(("127.0.0.1", 9878)):
+        for words, reason in reasons.items():
+            assert start("a", f"serve {words}", NOTIFY_SOCKET="@notify").wait() == 2
+            message = systemd.recv(65536)
+            assert re.fullmatch(f"STATUS=cannot start: .*{reason}.*", message.decode()), message
+            assert len(message) < 4096
 
 
 def replaced_pod() -> None:

@@ -62,5 +62,10 @@ if [ "$1" = 0 ] && [ -d /run/systemd/system ]; then systemctl stop hearsay.servi
 %postun
 if [ -d /run/systemd/system ]; then
     systemctl daemon-reload || :
-    if [ "$1" != 0 ]; then systemctl try-restart hearsay.service 'hearsay@*.service' || :; fi
+    if [ "$1" != 0 ]; then
+        # A node that waits for DNS is activating, and must not block the upgrade. Its restart goes on after the timeout.
+        systemctl list-units --plain --no-legend --state=active,activating hearsay.service 'hearsay@*.service' | while read -r unit _; do
+            timeout 60 systemctl restart "$unit" || :
+        done
+    fi
 fi

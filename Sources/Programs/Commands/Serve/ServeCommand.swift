@@ -119,13 +119,16 @@ struct ServeCommand: ParsableCommand {
         // Whoever rotates logs sends them, and the node may just be starting.
         for number in [SIGUSR1, SIGUSR2, SIGHUP] { signal(number, SIG_IGN) }
         CrashReport.answerQuit()
+        let service = ServiceManager()
         let configuration: ServeConfiguration
         do {
             configuration = try ServeConfiguration.read(self)
         } catch let errors as ConfigurationErrors {
+            service?.reportFailure("\(errors)")
             printError("\(errors)")
             throw ExitCode(2)
         } catch let failure as ConfigurationFailure {
+            service?.reportFailure("\(failure)")
             throw failUsage(failure)
         }
         if let configFile { printLine("load config properties file OK, \(configFile)") }
@@ -134,10 +137,10 @@ struct ServeCommand: ParsableCommand {
             writeAll(1, configuration.options.properties.textWithoutSecrets)
             return
         }
-        try serve(configuration)
+        try serve(configuration, service)
     }
 
-    private func serve(_ configuration: ServeConfiguration) throws {
+    private func serve(_ configuration: ServeConfiguration, _ service: ServiceManager?) throws {
         var options = configuration.options
         let source = configuration.source
         source.pendingEntry?.prepare(&options, standIn: source.settings.node)
@@ -155,14 +158,12 @@ struct ServeCommand: ParsableCommand {
                 node: options.name, format: configuration.format, logLevel: configuration.level,
                 timestamp: { utcTimestamp() }, write: { writeAll(2, $0) })
             for notice in configuration.notices { logger.warning(notice, metadata: ["event": "settings"]) }
-            let watchdog = Watchdog()
             if options.listen.host == source.settings.node.listen.host {
-                LateName(of: source)?.wait(logger, watchdog: watchdog, parent: exitWithParent ? getppid() : nil)
+                LateName(of: source)?.wait(logger, service: service, parent: exitWithParent ? getppid() : nil)
             }
             let loop = try EventLoop()
             if let bytes = MemoryLimit.streamBytes { loop.ownedBytesLimit = min(loop.ownedBytesLimit, bytes) }
             loop.onWarning = { logger.warning($0) }
-            watchdog?.start(on: loop)
             try options.lockStore(isOwn: configuration.hasOwnStore, logger)
             let server = try NameServerNode(platform: routed(loop, routes), options: options, logger: logger)
             CrashReport.watch(
@@ -182,10 +183,13 @@ struct ServeCommand: ParsableCommand {
                 loop.onSignal(number) { logger.notice("still serving", metadata: server.figures(now: loop.now)) }
             }
             try server.start()
+            let listening = "listening at \(server.address)"
+            service?.reportReady(source.pendingEntry?.notice ?? listening, on: loop)
             source.pendingEntry?.search(on: loop, logger) { name in
                 let joined = try ServeConfiguration.read(self, running: name)
                 server.join(joined.options)
                 reload = ConfigurationReload(self, server, started: joined, logger: logger)
+                service?.report(listening)
             }
             if let shortage { logger.warning(shortage) }
             if let hint = configuration.gossipHint { logger.info("\(hint)", metadata: ["event": "gossipOff"]) }
@@ -198,10 +202,10 @@ struct ServeCommand: ParsableCommand {
                 printLine("http://\(http)/ shows the cluster in a browser; /api lists health, metrics and tables")
             }
             loop.run()
-        } catch let error as PlatformError {
-            throw failUsage(configuration.explained(error))
         } catch {
-            throw failUsage("\(error)")
+            let reason = (error as? PlatformError).map(configuration.explained) ?? "\(error)"
+            service?.reportFailure(reason)
+            throw failUsage(reason)
         }
     }
 }
