@@ -11,9 +11,9 @@ import Basics
 /// The state of every broker that one node knows. It does no IO and reads no clock.
 public struct FailureDetector: ~Copyable {
     /// What the node may do with its evidence.
-    public let policy: DetectorPolicy
+    public internal(set) var policy: DetectorPolicy
     /// The timeouts in force.
-    public let timeouts: DetectorTimeouts
+    public internal(set) var timeouts: DetectorTimeouts
     /// Totals since the start.
     public private(set) var counters = DetectorCounters()
     /// How many brokers are excluded from routes now.
@@ -57,7 +57,7 @@ public struct FailureDetector: ~Copyable {
         effects += step.effects
     }
 
-    private mutating func dispatch(_ event: DetectorEvent, _ step: inout Step) {
+    mutating func dispatch(_ event: DetectorEvent, _ step: inout Step) {
         switch event {
         case .added(let id, let host):
             brokers.insert(Broker(id, host: host, timeouts: timeouts))

@@ -66,7 +66,7 @@ public final class Truth {
     /// True time when a host last went on after a pause, by host.
     public private(set) var resumedAt: [Int64]
     /// The pauses that have ended, in true time, by host.
-    private var pauses: [[Range<Int64>]]
+    private(set) var pauses: [[Range<Int64>]]
     /// True time when a host last began to stand still, by host.
     private(set) var pausedAt: [Int64]
 
