@@ -249,6 +249,11 @@ let package = Package(
             dependencies: ["Basics", "Platform", "Remoting", "EventLoop", "SecureTransport", "COpenSSL"],
             path: "Tests/TestSupport",
             swiftSettings: strict + optimisation("TestSupport")),
+        // A user of the libraries of 0.1.0, which sees only what is public.
+        .executableTarget(
+            name: "DeprecatedAPI",
+            dependencies: ["Basics", "GossipCore", "NameServerCore", "NameServerNode", "Simulator"],
+            path: "Tests/DeprecatedAPI", packageAccess: false),
         tests("Protocol/BasicsTests", ["Basics"]),
         tests("Protocol/ProblemCatalogueTests", ["ProblemCatalogue", "TestSupport"], exclude: ["sentences.txt"]),
         tests(
@@ -286,7 +291,7 @@ let package = Package(
             [
                 "Basics", "Platform", "Remoting", "RemotingTransport", "SecureTransport", "EventLoop", "GossipCore",
                 "HTTPServer", "FailureDetector", "NameServerCore", "NameServerNode", "AccessControl", "Simulator",
-                "TestSupport", "hearsay",
+                "TestSupport", "hearsay", "DeprecatedAPI",
             ]),
         tests(
             "Peers/BrokerAgentTests",

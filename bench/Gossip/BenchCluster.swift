@@ -209,7 +209,7 @@ final class BenchCluster {
         case .learn(let batch, _): for replica in batch { node.learned[replica.summary.identity.name] = now }
         case .evidence, .learnedEvidence, .extend, .forget, .state, .unregister,
             .applyKeyValues, .applyPermissions,
-            .forgotDeletions:
+            .forgotDeletions, .ask, .bringBack, .giveUp, .hold, .putAside, .release:
             break
         }
     }

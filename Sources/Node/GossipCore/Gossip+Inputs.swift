@@ -21,6 +21,7 @@ extension Gossip {
         case .wrote(let write):
             transfer.wrote(write)
             writes.wrote(write, wallTime: wallTime)
+        case .closed: break
         }
     }
 

@@ -37,7 +37,7 @@ public struct Gossip: ~Copyable {
     public var state: NodeState { context.state }
     /// Identifies this run of the process.
     public let incarnation: UInt64
-    public var counters: GossipCounters { context.counters }
+    public var counters: GossipCounters { context.detectorView?.completed(context.counters) ?? context.counters }
 
     let context: GossipContext
     let links: PeerLinks

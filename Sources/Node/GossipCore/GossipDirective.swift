@@ -43,6 +43,19 @@ public enum GossipDirective: Sendable {
     case state(NodeState)
     /// One line of log.
     case event(GossipEvent)
+
+    @available(*, deprecated, message: "never sent; pass GossipDirective.evidence to NameServer.detect")
+    case ask(ReplicaToken)
+    @available(*, deprecated, message: "never sent; pass GossipDirective.evidence to NameServer.detect")
+    case bringBack(ReplicaToken, cause: String)
+    @available(*, deprecated, message: "never sent; pass GossipDirective.evidence to NameServer.detect")
+    case giveUp(ReplicaToken)
+    @available(*, deprecated, message: "never sent; pass GossipDirective.evidence to NameServer.detect")
+    case hold(ReplicaToken, until: Instant, witness: String)
+    @available(*, deprecated, message: "never sent; pass GossipDirective.evidence to NameServer.detect")
+    case putAside(ReplicaToken, AsideReason, evidence: String)
+    @available(*, deprecated, message: "never sent; pass GossipDirective.evidence to NameServer.detect")
+    case release(ReplicaToken)
 }
 
 /// Something an operator may want to know.

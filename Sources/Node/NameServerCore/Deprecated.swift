@@ -54,18 +54,17 @@ extension NameServer {
     }
 
     /// How long a broker has to answer after its connection closed; nil if it is removed at once.
-    @available(*, deprecated, message: "use detector.timeouts.closeGrace")
+    @available(*, deprecated, message: "pass a FailureDetector to init, and read detector.timeouts.closeGrace")
     public var closeGrace: Duration? {
         get { removesAsStock || detector.timeouts.closeGrace == .zero ? nil : detector.timeouts.closeGrace }
-        @available(*, unavailable, message: "pass a FailureDetector with DetectorTimeouts.closeGrace to init")
-        set { fatalError() }
+        set { registry.detector.setCloseGrace(newValue ?? .zero) }
     }
 
-    @available(*, deprecated, message: "use detector.policy == .apache")
+    /// Changing it traps while there are brokers.
+    @available(*, deprecated, message: "pass FailureDetector(policy: .apache) to init, and read detector.policy")
     public var removesAsStock: Bool {
         get { detector.policy == .apache }
-        @available(*, unavailable, message: "pass FailureDetector(policy: .apache) to init")
-        set { fatalError() }
+        set { if newValue != removesAsStock { registry.detector.setPolicy(newValue ? .apache : .off) } }
     }
 }
 
@@ -108,14 +107,30 @@ extension NameServer {
     }
 }
 
-// MARK: Unavailable, because the failure detector decides, and what it decides needs directives
-
 extension NameServer {
-    @available(*, unavailable, message: "pass DetectorEvent.resumed(pausedSince:) to detect")
-    public mutating func stoodStill(for lost: Duration, now: Instant) { fatalError() }
+    @available(*, deprecated, message: "pass DetectorEvent.resumed(pausedSince:) to detect")
+    public mutating func stoodStill(for lost: Duration, now: Instant) {
+        registry.detector.resume(pausedSince: now + (.zero - lost), now: now)
+    }
 }
 
-@available(*, unavailable, message: "the failure detector decides; pass evidence to detect as BrokerEvent.peer")
+@available(*, deprecated, message: "has no effect; carry out Directive.probePort and Directive.probe")
+extension NameServer {
+    public static var quietSilence: Duration { .seconds(3) }
+    public static var lookInterval: Duration { .milliseconds(500) }
+    /// Always nil, which means that the caller should send nothing.
+    public func connection(toAsk replica: ReplicaToken, now: Instant) -> UInt64? { nil }
+    public mutating func asked(_ replica: ReplicaToken, now: Instant) {}
+    public mutating func beganLate(_ connection: UInt64, after pause: Duration, now: Instant) {}
+    public mutating func machineHeard(
+        on connection: UInt64, at heard: Instant, now: Instant, wallTime: WallTime, directives: inout [Directive]
+    ) {}
+}
+
+// MARK: Unavailable
+
+// These would override the failure detector. If they did nothing, a program that calls them would silently lose its protection.
+@available(*, unavailable, message: "pass GossipDirective.evidence to NameServer.detect as BrokerEvent.peer")
 extension NameServer {
     public mutating func hold(_ replica: ReplicaToken, until: Instant, witness: String? = nil) { fatalError() }
     public mutating func release(
@@ -131,21 +146,4 @@ extension NameServer {
     public mutating func bringBack(
         _ replica: ReplicaToken, cause: String, now: Instant, wallTime: WallTime, directives: inout [Directive]
     ) { fatalError() }
-}
-
-@available(*, unavailable, message: "brokers are probed instead; carry out Directive.probePort and Directive.probe")
-extension NameServer {
-    public static var quietSilence: Duration { fatalError() }
-    public static var lookInterval: Duration { fatalError() }
-    public func connection(toAsk replica: ReplicaToken, now: Instant) -> UInt64? { fatalError() }
-    public mutating func asked(_ replica: ReplicaToken, now: Instant) { fatalError() }
-    public mutating func beganLate(_ connection: UInt64, after pause: Duration, now: Instant) { fatalError() }
-    public mutating func machineHeard(
-        on connection: UInt64, at heard: Instant, now: Instant, wallTime: WallTime, directives: inout [Directive]
-    ) { fatalError() }
-}
-
-extension Directive {
-    @available(*, unavailable, message: "use Directive.connected")
-    public static func watch(_ connection: UInt64) -> Self { fatalError() }
 }

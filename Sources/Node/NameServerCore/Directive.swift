@@ -42,6 +42,9 @@ public enum Directive: Sendable {
     case learnedChanged(ReplicaIdentity, UInt64)
     /// A state change, for one line of log.
     case event(TableEvent)
+
+    @available(*, deprecated, message: "never sent; use Directive.connected")
+    case watch(UInt64)
 }
 
 /// How `NameServer.handle` left a request.

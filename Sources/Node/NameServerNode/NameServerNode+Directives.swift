@@ -53,6 +53,7 @@ extension NameServerNode {
             gossip?.hand { $0.changed(change, tables: $1, now: $2, wallTime: platform.wallTime) }
         case .learnedDropped(let replica, let drop): gossip?.learnedDropped(replica, drop)
         case .learnedChanged(let replica, let hash): gossip?.core.pointee.learnedChanged(replica, registration: hash)
+        case .watch: break  // Deprecated, and never sent.
         case .event(let event):
             if event.kind == .propertiesChanged { settingsChanged() }
             log.event(event, now: platform.now)

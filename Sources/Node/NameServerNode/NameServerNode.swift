@@ -337,7 +337,7 @@ public final class NameServerNode {
     /// Looks at the gossip core, for checks; nil in mode off.
     public func inspectGossip<Result>(_ body: (borrowing Gossip) -> Result) -> Result? {
         guard let core = gossip?.core else { return nil }
-        return body(core.pointee)
+        return core.pointee.inspect(with: self, body)
     }
 
     func connectionClosed(_ connection: ClientConnection) {

@@ -12,6 +12,8 @@ public enum FirstHandChange: Sendable, Hashable {
     /// A request wrote something that other nodes may want too; `administered` follows if anything has changed by it. What
     /// was replicated from them is not told so.
     case wrote(AdministratorWrite)
+    @available(*, deprecated, message: "never sent; pass Directive.consultPeers to Gossip.consult(about:doubt:now:)")
+    case closed(ReplicaToken)
 }
 
 /// Why a replica's first-hand entry ended.

@@ -232,7 +232,7 @@ final class CoreCluster {
         case .applyPermissions(let operations):
             for operation in operations { node.tables.wiped[operation.brokerName] = operation.grants ? nil : true }
             tell(.administered, node)
-        case .forgotDeletions: break
+        case .forgotDeletions, .ask, .bringBack, .giveUp, .hold, .putAside, .release: break
         case .state(let state): node.states.append(state)
         case .event(let event): node.events.append(event)
         }

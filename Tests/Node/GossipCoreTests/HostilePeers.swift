@@ -87,6 +87,7 @@ final class HostilePeers {
         case .extend(_, let until, _): #expect(until <= now + GossipLimits.longestTimeout)
         case .unregister, .applyKeyValues, .applyPermissions, .forgotDeletions:
             Issue.record("nothing of what operators do is replicated here: \(directive)")
+        case .ask, .bringBack, .giveUp, .hold, .putAside, .release: Issue.record("a deprecated directive was sent")
         case .evidence, .learnedEvidence, .forget, .state, .event: break
         }
     }

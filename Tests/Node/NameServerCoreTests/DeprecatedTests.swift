@@ -68,9 +68,8 @@ import Testing
     @Test("processHeard keeps a broker that was asked after a pause of the node", arguments: [1, 2] as [UInt64])
     func processHeard(connection: UInt64) {
         let node = node()
-        let start = node.now
         node.pass(.seconds(200))
-        node.detect(.resumed(pausedSince: start))
+        node.core.stoodStill(for: .seconds(200), now: node.now)
         #expect(isListed(node, after: .zero))
         node.core.processHeard(on: connection, now: node.now, wallTime: node.wallTime, directives: &node.directives)
         #expect(isListed(node, after: .seconds(2)) == (connection == 1))
@@ -99,5 +98,14 @@ import Testing
         #expect(grace == expected && removesAsStock == (policy == .apache))
         node.close(1)
         #expect(node.group().isEmpty == (grace == nil))
+    }
+
+    @available(*, deprecated)
+    @Test("A new closeGrace applies to a broker that is already registered") func newCloseGrace() {
+        let node = node()
+        node.core.closeGrace = .seconds(3)
+        node.close(1)
+        #expect(isListed(node, after: .milliseconds(2_999)))
+        #expect(!isListed(node, after: .milliseconds(1)))
     }
 }

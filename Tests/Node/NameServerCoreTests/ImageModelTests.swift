@@ -283,7 +283,7 @@ private struct ImageRun {
         for change in node.changes {
             switch change {
             case .registered(let token): told[token] = node.core.summary(of: token)?.withoutResidue
-            case .saidGoodbye, .wrote: break
+            case .saidGoodbye, .wrote, .closed: break
             case .removed(let token, let identity, _):
                 if told.removeValue(forKey: token)?.identity != identity { disagreement += "removed \(identity)\n" }
             case .administered:

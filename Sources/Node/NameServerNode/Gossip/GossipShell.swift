@@ -280,6 +280,7 @@ final class GossipShell {
                 if let host = connection.remote?.host { discovery.connected(from: host) }
             }
         case .forgotDeletions(let stamp): node.keyValues?.keep(forgotten: stamp)
+        case .ask, .bringBack, .giveUp, .hold, .putAside, .release: break  // Deprecated, and never sent.
         case .evidence(let replica, let evidence): node.detect(.broker(.firstHand(replica), .peer(evidence)))
         case .learnedEvidence(let replica, let evidence):
             if let id = hot.pointee.core.brokerID(of: replica) { node.detect(.broker(id, .peer(evidence))) }
