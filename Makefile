@@ -1,6 +1,7 @@
 # make run          run the demo; with CONFIG=cluster.yaml, run that cluster on this host instead, with a live view
 # make build        build all programs into .build/release
 # make test         run all tests; ONLY=GossipCore selects a module or a filter, LIMIT=60 is the timeout per test in seconds
+# make test-upgrade build the previous release from git, or ARGS=REVISION, and run the upgrade tests against it
 # make check        run the linters, and check imports and the API
 # make api          compare the libraries' public API with api/; ARGS=--update records new declarations
 # make bench        measure how many brokers a node carries, then run the other benchmarks (ARGS="--help")
@@ -28,7 +29,7 @@ RELEASE = env HEARSAY_COMMIT=$(COMMIT) HEARSAY_QUICK=$(QUICK) swift build --buil
     -Xswiftc -gline-tables-only
 TEST = scripts/test $(if $(ONLY),--filter "$$ONLY") $(if $(LIMIT),--limit $(LIMIT))
 
-.PHONY: run build programs test check api bench compare experiments sweep package rehearse clean sanitize fuzz format lint install install-package
+.PHONY: run build programs test test-upgrade check api bench compare experiments sweep package rehearse clean sanitize fuzz format lint install install-package
 
 # Optimising the commands would be over a third of a new user's wait. Every other target optimises them, and that is not undone.
 QUICK :=
@@ -49,6 +50,10 @@ programs: install
 test:
 	@scripts/install tests
 	@$(TEST)
+
+test-upgrade:
+	@scripts/install tests
+	@scripts/test-upgrade $(ARGS)
 
 check: lint api
 

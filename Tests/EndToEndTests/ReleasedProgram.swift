@@ -9,10 +9,8 @@ enum Release: Hashable, CustomTestStringConvertible {
     /// The path of a `hearsay-NAME-ARCHITECTURE.tar.xz` that contains `hearsay-NAME/bin/hearsay`.
     case archive(String)
 
-    /// The program that `HEARSAY_OLD` names, or else every archive in `../shared/compat`.
-    static let all = find(
-        given: ProcessInfo.processInfo.environment["HEARSAY_OLD"],
-        in: (Repository.root as NSString).deletingLastPathComponent + "/shared/compat")
+    /// What `HEARSAY_OLD` names.
+    static let all = find(at: ProcessInfo.processInfo.environment["HEARSAY_OLD"])
 
     #if arch(x86_64)
     static let archiveSuffix = "-x86_64.tar.xz"
@@ -20,19 +18,19 @@ enum Release: Hashable, CustomTestStringConvertible {
     static let archiveSuffix = "-aarch64.tar.xz"
     #endif
 
-    /// The given program, or else the archives in a directory, sorted by name. This build is never among them.
-    static func find(given: String?, in directory: String) -> [Release] {
-        if let given, !given.isEmpty {
-            let program = URL(fileURLWithPath: given).path
+    /// The archives in a directory, sorted by name, or else the program at the path. This build is never among them.
+    static func find(at given: String?) -> [Release] {
+        guard let given, !given.isEmpty else { return [] }
+        let path = URL(fileURLWithPath: given).path
+        guard let names = try? FileManager.default.contentsOfDirectory(atPath: path) else {
             let built = ProductsDirectory.executable("hearsay")
-            let isBuilt = FileManager.default.contentsEqual(atPath: resolved(program), andPath: resolved(built))
-            return isBuilt ? [] : [.program(program)]
+            let isBuilt = FileManager.default.contentsEqual(atPath: resolved(path), andPath: resolved(built))
+            return isBuilt ? [] : [.program(path)]
         }
-        let names = (try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? []
         return names.filter {
             $0.hasPrefix("hearsay-") && !$0.hasPrefix("hearsay-bench-") && $0.hasSuffix(archiveSuffix)
         }
-        .sorted().map { .archive("\(directory)/\($0)") }
+        .sorted().map { .archive("\(path)/\($0)") }
     }
 
     private static func resolved(_ path: String) -> String { (path as NSString).resolvingSymlinksInPath }
@@ -49,12 +47,8 @@ extension Trait where Self == ConditionTrait {
     /// Skips the test, with the reason, where there is no earlier release or it cannot be unpacked.
     static var needsReleases: Self {
         if case .archive? = Release.all.first { return .needs(.xz) }
-        return .enabled(
-            if: !Release.all.isEmpty,
-            """
-            there is no earlier release: put hearsay-NAME\(Release.archiveSuffix) into ../shared/compat, or set HEARSAY_OLD \
-            to a program other than this build
-            """)
+        // scripts/testing/report.py looks for the name of the variable.
+        return .enabled(if: !Release.all.isEmpty, "HEARSAY_OLD names no earlier release")
     }
 }
 

@@ -29,7 +29,7 @@ import Testing
                 done.wait()
             }
         }
-        @Suite(.disabled("no browser")) struct Pages { @Test func one() {} }
+        @Suite(.disabled("no HEARSAY_OLD")) struct Upgrades { @Test(arguments: [Int]()) func one(_: Int) {} }
         """,
     ]
 
@@ -44,12 +44,14 @@ import Testing
             "failed: SampleTests.Endings/crashes()\n    the process ended with signal", "a wrong state",
             "failed: SampleTests.Endings/hangs(number:)\n    the test hung", "with the arguments 7",
             "skipped: SampleTests.Endings/isSkipped()", " s  SampleTests.Endings/hangs(number:)", "slowest suites:",
+            "'make test-upgrade' builds the previous release and runs them\nthe tests took",
         ] {
             #expect(all.text.contains(expected), "\(all.text)")
         }
 
         let some = try checkout.run("scripts/test --filter Endings/passes --skip After")
         #expect(some.ending == .exit(0) && some.text.hasSuffix("\n1 passed, 0 failed"), "\(some.text)")
+        #expect(!some.text.contains("make test-upgrade"))
     }
 
     @Test(arguments: [("Nothing", 1, "no test matches Nothing"), ("'a('", 2, "nor a regular expression")])

@@ -9,6 +9,7 @@ from .processes import Result, suite_of
 SLOWEST = 20
 # Tests and suites that take fewer seconds are not listed as slow.
 SLOW = 1
+NO_UPGRADES = "the upgrade tests did not run: 'make test-upgrade' builds the previous release and runs them"
 
 
 def slowest(what: str, seconds: Mapping[str, float]) -> list[str]:
@@ -27,6 +28,8 @@ def report(results: Sequence[Result], seconds: float) -> str:
         for result in results:
             if result.outcome == outcome:
                 lines += [f"{outcome}: {result.name}", *(indent(message, "    ") for message in result.messages)]
+    if any(result.outcome == "skipped" and "HEARSAY_OLD" in "".join(result.messages) for result in results):
+        lines.append(NO_UPGRADES)
     counts = Counter(result.outcome for result in results)
     skipped = f", {counts['skipped']} skipped" if counts["skipped"] else ""
     lines += [f"the tests took {seconds:.0f} s", f"{counts['passed']} passed, {counts['failed']} failed{skipped}"]
