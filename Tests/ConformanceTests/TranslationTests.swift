@@ -37,9 +37,9 @@ import Testing
 
     @Test func theTableOfTheREADMEIsFromTheComparison() throws {
         let readme = try #require(text(of: Repository.path("README.md")))
-        let table = try #require(readme.split(separator: "\n\n").first { $0.hasPrefix("| | Hearsay |") })
-        let measured = Set(try Page(file: "docs/comparison.md").figures.map(Page.number))
-        let shown = Page(String(table)).figures.map(Page.number)
+        let table = try #require(readme.split(separator: "\n\n").first { $0.hasPrefix("| | Hearsay ") })
+        let measured = Set(try Page(file: "docs/comparison.md").figures.map(Page.rounded))
+        let shown = Page(String(table)).figures.map(Page.rounded)
         #expect(shown.count > 10)
         #expect(shown.filter { !measured.contains($0) } == [])
     }
@@ -89,8 +89,11 @@ private struct Page {
         figures = Self.figures(in: prose.replacing(link, with: "]"))
     }
 
-    /// A figure without its unit.
-    static func number(of figure: String) -> Substring { figure.prefix { $0 != " " } }
+    /// A figure without its unit, to two significant digits. A version such as 5.5.1 stays as it is.
+    static func rounded(_ figure: String) -> String {
+        let number = String(figure.prefix { $0 != " " }).replacing(",", with: "")
+        return Double(number).map { String(format: "%.1e", $0) } ?? number
+    }
 
     private static func figures(in prose: String) -> [String] {
         // `\d` would also match Chinese numerals, which stand where English spells a number out.

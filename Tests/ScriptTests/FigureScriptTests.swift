@@ -38,7 +38,8 @@ import Testing
         #expect(ending == .exit(refusal == nil ? 0 : 1))
         #expect(refusal.map { said.contains($0) } ?? said.isEmpty, "\(said)")
         for page in ["README.md", "README.zh-CN.md", "docs/comparison.md"] {
-            #expect(text(of: checkout.directory.file(page))?.contains("| 76,543") == (refusal == nil))
+            let cell = page.hasPrefix("README") ? "| 77,000/s" : "| 76,543"
+            #expect(text(of: checkout.directory.file(page))?.contains(cell) == (refusal == nil))
         }
     }
 

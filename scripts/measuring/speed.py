@@ -11,12 +11,19 @@ TITLES = {PLAIN: "Hearsay", PROTECT: "in `protect`", REPLICATE: "in `replicate`"
 # Each workload's title in tables, and its arguments for nsload.
 WORKLOADS = {
     f"{title}, {topics:,} topics": f"{mode} -c {connections} -t {topics}"
-    for title, mode in [("4.x heartbeat", "heartbeat"), ("5.x heartbeat", "5x"), ("changed registration", "register")]
+    for title, mode in [("4.x heartbeat", "heartbeat"), ("5.x heartbeat", "5x"), ("new DataVersion", "register")]
     for topics, connections in [(100, 16), (1_000, 8), (10_000, 4)]
 } | {
     "lookup, depth 1": "route -c 32 -t 100 -b 2 -n look-",
     "lookup, depth 16": "route -c 32 -d 16 -t 100 -b 2 -n look-",
 }
+# Raw files record a commit. These commits are releases.
+RELEASES = {"e762a6d": "0.1.0", "9f20255": "0.2.0", "77383f9": "0.3.0"}
+
+
+def release(commit: str) -> str:
+    """The number of the release, or the commit itself if it is not in RELEASES."""
+    return RELEASES.get(commit[:7], f"`{commit}`")
 
 
 class Speed:
@@ -43,9 +50,13 @@ class Speed:
     def startup(self, server: str) -> str:
         return f"{1000 * self.raw['start_s'][server]:,.0f} ms"
 
-    def memory(self, server: str) -> str:
+    def megabytes(self, server: str) -> tuple[float, float]:
+        """The resident memory when idle, and the highest under load."""
         loaded = max(value for work in self.turns for value in self.values(work, server, "rss_mb"))
-        return f"{self.raw['idle_mb'][server]:,.0f} MB / {loaded:,.0f} MB"
+        return self.raw["idle_mb"][server], loaded
+
+    def memory(self, server: str) -> str:
+        return " / ".join(f"{value:,.0f} MB" for value in self.megabytes(server))
 
     def wrong(self) -> str:
         """The servers that gave wrong responses, with their number; empty if none did."""
@@ -56,7 +67,7 @@ class Speed:
         raw = self.raw
         rounds = len(next(iter(self.turns.values()))[PLAIN])
         parts = [
-            f"Hearsay `{raw['commit']}` on {raw['cores']} cores of {raw['machine']}.",
+            f"Hearsay {release(raw['commit'])} on {raw['cores']} cores of {raw['machine']}.",
             "The servers had one core, and the load another." if raw["pinned"] else "Servers and load shared them.",
             f"Rounds: {rounds} of {raw['seconds']:g} s.",
             f"JVM: `{raw['heap']}`, warmed up for {raw['warm_up_s']:g} s with each workload." if raw["heap"] else "",
