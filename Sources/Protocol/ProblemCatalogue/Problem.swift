@@ -738,8 +738,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
             Entry(
                 level: .notice,
                 sentence: Text(
-                    "the write permission of {subject} is wiped[ at {nodes*} only], until its topics next change",
-                    "Broker 组 {subject} 的写权限已被清除[（仅在 {nodes*} 上）]，其 Topic 下次变更时会恢复"),
+                    "the write permission of {subject} is wiped[ at {nodes*} only], until it reconnects or registers a new version of its topics",
+                    "Broker 组 {subject} 的写权限已被清除[（仅在 {nodes*} 上）]，它重连或以新版本注册这些 Topic 后会恢复"),
                 advice: Text(
                     "use hearsay drain to keep it read-only; to restore the permission, run hearsay admin perm "
                         + "add[ {argument}]", "如需保持只读，请改用 hearsay drain。运行 hearsay admin perm add[ {argument}] 可恢复写权限。"),

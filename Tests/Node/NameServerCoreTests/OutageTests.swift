@@ -90,6 +90,7 @@ import Testing
         register(0..<5, version: 1)
         poll(["T0"])
         register(5..<6, version: 2)
+        register(6..<7, version: 2)
         register(5..<6, version: 2)
         #expect(poll(["T0"], for: 110) == [])
     }

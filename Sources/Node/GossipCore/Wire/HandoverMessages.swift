@@ -15,10 +15,10 @@ public struct HandoverEntry: Hashable, Sendable {
     public var item: UInt64
     /// What and when.
     public var record: ReplicaRecord
-    /// Who told it to the sender; nil when the sender heard it itself.
-    public var origin: String?
     /// Whether its image lacks write bits because of an operator's wipe. Protocol version 6.
     var isWiped = false
+    /// Who told it to the sender; nil when the sender heard it itself.
+    public var origin: String?
 
     fileprivate static let wipedFlag: UInt8 = 0x20
 

@@ -48,6 +48,8 @@ struct ReplicaTopics {
     private var unnumbered = 0
     /// How many topics at the end came in consecutive pieces that do not overlap.
     private var inPieces = 0
+    /// Whether the current span has had a registration that was no increment.
+    private var hasTable = false
     /// The last registration that was no increment, and the last QUERY_DATA_VERSION with the current DataVersion.
     private var tableAt = Instant.never, queriedAt = Instant.never
 
@@ -106,7 +108,7 @@ struct ReplicaTopics {
         }
         if haveEntered != self.haveEntered { forgetText() }
         spans.append(Span())
-        (inPieces, self.haveEntered) = (0, haveEntered)
+        (inPieces, hasTable, self.haveEntered) = (0, false, haveEntered)
     }
 
     /// Moves the topics of a registration into the current span. Returns whether it may be one more piece of the table.
@@ -136,7 +138,7 @@ struct ReplicaTopics {
         }
         cut(sorted, appending: named)
         if total > count - unnumbered - current.count { advanceEarlierSpans(from: .expected, to: .omitted) }
-        if body.topicCount != 1 { (tableAt, isComplete) = (now, unnumbered == 0) }
+        if body.topicCount != 1 { (hasTable, tableAt, isComplete) = (true, now, unnumbered == 0) }
         if !body.mappingInfos.isEmpty { image?.take(body.mappingInfos, of: Set(ids), names) }
         return isPiece
     }
@@ -204,7 +206,7 @@ struct ReplicaTopics {
 
     /// The broker has repeated a registration, so it has sent all pieces of its table. Returns whether topics are now gone.
     mutating func repeated() -> Bool {
-        guard inPieces > 1 else { return false }
+        guard hasTable else { return false }
         advanceEarlierSpans(from: .expected, to: .omitted)
         return advanceEarlierSpans(from: .omitted, to: .gone)
     }
