@@ -65,7 +65,7 @@ if [ -d /run/systemd/system ]; then
     if [ "$1" != 0 ]; then
         # A node that waits for DNS is activating, and must not block the upgrade. Its restart goes on after the timeout.
         systemctl list-units --plain --no-legend --state=active,activating hearsay.service 'hearsay@*.service' | while read -r unit _; do
-            timeout 60 systemctl restart "$unit" || :
+            timeout 60 systemctl restart "$unit" || echo "hearsay: $unit has not started; run: systemctl status $unit" >&2
         done
     fi
 fi

@@ -143,6 +143,17 @@ import Testing
         #expect(node.core.topicOutages(now: node.now, wallTime: node.wallTime).map(\.problem.rawValue) == [problem])
     }
 
+    @Test func theCauseOfAMissingRouteStaysCurrent() {
+        func has(_ state: String) -> Bool { node.call(RequestCode.explainTopic, ["topic": "T0"]).text.contains(state) }
+        register(0..<3, version: 1)
+        node.unregister()
+        #expect(has("brokerLeft"))
+        register(1..<3, version: 1)
+        #expect(has("dropped"))
+        _ = node.call(RequestCode.deleteTopicInNameServer, ["topic": "T0"])
+        #expect(has("deleted"))
+    }
+
     @Test func aNodeWithoutBrokersPagesOnceApplicationsHaveAskedFor45Seconds() {
         poll(["once"])
         #expect(poll(["A", "TBW102"], for: 40) == [])

@@ -35,7 +35,7 @@ enum TopicExplanation {
             if report.state == .writable, audience == Audience() {
                 report.notWritableIn = blocked(topic, entries, node)
             }
-        } else if let removal = node.registry.removals[String(decoding: name, as: UTF8.self)] {
+        } else if let removal = removal(of: String(decoding: name, as: UTF8.self), node) {
             report.state = TopicCondition(rawValue: removal.cause.rawValue)
             (report.broker, report.wallMillis) = (removal.broker, removal.at?.milliseconds)
         } else if !node.registry.removals.isIncomplete {
@@ -44,6 +44,18 @@ enum TopicExplanation {
         let mark = output.beginAnswer(arrival)
         output.append(JSONWriter.text { $0.add(encoding: report) })
         ResponseFrame.end(&output, mark)
+    }
+
+    /// Why a topic has no route. Since its broker left, it may have been deleted, or the broker may have returned without it.
+    private static func removal(of topic: String, _ node: borrowing NameServer) -> TopicRemovals.Removal? {
+        guard var removal = node.registry.removals[topic] else { return nil }
+        if let deletion = node.topicMemory.deletions.last(where: { $0.topic == topic }),
+            deletion.at >= removal.at?.milliseconds ?? .max
+        {
+            return .init(cause: .deleted, at: WallTime(milliseconds: deletion.at))
+        }
+        if let broker = removal.broker, node.hasMaster(broker) { removal.cause = .dropped }
+        return removal
     }
 
     /// The views, and the zones of these entries, in which the topic has no writable queue; nil for none.

@@ -158,6 +158,7 @@ struct GroupCheck {
         let reasons = last.members.compactMapValues(\.reason)
         return reasons.min { $0.key < $1.key }.map {
             .notChecked("the subscriptions, queues and listeners of \(listed(reasons.keys)) are not known: \($0.value)")
+                .remarking(["a member that stays silent while the lag grows may hang; check its process"])
         }
     }
 
@@ -250,7 +251,11 @@ struct GroupCheck {
         let who = silentMembers == nil ? "none" : "among the members that answered, none"
         let haveRates = last.answered.values.allSatisfy { $0.onlyFails != nil }
         return [
-            .ok("\(who) is blocked" + (haveRates ? " or fails for every message" : "; not all members report failures"))
+            .ok(
+                "\(who) is blocked"
+                    + (haveRates
+                        ? " or fails for every message"
+                        : "; some members have no statistics, so failing listeners are not checked"))
         ]
     }
 
