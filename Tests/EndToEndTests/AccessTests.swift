@@ -280,8 +280,8 @@ import Testing
         try broker.register().expectOK()
         #expect(try admin("perm", "wipe", "broker-a") == (0, "\(name): topics=2", ""))
         #expect(try admin("perm", "add", "broker-a") == (0, "\(name): topics=2", ""))
-        let (status, output, warning) = try admin("topic", "delete", "A", "--cluster", "C")
-        #expect((status, output) == (0, "\(name): done") && warning.hasPrefix("hearsay: warning: A was last"))
+        let (code, line, warning) = try admin("topic", "delete", "A", "--cluster", "C")
+        #expect((code, line) == (0, "\(name): done") && warning.hasPrefix("hearsay: warning: A was last"))
         #expect(try admin("config", "get", "waitSecondsForService") == (0, "\(name): waitSecondsForService=45", ""))
         #expect(
             try admin("config", "set", "waitSecondsForService=7", "listenPort=1")
