@@ -151,7 +151,7 @@ final class LearnedBrokers {
             summary: summary, origin: source.name, originSource: entry.origin, isProvisional: proven == nil,
             usableUntil: until)
         (result.probeTarget, result.isAsRegistered, result.isHandedOver) = (added.probeTarget, !added.isEdited, true)
-        result.isWiped = entry.isWiped
+        result.isWiped = entry.record.isWiped
         return result
     }
 

@@ -236,7 +236,7 @@ final class StateTransfer: GossipPart {
                 continue
             }
             entry.record.probeTarget = peer.carriable(probeTarget(of: served, tables))
-            entry.isWiped = served.isWiped && peer.readsWipes
+            entry.record.isWiped = served.isWiped && peer.readsWipes
             // A registration that is being applied is complete in a moment. A long image needs frames of its own.
             if served.isUnderWay || served.imageBytes > Self.imageRoom {
                 guard entries.isEmpty else { break }

@@ -158,7 +158,7 @@ public enum GossipMessage: Hashable, Sendable {
     private var version: UInt8 {
         switch self {
         case .item(let item) where item.entries.contains { $0.record?.probeTarget != nil }: GossipFrame.targetsVersion
-        case .handover(let part) where part.entries.contains(where: \.isWiped): GossipFrame.wipesVersion
+        case .handover(let part) where part.entries.contains(where: \.record.isWiped): GossipFrame.wipesVersion
         case .handover(let part) where part.entries.contains { $0.record.probeTarget != nil }:
             GossipFrame.targetsVersion
         default: kind.version

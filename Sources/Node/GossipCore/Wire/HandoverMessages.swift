@@ -15,8 +15,6 @@ public struct HandoverEntry: Hashable, Sendable {
     public var item: UInt64
     /// What and when.
     public var record: ReplicaRecord
-    /// Whether its image lacks write bits because of an operator's wipe. Protocol version 6.
-    var isWiped = false
     /// Who told it to the sender; nil when the sender heard it itself.
     public var origin: String?
 
@@ -113,7 +111,7 @@ extension GossipMessage {
 extension HandoverEntry: WireCodable {
     func encode(into output: inout ByteWriter) {
         output.append(bigEndian: item)
-        let flags = record.flags | (isWiped ? Self.wipedFlag : 0)
+        let flags = record.flags | (record.isWiped ? Self.wipedFlag : 0)
         output.append((record.hearing.isConnected ? 1 : 0) | (origin != nil ? 2 : 0) | flags)
         record.encode(into: &output)
         if let origin { output.append(text: origin, atMost: WireLimits.nodeBytes, "origin") }
@@ -126,7 +124,7 @@ extension HandoverEntry: WireCodable {
             throw GossipFormatError(.value, "entry flags")
         }
         record = try ReplicaRecord(decoding: &reader, isConnected: flags & 1 != 0, flags: flags)
-        isWiped = flags & Self.wipedFlag != 0
+        record.isWiped = flags & Self.wipedFlag != 0
         if flags & 2 != 0 { origin = try reader.readText(atMost: WireLimits.nodeBytes, atLeast: 1, "origin") }
     }
 }

@@ -25,6 +25,8 @@ public struct ReplicaRecord: Hashable, Sendable {
     public var summary: RegistrationSummary
     /// When it was heard.
     public var hearing: ReportedHearing
+    /// Whether the image lacks write bits because of an operator's wipe. Only a handover of protocol version 6 carries it.
+    var isWiped = false
     /// Where the witness probes it. Only item answers and handovers of protocol version 5 carry it.
     package var probeTarget: ProbeEndpoint? {
         get { targets.first }
