@@ -68,6 +68,11 @@ extension Gossip {
         witnesses.unregistered(replica, timeout: learned.remove(replica)?.timeout ?? settings.expiry, now: now)
     }
 
+    /// The registration connection of a replica has closed, and the replica stays in the tables.
+    package mutating func survivedClose(_ identity: ReplicaIdentity) {
+        if identity.id == 0 { writes.masterDisconnected(broker: identity.name) }
+    }
+
     // MARK: Learned brokers
 
     /// The tables rejected or removed a learned registration. It is fetched again after a delay, because its id may become free.

@@ -56,6 +56,7 @@ extension NameServerNode {
         case .watch: break  // Deprecated, and never sent.
         case .event(let event):
             if event.kind == .propertiesChanged { settingsChanged() }
+            if event.kind == .closing, let broker = event.broker { gossip?.core.pointee.survivedClose(broker) }
             log.event(event, now: platform.now)
             history?.add(event)
             findings.take(event)

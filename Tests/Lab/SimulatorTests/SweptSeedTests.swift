@@ -54,6 +54,33 @@ struct SweptSeedTests {
         #expect(Simulation(options).run().violation == nil)
     }
 
+    /// The runs of `hearsay simulate --seed N --mode MODE --only FAULTS`.
+    @Test(
+        arguments: [
+            // A broker whose port had stopped answering is excluded by a peer's report, and must be probed all the same.
+            (81_310_002, .protect, [149, 158, 181, 182], 1_205),
+            // The node's clock pauses while a learned entry gives way.
+            (81_310_006, .protect, [4, 11, 12, 20, 25, 27, 30, 33], 600),
+            // A second copy of a broker that is cut off names its port for the first time.
+            (81_310_037, .protect, [133, 180, 182], 930),
+            // A stopped broker's port refuses long before its registration connection closes.
+            (81_310_051, .observe, [4, 5, 7], 165),
+            // A node with a wipe is paused while the broker restarts, and another node has missed the wipe.
+            (81_310_113, .replicate, [5, 6, 8, 14], 260),
+            // After a pause, a node reads a new connection's registration before the close of the old one.
+            (81_310_156, .protect, [139, 156, 216], 1_205),
+            // An unregistration arrives after the restarted master has registered.
+            (81_310_276, .replicate, [21, 108, 109, 110, 111], 1_245),
+        ] as [(UInt64, GossipMode, Set<Int>, Int)])
+    func holdsWhenShrunk(seed: UInt64, mode: GossipMode, faults: Set<Int>, until end: Int) {
+        var cluster = ClusterOptions(seed: seed)
+        (cluster.nodes, cluster.clients, cluster.mode) = (3, 2, mode)
+        cluster.drawWorld()
+        var options = SimulationOptions(cluster: cluster)
+        (options.only, options.stopAt) = (faults, .seconds(end))
+        #expect(Simulation(options).run().violation == nil)
+    }
+
     /// A node restarts while a wiped broker has no power. The broker then expires at the peers, and returns unchanged.
     @Test func aReplicatedWipeDoesNotOutliveItsBroker() {
         var cluster = ClusterOptions(seed: 71_310_058)

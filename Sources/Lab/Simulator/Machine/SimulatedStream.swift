@@ -271,7 +271,10 @@ final class SimulatedStream: EventTarget, ByteStream {
         let handler = handler
         self.handler = nil
         let reason = closeReason
-        if listener != nil { world.answerChecks?.closed(self) }
+        if listener != nil {
+            world.onClose?(self)
+            world.answerChecks?.closed(self)
+        }
         release()
         handler?.streamClosed(self, reason: reason)
     }

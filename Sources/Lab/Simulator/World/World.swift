@@ -40,6 +40,8 @@ public final class World {
     var answerChecks: AnswerChecks?
     /// Called with the bytes that a process has consumed from a connection.
     var onRead: ((UnsafeRawBufferPointer, SimulatedStream) -> Void)?
+    /// Called when a process learns that an accepted connection has closed.
+    var onClose: ((SimulatedStream) -> Void)?
     /// Called after each event.
     public var afterEvent: (() -> Void)?
     /// Events that have happened.
@@ -216,7 +218,7 @@ public final class World {
 
     /// Ends all processes and forgets all events, so that nothing keeps anything else alive.
     public func tearDown() {
-        (afterEvent, onGossipFrame, onMirrorDifference, onRead) = (nil, nil, nil, nil)
+        (afterEvent, onGossipFrame, onMirrorDifference, onRead, onClose) = (nil, nil, nil, nil, nil)
         for host in hosts { host.powerOff() }
         queue.removeAll()
     }

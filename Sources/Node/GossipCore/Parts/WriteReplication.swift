@@ -275,6 +275,12 @@ final class WriteReplication: GossipPart {
         operations.set(.void, ofPermission: broker)
     }
 
+    /// Stops offering a permission that the master's next registration will end here. The master may have restarted unchanged, and
+    /// a peer that missed the order would apply it to the new process.
+    func masterDisconnected(broker: String) {
+        if operations.permissions[broker]?.standing == .inForce { operations.set(.void, ofPermission: broker) }
+    }
+
     /// Marks the broker's permission to be applied again, to the entry that replaces a learned one.
     func reapplyPermission(of broker: String) {
         if operations.permissions[broker]?.standing == .inForce { operations.set(.pending, ofPermission: broker) }

@@ -61,8 +61,10 @@ struct Situation {
         let isShown =
             cluster.options.mode >= .protect
             ? portWorked || broker.downSince == killed : portWorked && !wire.isConnected
+        // Below mode protect, a refusal counts only once the registration connection has closed.
+        let closed = cluster.options.mode >= .protect ? 0 : wire.closedAt ?? 0
         return canProbe && isShown
-            ? max(killed, dropped, max(reaches, wire.copiedAt ?? node.startedAt) + recovery) : nil
+            ? max(killed, dropped, closed, max(reaches, wire.copiedAt ?? node.startedAt) + recovery) : nil
     }
 
     /// The last heartbeat at any node, with the exceptions of invariant 3.
@@ -108,7 +110,10 @@ struct Situation {
         guard broker.isUp, wire.isConnected, view.isServedByShadow, let registered = wire.registeredAt else {
             return false
         }
-        return registered > max(broker.topicsChangedAt, broker.startedAt) && timeoutHere == nil
+        // The unregistration of the broker's former process can arrive late, and `applyUnregister` spreads it.
+        let sources = node.startedWith?.gossip?.settings.appliesUnregister == true ? cluster.nodes : [node]
+        let unregistered = sources.compactMap { cluster.truth.wire[$0, broker].unregisteredAt }.max() ?? 0
+        return registered > max(broker.topicsChangedAt, broker.startedAt, unregistered) && timeoutHere == nil
             && broker.roles.count == 1
     }
 

@@ -10,8 +10,10 @@ final class Wire {
         /// The broker's last bytes on a registration connection, and the newest such connection.
         var readAt: Int64 = 0
         fileprivate weak var connection: SimulatedStream?
-        /// The broker's last registration.
-        var registeredAt: Int64?
+        /// When the node learned that this connection has closed; nil until then.
+        var closedAt: Int64?
+        /// The broker's last registration, and its last unregistration.
+        var registeredAt: Int64?, unregisteredAt: Int64?
         /// The last registration that followed a closed connection, and the last bytes before that close.
         var reconnection: (at: Int64, after: Int64)?
         /// The last answer of the broker's port to a probe.
@@ -43,6 +45,7 @@ final class Wire {
         brokers = Dictionary(uniqueKeysWithValues: cluster.allBrokers.map { ($0.host.ip, $0.index) })
         contacts = cluster.nodes.map { _ in [:] }
         cluster.world.onRead = { [unowned self] in note($0, on: $1) }
+        cluster.world.onClose = { [unowned self] in noteClose(of: $0) }
     }
 
     subscript(node: SimulatedNode, broker: SimulatedBroker) -> Contact {
@@ -70,6 +73,13 @@ final class Wire {
         contacts[node.index][broker]?.lacksTarget = false
     }
 
+    private func noteClose(of stream: SimulatedStream) {
+        let node = stream.platform.owner
+        guard node >= 0, let broker = brokers[stream.remoteAddress.host], contacts[node][broker]?.connection === stream
+        else { return }
+        contacts[node][broker]?.closedAt = cluster.world.time
+    }
+
     private func noteRequests(in bytes: UnsafeRawBufferPointer, on stream: SimulatedStream, at node: SimulatedNode) {
         let (time, sender) = (cluster.world.time, stream.remoteAddress.host)
         var rest = bytes
@@ -82,11 +92,16 @@ final class Wire {
             guard let broker = brokers[sender] else { continue }
             var contact = contacts[node.index][broker] ?? Contact()
             if header.code == RequestCode.registerBroker {
-                if contact.registeredAt != nil, !contact.isConnected { contact.reconnection = (time, contact.readAt) }
+                if contact.registeredAt != nil, contact.closedAt != nil {
+                    contact.reconnection = (time, contact.readAt)
+                }
                 contact.registeredAt = time
             }
+            if header.code == RequestCode.unregisterBroker { contact.unregisteredAt = time }
             contact.readAt = time
-            if !contact.isConnected || contact.connection?.id ?? 0 < stream.id { contact.connection = stream }
+            if !contact.isConnected || contact.connection?.id ?? 0 < stream.id {
+                (contact.connection, contact.closedAt) = (stream, nil)
+            }
             contacts[node.index][broker] = contact
         }
     }

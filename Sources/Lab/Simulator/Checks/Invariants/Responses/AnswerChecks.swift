@@ -233,9 +233,11 @@ final class AnswerChecks: Invariant {
         if cluster.nodes[node].node?.inspectTables({ $0.learnedCount > 0 }) == true {
             life.learnedAt = cluster.world.time
         }
+        // The node measures that time by its own clock.
+        let frozen = cluster.truth.frozenTime(of: cluster.nodes[node].host, since: life.learnedAt)
         rules.mayLearn =
             cluster.options.mode == .replicate || uptime < handedOver || isWaking
-            || cluster.world.time - life.learnedAt < handedOver.wholeNanoseconds
+            || cluster.world.time - life.learnedAt - frozen < handedOver.wholeNanoseconds
         rules.noteWhatMayBeInherited()
         rules.pauses = life.oracle.model.pauses
         // One that stops tells only its peers so.
