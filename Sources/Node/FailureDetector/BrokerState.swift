@@ -9,7 +9,7 @@
 /// | `inDoubt`, `unreachable` | `dead` | a doubt was not cleared within `closeGrace`, and nothing shows that its process exists |
 /// | `inDoubt` | `alive`, `suspect` | a doubt was not cleared, but a connection to it is still open |
 /// | `inDoubt` | `unreachable` | another broker has its address, and it did not answer for itself within `closeGrace` |
-/// | any | `expired` | no node has had a heartbeat for its timeout |
+/// | any | `expired` | no node has had a heartbeat for its timeout; brokers that fell silent together wait for the last of them |
 ///
 /// `dead` and `expired` are final. The broker leaves the tables, and its next registration makes it a new one.
 public enum BrokerState: String, Hashable, Sendable, CaseIterable {

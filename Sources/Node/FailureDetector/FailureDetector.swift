@@ -26,6 +26,7 @@ public struct FailureDetector: ~Copyable {
     private var queue = ExpiryQueue()
     private var connectedPeers = 0
     private var pause = NodePause()
+    private var silence: SharedSilence?
     private let inPlace = InPlace()
 
     /// A detector without brokers.
@@ -53,6 +54,7 @@ public struct FailureDetector: ~Copyable {
         }
         var step = Step(now: now, policy: policy, timeouts: timeouts, connectedPeers: connectedPeers, pause: pause)
         dispatch(event, &step)
+        judgeSilence()
         judgeOutage(&step)
         effects += step.effects
     }
@@ -94,6 +96,9 @@ public struct FailureDetector: ~Copyable {
     /// Brings one broker's state up to date, and sets its timer.
     private mutating func review(_ id: BrokerID, _ step: inout Step) {
         let (old, wasSilent) = (brokers[id].state, brokers[id].isSilent)
+        judgeSilence()
+        silence?.take(brokers[id])
+        brokers[id].sharedExpiry = silence?.end(for: brokers[id]) ?? .never
         let due = brokers[id].review(&step)
         let new = brokers[id].state
         if brokers[id].isSilent != wasSilent { hosts.setSilent(!wasSilent, on: brokers[id].host) }
@@ -114,6 +119,17 @@ public struct FailureDetector: ~Copyable {
         hosts.remove(brokers[id].host)
         queue.remove(ReplicaToken(number: id.number))
         brokers.remove(id)
+    }
+
+    /// Begins or ends the `SharedSilence`. Only these two transitions visit all brokers.
+    private mutating func judgeSilence() {
+        let isShared = policy == .protect && hosts.count > 0 && hosts.silentCount == hosts.count
+        guard isShared != (silence != nil) else { return }
+        silence = isShared ? SharedSilence(of: brokers, window: timeouts.suspect) : nil
+        for id in brokers.ids where brokers[id].sharedExpiry != .never {
+            brokers[id].sharedExpiry = .never
+            queue.setNoLater(ReplicaToken(number: id.number), due: brokers[id].expiry.advanced(byNanoseconds: 1))
+        }
     }
 
     // MARK: Drain and exclusion

@@ -245,6 +245,8 @@ public struct NameServer: ~Copyable {
 
     private mutating func refuseLookup(_ arrival: Arrival, _ output: inout ByteWriter) {
         requestCounters.refusedLookups += 1
-        fail(RequestError("name server not ready"), arrival, &output)
+        let remark =
+            serving.hasLostBrokers ? "name server not ready: this node has lost all brokers" : "name server not ready"
+        fail(RequestError(remark), arrival, &output)
     }
 }

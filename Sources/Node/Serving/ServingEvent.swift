@@ -16,6 +16,8 @@ package enum ServingEvent: Sendable {
     case masterUnregistered(String)
     /// The tables have other kinds of brokers than before.
     case tables(TableContent)
+    /// A broker has left, and the tables are empty now. It has timed out, or else it has unregistered or died.
+    case lastBrokerLeft(hasTimedOut: Bool)
     /// The node begins to shut down.
     case stop
 }
@@ -30,6 +32,8 @@ package enum ServingEffect: Hashable, Sendable {
     case changed(String, EventFacts, isWarning: Bool)
     /// Log that the node no longer expects some groups, which have not registered.
     case gaveUp(String)
+    /// Log that the node refuses lookups, because its last brokers have timed out.
+    case lostBrokers
 }
 
 /// Which brokers the tables have.

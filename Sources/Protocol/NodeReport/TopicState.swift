@@ -26,6 +26,8 @@ package struct TopicState: Codable, Sendable {
     package var notWritableIn: [Scope]?
     /// True if some groups take sends, but its `orderTopicConf` also needs one that does not.
     package var needsEveryGroup: Bool?
+    /// True if the node refuses the lookup because its last brokers have timed out.
+    package var hasLostBrokers: Bool?
 
     package init(uptimeMillis: Int64) { self.uptimeMillis = uptimeMillis }
 

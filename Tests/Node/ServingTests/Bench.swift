@@ -67,6 +67,8 @@ final class Bench {
         case ("all brokers leave", _):
             if peers.contact == .lost { peers.contact = .unknown }
             send(.tables(.empty))
+        case ("the last broker times out", _), ("the last broker is killed", _):
+            send(.lastBrokerLeft(hasTimedOut: words.last == "out"))
         case ("no answer", _): try answer(.answers(nodes: [], masters: []))
         case (_, "answer"): try answer(.answers(nodes: ["ns-2"], masters: [words[1]]))
         case (_, "unregister"): send(.masterUnregistered(words[1]))

@@ -76,6 +76,20 @@ import Testing
                 == (phase != .serving && phase != .stopping))
     }
 
+    @Test(arguments: [
+        ("the last broker times out, 600 s", true), ("the last broker is killed", false),
+        ("the last broker times out, slave b", false), ("the last broker times out, learn b", false),
+        ("the last broker times out, master a, the last broker is killed", false),
+    ])
+    func aNodeThatHasLostItsBrokersRefusesAndStaysReady(events: String, refuses: Bool) throws {
+        let bench = try node(in: .serving).play(events)
+        #expect(bench.refuses("orders", .none) == refuses && bench.state.refusesNothing != refuses)
+        #expect(!bench.refuses("DefaultHeartBeatSyncerTopic", .none))
+        #expect(bench.state.obstacles(serviceWait: .zero, now: bench.now).isEmpty)
+        #expect(try !node(in: .serving, gate: .never).play(events).refuses("orders", .none))
+        #expect(try !Bench("observe").play("no answer, master a, 65 s, " + events).refuses("orders", .none))
+    }
+
     @Test func aShutdownChangesNoAnswer() throws {
         #expect(try node(in: .awaiting).play("stop").refuses("orders", .none))
     }

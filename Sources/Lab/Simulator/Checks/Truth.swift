@@ -71,6 +71,7 @@ public final class Truth {
     private(set) var pausedAt: [Int64]
 
     let wire: Wire
+    let silences: Silences
 
     /// By the numbers of a node and a broker: how many faults cut the node's clients from the broker.
     var siteCuts: [[Int]: Int] = [:]
@@ -107,7 +108,7 @@ public final class Truth {
         resumedAt = Array(repeating: 0, count: cluster.hosts.count)
         pauses = frozen
         pausedAt = resumedAt
-        wire = Wire(cluster)
+        (wire, silences) = (Wire(cluster), Silences(cluster))
         wire.onRequest = { [unowned self] in noteRequest($0, at: $1) }
     }
 

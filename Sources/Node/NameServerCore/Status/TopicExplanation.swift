@@ -4,6 +4,7 @@
 import Basics
 import NodeReport
 import Remoting
+import Serving
 
 /// The answer to EXPLAIN_TOPIC.
 enum TopicExplanation {
@@ -18,7 +19,9 @@ enum TopicExplanation {
         if let view = header.string("view") { audience.view = try node.responder.view(named: view) }
         var report = TopicState(uptimeMillis: arrival.now.milliseconds(since: node.startedAt))
         (report.view, report.zone) = (node.responder.name(of: audience.view), audience.zone)
-        if node.refusesLookup(of: name, for: audience, now: arrival.now) {
+        let isRefused = node.refusesLookup(of: name, for: audience, now: arrival.now)
+        if isRefused, node.serving.hasLostBrokers { report.hasLostBrokers = true }
+        if isRefused, !node.obstacles(now: arrival.now).isEmpty {
             report.state = .notReady
         } else if let topic = node.registry.routedTopic(named: name) {
             let entries = node.route(of: topic, for: audience).entries

@@ -7,6 +7,7 @@ import HTTPServer
 import NameServerCore
 import Platform
 import Remoting
+import Serving
 
 extension HTTPShell {
     /// Names of one page of topics: by default, and at most.
@@ -80,7 +81,8 @@ extension HTTPShell {
         case .missing:
             return failure(.notFound, "no route for the topic \(topic); clients get TOPIC_NOT_EXIST")
         case .notReady:
-            return failure(.serviceUnavailable, "this node is not ready; clients keep the route that they have")
+            let cause = node.inspectTables { $0.serving.hasLostBrokers } ? "has lost all brokers" : "is not ready"
+            return failure(.serviceUnavailable, "this node \(cause); clients keep the route that they have")
         }
     }
 

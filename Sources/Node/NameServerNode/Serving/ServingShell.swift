@@ -46,6 +46,7 @@ final class ServingShell {
     func changed(_ event: TableEvent) {
         files?.update()
         let content = node.hot.pointee.core.content
+        if content == .empty, let hasTimedOut = isTimeout(event) { handle(.lastBrokerLeft(hasTimedOut: hasTimedOut)) }
         if content != node.hot.pointee.core.serving.content { handle(.tables(content)) }
         let isArrival = event.kind == .registered || event.kind == .learned
         // A slave that is elected registers again. Only a starting node needs that frequent kind of event.
@@ -55,6 +56,19 @@ final class ServingShell {
         // The stored list has only groups with topics, so one without any does not show that the list is outdated.
         let hasTopics = node.hot.pointee.core.hasTopics(ofBroker: broker.name)
         handle(.master(broker.name, isFirstHand: event.kind != .learned && hasTopics))
+    }
+
+    /// Whether a broker has left for lack of heartbeats; nil if the event is no removal.
+    private func isTimeout(_ event: TableEvent) -> Bool? {
+        switch event.kind {
+        case .expired: return true
+        case .connectionClosed, .unregistered: return false
+        case .learnedDropped:
+            guard case .learnedExpired = event.facts, let broker = event.broker else { return false }
+            // A lease also ends when the broker unregisters at a peer.
+            return node.inspectGossip { $0.inspectTombstone(of: $0.settings.hash.replica(broker)) == nil }
+        default: return nil
+        }
     }
 
     func handle(_ event: ServingEvent) {
@@ -76,6 +90,10 @@ final class ServingShell {
             event.facts = facts
             node.report(event)
         case .gaveUp(let text): node.log.logger.warning(text, metadata: ["event": "brokersOverdue"])
+        case .lostBrokers:
+            node.log.logger.warning(
+                "this node has lost all brokers. It refuses lookups until one returns, so that clients keep their routes. "
+                    + "Check the brokers, and the network from them to this node", metadata: ["event": "brokersLost"])
         }
     }
 

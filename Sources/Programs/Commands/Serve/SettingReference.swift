@@ -156,7 +156,8 @@ struct SettingReference {
             """),
         "gossip.gateUnknownTopics": .init(
             """
-            Whether unknown topics get an error that makes clients keep their routes. Not set: while the node lacks brokers that it knows of. \
+            Whether unknown topics get an error that makes clients keep their routes. Not set: while the node lacks brokers that it knows of, \
+            and in `protect` and `replicate` after its last brokers have timed out. \
             `true`: in `protect` and `replicate` also at the first start and while isolated. `false`: never
             """, default: "not set"),
         "probes.enabled": .init("Whether nodes connect to brokers to probe them", flag: "--no-probes"),

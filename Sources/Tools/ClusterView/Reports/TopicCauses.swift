@@ -81,6 +81,10 @@ public struct TopicCause: Encodable, Hashable, Sendable {
             "; \(clientsText(view: $0.view, zone: $0.zone)) have none: \(list($0.obstacles))"
         }
         let others = state.obstacles ?? [] == [] ? "" : ", but \(list(state.obstacles ?? []))"
+        if state.hasLostBrokers == true {
+            return (state.state == .brokerLeft ? "its last broker, \(broker), left\(when); " : "")
+                + "the node has lost all brokers, and refuses lookups so that clients keep their routes"
+        }
         return switch state.state {
         case .writable: "it has a route with writable queues\(place)\(others)\(exceptions.joined())"
         case .notWritable where state.needsEveryGroup == true: "it needs every group of its orderTopicConf\(others)"

@@ -70,6 +70,7 @@ struct Situation {
     /// The last heartbeat at any node, with the exceptions of invariant 3.
     var heartbeatAnywhere: Int64 {
         if cluster.hasJustResumed(node.host) || cluster.isProvisional(broker, at: node) { return now }
+        if cluster.truth.silences.mayKeep(broker, at: node) { return now }
         return withPauses(lastHeartbeat) + cluster.truth.hiddenPause(at: node, since: lastHeartbeat)
     }
 

@@ -23,6 +23,8 @@ final class Wire {
         /// Whether a copy since the last answer has named no probe target.
         fileprivate var lacksTarget = false
 
+        /// The broker's last bytes on any connection.
+        var sign: Int64 { max(readAt, answeredAt ?? 0) }
         var isConnected: Bool { connection?.phase == .open }
         /// Whether the node has read that the broker's port works: in an answer, or in its peers' copies.
         var knowsPort: Bool { !lacksTarget && (answeredAt != nil || copiedAt != nil) }
@@ -30,6 +32,9 @@ final class Wire {
 
     /// Called with each request that a node has read.
     var onRequest: ((borrowing CommandHeader, SimulatedNode) -> Void)?
+
+    /// By broker: its last bytes at any node.
+    private(set) var lastSigns: [Int64]
 
     private unowned let cluster: Cluster
     /// The brokers' numbers by their hosts.
@@ -44,6 +49,7 @@ final class Wire {
         self.cluster = cluster
         brokers = Dictionary(uniqueKeysWithValues: cluster.allBrokers.map { ($0.host.ip, $0.index) })
         contacts = cluster.nodes.map { _ in [:] }
+        lastSigns = cluster.allBrokers.map { _ in 0 }
         cluster.world.onRead = { [unowned self] in note($0, on: $1) }
         cluster.world.onClose = { [unowned self] in noteClose(of: $0) }
     }
@@ -71,6 +77,7 @@ final class Wire {
         guard let broker = brokers[stream.remoteAddress.host] else { return }
         contacts[node.index][broker, default: Contact()].answeredAt = cluster.world.time
         contacts[node.index][broker]?.lacksTarget = false
+        lastSigns[broker] = cluster.world.time
     }
 
     private func noteClose(of stream: SimulatedStream) {
@@ -98,7 +105,7 @@ final class Wire {
                 contact.registeredAt = time
             }
             if header.code == RequestCode.unregisterBroker { contact.unregisteredAt = time }
-            contact.readAt = time
+            (contact.readAt, lastSigns[broker]) = (time, time)
             if !contact.isConnected || contact.connection?.id ?? 0 < stream.id {
                 (contact.connection, contact.closedAt) = (stream, nil)
             }

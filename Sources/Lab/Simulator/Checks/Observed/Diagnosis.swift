@@ -90,7 +90,8 @@ struct Diagnosis {
             return waits && node.phase != .serving ? [.awaitedBrokers] : nil
         }
         if node.phase == .asking || node.phase == .awaiting { return [.awaitedBrokers] }
-        return node.phase == .empty ? nil : server.inspectGossip { $0.state } == .ready ? [] : [.gateUnknownTopics]
+        if node.phase == .empty || node.hasLostBrokers { return nil }
+        return server.inspectGossip { $0.state } == .ready ? [] : [.gateUnknownTopics]
     }
 
     /// Why the route lacks the broker. Exclusion explains neither a route without a writable broker, nor lost read queues at a

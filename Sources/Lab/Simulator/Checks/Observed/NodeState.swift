@@ -4,6 +4,7 @@ import GossipCore
 import NameServerCore
 import NameServerNode
 import Remoting
+import Serving
 
 extension NameServerNode {
     /// The drain marks that the node has, by broker name.
@@ -37,6 +38,8 @@ extension SimulatedNode {
         }
         return addresses
     }
+
+    var hasLostBrokers: Bool { node?.inspectTables { $0.serving.hasLostBrokers } == true }
 
     var isConnectedToAllPeers: Bool {
         node?.inspectGossip { $0.figures(now: host.now).peers.allSatisfy(\.isConnected) } == true

@@ -4,7 +4,8 @@ import NameServerCore
 import NameServerNode
 
 /// 3: a broker is served for at most its timeout after the last heartbeat that any node processed, plus the time for which this node
-/// was paused since. What a node reads after a pause counts for itself alone, as RocketMQ's rule has it.
+/// was paused since. What a node reads after a pause counts for itself alone, as RocketMQ's rule has it. Brokers that fell silent
+/// together have the last of their timeouts.
 final class NoZombies: Invariant {
     let number = 3
     let name = "no zombies"
@@ -30,7 +31,9 @@ final class NoZombies: Invariant {
                 return
                     "\(node.host.name) serves \(cluster.allBrokers[index].replica.label), which never sent a heartbeat"
             }
-            if time - heard <= allowed { continue }
+            if time - heard <= allowed || cluster.truth.silences.mayKeep(cluster.allBrokers[index], at: node) {
+                continue
+            }
             let age =
                 time - heard - cluster.truth.pausedTime(of: node.host, since: heard)
                 - cluster.truth.hiddenPause(at: node, since: heard)

@@ -256,7 +256,10 @@ final class AnswerChecks: Invariant {
         // After a pause during its start, a node may still have to ask the listed nodes.
         let awake = cluster.world.time - cluster.truth.resumedAt[node.host.index]
         if node.phase == .asking, awake <= Duration.milliseconds(2_010).wholeNanoseconds { return true }
-        if node.phase == .empty { return isEmpty || node.node?.inspectTables { $0.hasStepsLeft } == true }
+        // Invariant 41 checks how the last broker left.
+        if node.phase == .empty || node.hasLostBrokers {
+            return isEmpty || node.node?.inspectTables { $0.hasStepsLeft } == true
+        }
         return (node.phase == .asking || node.phase == .awaiting)
             && node.host.now - node.startedByItsClock <= cluster.options.timeout * 13 / 24
     }
@@ -278,7 +281,12 @@ final class AnswerChecks: Invariant {
         let wasPaused = resumed > 0 && .nanoseconds(cluster.world.time - resumed) < broker.timeout + .seconds(2)
         if wasPaused || node.isStopping { return forEver }
         guard cluster.options.mode >= .protect else { return NameServerModel.expirySlack }
-        return hearsay.isAlive(broker) ? forEver : cluster.options.scan + .seconds(1)
+        let isKept =
+            hearsay.isAlive(broker)
+            || cluster.allBrokers.contains {
+                $0.replica.address == broker.address && cluster.truth.silences.mayKeep($0, at: node)
+            }
+        return isKept ? forEver : cluster.options.scan + .seconds(1)
     }
 
     // MARK: Asking
