@@ -51,6 +51,15 @@ import Testing
         #expect(text(answer).contains(reported))
     }
 
+    @Test func withoutAnOffsetTheDelayCountsFrom1970() throws {
+        var script = joined()
+        _ = script.send("x")
+        script.pass(.seconds(7))
+        let answer = text(script.ask(303, ["group": "CG", "topic": "T"]))
+        let span = try #require(answer.firstMatch(of: /"delayTime":(\d+),.*?"minTimeStamp":(\d+)/))
+        #expect(Int(span.1) == Int(span.2).map { $0 + 7_001 })
+    }
+
     @Test(arguments: [(0, 14_000), (1, 7_000), (2, 0), (Int.max, 0)])
     func theDelayIsTheAgeOfTheFirstUnconsumedMessage(offset: Int, delay: Int) {
         var script = joined()

@@ -224,14 +224,16 @@ extension BrokerCore {
     }
 
     /// QUERY_CONSUME_TIME_SPAN (303): for each queue, the age of the first message that the group has not consumed.
+    /// Without a stored offset it is the time since 1970, as in RocketMQ.
     func consumeDelays(_ command: RemotingCommand, _ origin: Origin) -> RemotingCommand {
         let body = JSONWriter.object(.legacy) { body in
             body.member("consumeTimeSpanSet", readQueues(of: command["topic"] ?? "")) { set, queue in
-                let offset = offsets.offset(of: command["group"] ?? "", at: queue) ?? 0
-                let stored = messages.storeTimestamp(of: queue, from: offset) ?? origin.wallTime
+                let offset = offsets.offset(of: command["group"] ?? "", at: queue)
+                let stored = offset.map { messages.storeTimestamp(of: queue, from: $0) ?? origin.wallTime }
                 set.object {
-                    $0.member("delayTime", origin.wallTime.milliseconds - stored.milliseconds)
+                    $0.member("delayTime", origin.wallTime.milliseconds - (stored?.milliseconds ?? -1))
                     $0.member("messageQueue") { write(queue, &$0) }
+                    $0.member("minTimeStamp", messages.storeTimestamp(of: queue, from: 0)?.milliseconds ?? -1)
                 }
             }
         }

@@ -7,7 +7,7 @@ struct MemberRelay: Sendable {
     private static let timeoutCode: Int32 = 207
     /// As in RocketMQ.
     private static let timeout = Duration.seconds(10)
-    /// Requests that may wait. `hearsay doctor` sends a hundred at a time.
+    /// Requests that may wait. It is far above what admin tools send at a time.
     static let limit = 1_000
 
     private struct Waiting {
