@@ -151,7 +151,7 @@ let package = Package(
             "Tools/Doctor",
             [
                 "Basics", "Platform", "Remoting", "RemotingTransport", "TerminalText", "NodeReport", "RouteClient",
-                "ClusterView",
+                "ClusterView", "ProblemCatalogue",
             ]),
         module(
             "Tools/ClusterPage",
@@ -306,7 +306,7 @@ let package = Package(
             [
                 "Basics", "Platform", "Remoting", "RemotingTransport", "ClusterView", "Doctor", "Simulator",
                 "BrokerAgent", "RouteClient", "JavaClient", "TestSupport",
-            ], exclude: ["consumer-groups.jsonl"]),
+            ], exclude: ["consumer-groups.jsonl", "stuck-groups.jsonl"]),
         tests(
             "Tools/ClusterViewTests",
             [

@@ -84,6 +84,35 @@ import Testing
         #expect(doctor.status == .exit(2) && doctor.errors.contains("exactly one topic"), "\(doctor)")
     }
 
+    @Test(arguments: [
+        (["--checks", "missing"], "No such file"), (["--checks", "list", "a"], "cannot be used with"),
+        (["--metrics", "."], "regular file"), (["--metrics", ""], "regular file"),
+        (["--metrics", "list/x"], "Not a directory"),
+    ])
+    func wrongFilesAreReported(words: [String], text: String) throws {
+        let directory = TemporaryDirectory()
+        try directory.write("orders", to: "list")
+        let doctor = try Command(["doctor", "-n", ports[0].address] + words, in: directory)
+        #expect(doctor.status == .exit(2) && doctor.errors.lowercased().contains(text.lowercased()), "\(doctor)")
+    }
+
+    @Test func theMetricsOfAListCountFailuresOverRuns() throws {
+        let (node, directory) = (try startNode(), TemporaryDirectory())
+        let broker = try startBroker(1, at: node)
+        defer { withExtendedLifetime((node, broker)) {} }
+        try directory.write("ordres\norders\n", to: "list")
+        for run in 1...2 {
+            let words = [
+                "doctor", "--checks", "list", "--metrics", "out", "--json", "--timeout", "50s", "-n", node.address,
+            ]
+            let doctor = try Command(words, in: directory)
+            #expect(doctor.status == .exit(1) && doctor.lines.count == 2, "\(doctor)")
+            let metrics = try #require(text(of: directory.file("out")))
+            #expect(metrics.contains(#"failures{topic="ordres",group="",step="topic"} \#(run)"#))
+            #expect(metrics.contains(#"step{topic="orders",group="",step="topic",result="passed"} 1"#))
+        }
+    }
+
     @Test func itKnowsTheConsoleAndEnforcedTLS() throws {
         let node = try startNode("--http", ports[4].address, "--set", "tls.mode=enforcing")
         for (words, text) in [

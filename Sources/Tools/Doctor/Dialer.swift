@@ -39,20 +39,29 @@ struct Dialer {
         gather(requests, finish) { connection.call($0, timeout: timeout, completion: $1) }
     }
 
+    func wait(until instant: Instant, _ done: @escaping () -> Void) {
+        var timer: (any PlatformTimer)?
+        timer = platform.makeTimer {
+            timer.take()?.cancel()
+            done()
+        }
+        timer?.start(at: instant)
+    }
+
     /// A client that can also send Hearsay's own requests to a NameServer. The caller closes it.
     func client(of address: Address) -> ClusterClient {
         ClusterClient(platform: secured ?? platform, nodes: [("\(address)", address)], timeout: timeout, sign: sign)
     }
 }
 
-/// Like `gather`, with at most `size` tasks at a time.
+/// Like `gather`, with at most `Dialer.batchSize` tasks at a time.
 func inBatches<Input, Output>(
-    _ inputs: [Input], size: Int = Dialer.batchSize, start: @escaping (Input, @escaping (Output) -> Void) -> Void,
+    _ inputs: [Input], start: @escaping (Input, @escaping (Output) -> Void) -> Void,
     then done: @escaping ([Output]) -> Void
 ) {
     func proceed(after found: [Output]) {
         if found.count == inputs.count { return done(found) }
-        gather(inputs[found.count...].prefix(size), { proceed(after: found + $0) }, start: start)
+        gather(inputs[found.count...].prefix(Dialer.batchSize), { proceed(after: found + $0) }, start: start)
     }
     proceed(after: [])
 }

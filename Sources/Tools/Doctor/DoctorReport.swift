@@ -11,7 +11,8 @@ package struct DoctorReport: Encodable {
 
     private enum CodingKeys: CodingKey { case steps, producers, queues, isOK }
 
-    private let question: Question
+    let question: Question
+    private let path: PathFacts
     private(set) var steps: [Step]
     /// Empty for a consumer group.
     private(set) var producers: [Producer] = []
@@ -24,7 +25,7 @@ package struct DoctorReport: Encodable {
     package var isOK: Bool { steps.allSatisfy { $0.result != .failed } }
 
     init(list: Step, _ question: Question, _ path: PathFacts) {
-        self.question = question
+        (self.question, self.path) = (question, path)
         let isForReading = question.group != nil
         steps = [list]
         steps += path.servers.map {
@@ -34,6 +35,16 @@ package struct DoctorReport: Encodable {
             RouteCheck(topic: $0, servers: path.servers.filter(\.givesRoutes), isForReading: isForReading).steps
         }
         steps += path.used.keys.sorted().map { BrokerCheck(broker: $0, path: path, isForReading: isForReading).step }
+    }
+
+    /// The steps of each topic, as if only that one had been named.
+    var byTopic: [DoctorReport] {
+        guard question.topics.count > 1 else { return [self] }
+        return question.topics.map { topic in
+            var part = PathFacts(path.servers, .producer(of: [topic]))
+            part.brokers = path.brokers
+            return DoctorReport(list: steps[0], .producer(of: [topic]), part)
+        }
     }
 
     /// Adds what a producer would get. No request proves an account's right to send, so at best that is unknown if it `isSigned`.

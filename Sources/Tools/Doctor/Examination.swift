@@ -20,7 +20,11 @@ package struct Examination {
         dialer = Dialer(platform: platform, secured: secured, sign: sign, timeout: timeout)
     }
 
-    package func run(_ given: ClientList, _ question: Question, completion: @escaping (DoctorReport) -> Void) {
+    /// - Parameter onWait: gets a sentence before a group's queues are watched.
+    package func run(
+        _ given: ClientList, _ question: Question, onWait: @escaping (String) -> Void = { _ in },
+        completion: @escaping (DoctorReport) -> Void
+    ) {
         resolve(given) { list, verdict in
             walk(list, question) { path in
                 var report = DoctorReport(list: Step(.list, "'\(given.text)'", verdict), question, path)
@@ -28,7 +32,7 @@ package struct Examination {
                     report.forecast(list, path, isSigned: dialer.sign != nil, usesTLS: dialer.secured != nil)
                     return completion(report)
                 }
-                GroupSurvey(dialer: dialer, target: group).examine {
+                GroupSurvey(dialer: dialer, target: group, onWait: onWait).examine {
                     report.add($0)
                     completion(report)
                 }
@@ -51,11 +55,14 @@ package struct Examination {
             survey.examine(address, topics: topics) { question.topics.isEmpty ? survey.listGroups($0, done) : done($0) }
         } then: { servers in
             examineBrokers(of: PathFacts(servers, question)) { path in
-                // Proxies and ports for clients refuse to list all brokers, and log that. So only a doubt causes the request.
+                // Proxies refuse requests other than lookups, and log that. So only a doubt causes such a request there.
                 let areKnown = path.used.keys.allSatisfy { path.isIdentified($0) || path.isBehindProxy($0) }
+                let isDirect = !path.used.keys.allSatisfy(path.isBehindProxy)
                 inBatches(servers) { (server, done: @escaping (ServerFacts) -> Void) in
                     let isInDoubt = topics.contains { !areKnown || server.routes[$0] == nil }
-                    if isInDoubt { survey.listGroups(server, done) } else { done(server) }
+                    let hasLoneTopic = isDirect && topics.contains { server.routes[$0]?.queueDatas.count == 1 }
+                    let finish: (ServerFacts) -> Void = { isDirect ? survey.addProblems($0, done) : done($0) }
+                    if isInDoubt || hasLoneTopic { survey.listGroups(server, finish) } else { finish(server) }
                 } then: {
                     var path = path
                     path.servers = $0

@@ -2,7 +2,7 @@ import Remoting
 
 /// A body that a broker or a consumer has sent. `JSONReader` cannot read these: their keys may be objects, and the C++ client
 /// writes an empty table as a lone closing brace.
-enum LooseJSON {
+enum LooseJSON: Sendable {
     /// A string, or the text of a number or a boolean. Clients differ in which of them they quote.
     case scalar(String)
     case array([LooseJSON])

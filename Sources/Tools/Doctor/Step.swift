@@ -3,16 +3,19 @@ import TerminalText
 
 /// The result of one check.
 struct Step: Encodable, Equatable {
-    enum Kind: String, Encodable {
-        case list, nameServer, topic, broker, group, members, subscriptions, queues, listeners
+    enum Kind: String, CaseIterable, Encodable {
+        case list, nameServer, topic, broker, group, members, subscriptions, queues, listeners, progress
     }
     enum Outcome: String, Encodable { case ok, failed, notChecked }
+    private enum CodingKeys: CodingKey { case kind, subject, result, text, fix }
 
     var kind: Kind
     var subject: String
     var result: Outcome
     var text: String
     var fix: String?
+    /// The metrics list slaves separately, because clients work without them.
+    var isSlave = false
 
     init(_ kind: Kind, _ subject: String, _ verdict: Verdict) {
         (self.kind, self.subject) = (kind, subject)
@@ -23,7 +26,7 @@ struct Step: Encodable, Equatable {
         switch kind {
         case .nameServer: "NameServer \(subject)"
         case .list, .topic, .broker, .group: "\(kind.rawValue) \(subject)"
-        case .members, .subscriptions, .queues, .listeners: "\(kind.rawValue) of \(subject)"
+        case .members, .subscriptions, .queues, .listeners, .progress: "\(kind.rawValue) of \(subject)"
         }
     }
 }

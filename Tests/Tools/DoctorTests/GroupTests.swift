@@ -42,7 +42,7 @@ import Testing
         var group: Int
         var edits: [Edit] = []
         /// The seconds from the start in which the edits apply.
-        var during: Range<Int64> = 0..<30
+        var during: Range<Int64> = 0..<40
         var route: @Sendable (inout TopicRouteData) -> Void = { _ in }
         var fails: [Step.Kind] = []
         var prints: String
@@ -55,16 +55,16 @@ import Testing
     private static let captured: [Case] = [
         .init(group: 1, prints: healthy), .init(group: 21, prints: healthy),
         .init(version: "4.9.7", group: 20, prints: healthy),
-        .init(group: 2, fails: [.members], prints: "no member is online"),
-        .init(group: 3, fails: [.group, .members], prints: "does not exist on broker-a"),
-        .init(version: "4.9.7", group: 4, fails: [.group], prints: "autoCreateSubscriptionGroup"),
-        .init(group: 5, fails: [.group], prints: "consumeEnable=false"),
+        .init(group: 2, fails: [.progress], prints: "no member is online"),
+        .init(group: 3, fails: [.group], prints: "does not exist on broker-a"),
+        .init(version: "4.9.7", group: 4, fails: [.group, .progress], prints: "autoCreateSubscriptionGroup"),
+        .init(group: 5, fails: [.group, .progress], prints: "consumeEnable=false"),
         .init(
             version: "4.9.7", group: 6, route: { $0.queueDatas[0].perm = 2 }, fails: [.topic], prints: "not readable"),
-        .init(group: 7, fails: [.members], prints: "same client id"),
+        .init(group: 7, fails: [.members, .progress], prints: "same client id"),
         .init(version: "4.9.7", group: 8, fails: [.subscriptions], prints: "differ in topics"),
         .init(group: 9, fails: [.subscriptions], prints: "subscribes to Orders9 (B)"),
-        .init(group: 12, fails: [.listeners], prints: "broker-a queue 0; a message has waited for 140 s"),
+        .init(group: 12, fails: [.progress], prints: "broker-a queue 0; a message has waited for 140 s"),
         .init(version: "4.9.7", group: 15, prints: healthy),
         .init(
             version: "4.9.7", group: 16, fails: [.members, .queues],
@@ -74,6 +74,7 @@ import Testing
     ]
 
     private static let failing = Edit.replace(307, #"FailedTPS":0.0"#, #"FailedTPS":0.4"#)
+    private static let advanced = Edit.replace(208, #"consumerOffset":0"#, #"consumerOffset":5"#)
     private static let oneQueue = Edit.replace(307, #""queueId":1"#, #""queueId":0"#)
     private static let noBroadcasting = Edit.replace(201, #"BroadcastEnable":true"#, #"BroadcastEnable":false"#)
     private static let tagA = Edit.body(321, Capture.all.first { $0.request == 321 }?.body ?? "")
@@ -85,9 +86,15 @@ import Testing
             group: 1, edits: [.replace(307, #"droped":false"#, #"droped":true"#)], fails: [.queues], prints: "no owner"),
         .init(version: "4.9.7", group: 15, edits: [noBroadcasting], fails: [.group], prints: "consumeBroadcastEnable"),
         .init(group: 1, route: { $0.queueDatas[0].writeQueueNums = 3 }, fails: [.topic], prints: "3 write, 2 read"),
-        .init(group: 12, edits: [.silence(307, clientSuffix: "408")], fails: [.listeners], prints: "blocked"),
+        .init(group: 12, edits: [.silence(307, clientSuffix: "408")], fails: [.progress], prints: "blocked"),
         .init(group: 1, edits: [.subscriber(ids: ["x", "x"], consumed: 3)], fails: [.members], prints: "0    7  ?"),
-        .init(group: 1, edits: [.subscriber(ids: [], consumed: 3)], fails: [.members], prints: "no member"),
+        .init(group: 12, edits: [.replace(303, "140537", "120001")], fails: [.progress], prints: "waited for 120 s"),
+        .init(group: 12, edits: [.silence(208)], during: 5..<20, fails: [.progress], prints: "blocked"),
+        .init(group: 12, edits: [.silence(307)], fails: [.progress], prints: "take thread dumps"),
+        .init(
+            group: 12, edits: [.replace(208, #"Offset":10"#, #"Offset":20"#)], during: 5..<40, fails: [.progress],
+            prints: "blocked"),
+        .init(group: 7, edits: [failing], during: 5..<40, fails: [.members, .progress], prints: "only one sample"),
     ]
 
     private static let noFaults: [Case] = [
@@ -98,7 +105,7 @@ import Testing
         .init(
             group: 1, edits: [failing, .replace(307, #"OKTPS":0.0"#, #"OKTPS":9.0"#), noBroadcasting], prints: healthy),
         .init(group: 1, edits: [.silence(307, clientSuffix: "959")], prints: "owners of 1 queue are not known"),
-        .init(group: 1, edits: [.silence(307)], during: 0..<5, prints: healthy),
+        .init(group: 1, edits: [.subscriber(ids: [], consumed: 3)], prints: "nobody may be running"),
         .init(group: 1, edits: [.silence(201), .silence(303)], prints: "its settings on broker-a are not known"),
         .init(
             group: 1, edits: [oneQueue, .replace(307, #"PopTable":{}"#, #"PopTable":{"q":{}}"#)], prints: "not known"),
@@ -108,15 +115,11 @@ import Testing
         .init(
             group: 9, edits: [tagA, .replace(307, #":"A""#, #":"A||B""#), .replace(307, #":"B""#, #":"B || A""#)],
             prints: "(A || B)\n"),
-        .init(
-            group: 12, edits: [.replace(307, #"commitOffset":0"#, #"commitOffset":1"#)], during: 5..<30, prints: healthy
-        ),
-        .init(group: 12, edits: [oneQueue, .replace(303, "140537", "0")], during: 5..<30, prints: "only one sample"),
-        .init(group: 12, edits: [.replace(303, "140537", "60000")], prints: healthy),
-        .init(group: 12, edits: [.replace(303, "140537", "1798721552066")], prints: "may be blocked"),
-        .init(
-            group: 2, edits: [.replace(208, #"consumerOffset":0"#, #"consumerOffset":5"#)], during: 5..<30,
-            prints: "offsets advance"),
+        .init(group: 12, edits: [advanced], during: 29..<40, prints: healthy),
+        .init(group: 12, edits: [.replace(303, "140537", "120000")], prints: healthy),
+        .init(group: 12, edits: [.silence(303)], prints: "not checked  progress"),
+        .init(group: 12, edits: [.silence(208)], during: 5..<40, prints: "not checked  progress"),
+        .init(group: 2, edits: [advanced], during: 5..<40, prints: "nobody may be running"),
         .init(
             group: 1, edits: [.subscriber(ids: ["x", "y"], consumed: 3)], prints: "lacks the right Get on Group:shop"),
         .init(group: 1, edits: [.subscriber(ids: ["x", "x"], consumed: 0)], prints: "unless they use broadcasting"),
@@ -159,26 +162,55 @@ import Testing
         )
     }
 
-    @Test(arguments: [100, 3_000]) func silentMembersTakeLessThan30Seconds(count: Int) throws {
+    /// A request occupies a thread of the broker for 10 s, even if its connection has closed.
+    @Test(arguments: [5, 3_000], [nil, Int32(307)]) func silentMembersOccupyFourThreads(count: Int, closesAfter: Int32?)
+        throws
+    {
         let (site, port) = (Site(), Port(.always(0, ""), routes: [:]))
+        var (arrivals, mostOpen) = ([Int64](), 0)
+        port.closesAfter = closesAfter
         let members = (0..<count).map { #"{"clientId":"m\#($0)"}"# }.joined(separator: ",")
-        port.rewrite = { request, answer in
+        port.rewrite = { [unowned world = site.world] request, answer in
+            if request.code == 307 { arrivals.append(world.time) }
+            mostOpen = max(mostOpen, arrivals.count { world.time - $0 <= 10_000_000_000 })
             for edit in [Edit.body(203, #"{"connectionSet":[\#(members)]}"#), .silence(307)] {
                 edit.apply(request, &answer)
             }
         }
         try site.addNameServer("Orders", on: [("a", site.open(port))])
-        let report = try site.examine("billing", reading: "Orders")
-        #expect(
-            report.isOK && report.text.count < 2_000 && port.requests.count { $0.code == 307 } == 200, "\(report.text)")
+        for group in ["billing", "shipping"] {
+            let report = try site.examine(group, reading: "Orders")
+            #expect(report.isOK && report.text.count < 2_000 && site.seconds < 25, "\(report.text)")
+        }
+        #expect(mostOpen == 4 && arrivals.count == 2 * min(count, 8))
         #expect(try site.examine("my group", reading: "Orders").text.contains("illegal characters"))
+    }
+
+    @Test(arguments: [
+        (false, "2", "is disabled"), (true, "2", "only some of its groups"), (true, "1", "does not exist"),
+    ])
+    func aPartialListOfGroupsProvesNothing(isSigned: Bool, total: String, text: String) throws {
+        let (site, port) = (Site(), Port(.always(0, ""), routes: [:]))
+        if isSigned { site.sign = { $0["AccessKey"] = "c" } }
+        port.rewrite = { request, answer in
+            guard request.code == 201 else { return }
+            #expect(
+                request["groupSeq"] == "0"
+                    || !String(decoding: request.encoded(as: .json), as: UTF8.self).contains("extFields"))
+            let rest = request["groupSeq"] == nil ? #","billing":{"consumeEnable":false}"# : ""
+            let body = #"{"subscriptionGroupTable":{"a":{}\#(rest)}}"#
+            answer = .response(to: request, code: 0, fields: ["totalGroupNum": total], body: Array(body.utf8))
+        }
+        try site.addNameServer("Orders", on: [("a", site.open(port))])
+        let report = try site.examine("billing", reading: "Orders")
+        #expect(report.text.contains(text) && report.isOK == text.hasPrefix("only"), "\(report.text)")
     }
 
     @Test func aCppMemberWithoutQueuesSendsInvalidJSON() {
         let bodies = Capture.all.filter { $0.situation == "member without a queue, C++" }.map {
             LooseJSON(Array($0.body.utf8))
         }
-        #expect(bodies.map { MemberSample($0, topic: "One3270")?.queues?.count } == [1, 0, 0])
+        #expect(bodies.map { MemberSample($0, topic: "One3270", group: "")?.queues?.count } == [1, 0, 0])
     }
 
     @Test(arguments: [

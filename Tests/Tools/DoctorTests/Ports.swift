@@ -27,6 +27,8 @@ final class Port: ListenerHandler, StreamHandler {
     var name = ""
     /// Changes the answer to a request; nil is silence.
     var rewrite: (_ request: RemotingCommand, _ answer: inout RemotingCommand?) -> Void = { _, _ in }
+    /// It closes the connection after a request with this code.
+    var closesAfter: Int32?
     private(set) var requests: [RemotingCommand] = []
     private let kind: Kind
     private let routes: [String: TopicRouteData]
@@ -58,7 +60,9 @@ final class Port: ListenerHandler, StreamHandler {
         }
         if kind == .grpc { output.append([0, 0, 0x12, 4, 0, 0, 0, 0, 0] as [UInt8]) }
         if kind == .http { output.append(Array("HTTP/1.1 400 Bad Request\r\n\r\n".utf8)) }
-        if [.grpc, .http, .enforcedTLS].contains(kind) { stream.closeAfterWriting() }
+        if [.grpc, .http, .enforcedTLS].contains(kind) || requests.last?.code == closesAfter ?? -1 {
+            stream.closeAfterWriting()
+        }
         return consumption ?? Consumption(consumed: bytes.count)
     }
 

@@ -1,6 +1,7 @@
 import Basics
 import Platform
 import Remoting
+import RemotingTransport
 import Simulator
 import Testing
 
@@ -10,6 +11,9 @@ import Testing
 final class Site {
     let world = World(seed: 1)
     var nameServers: [Address] = []
+    var sign: RequestSigner?
+    /// Of the last examination: its whole seconds, and what it has announced.
+    private(set) var seconds = 0, notices: [String] = []
     private var hosts = 0
 
     deinit { world.tearDown() }
@@ -44,14 +48,21 @@ final class Site {
         nameServers.append(try open(Port(.oldNameServer, routes: [topic: route])))
     }
 
-    /// Fails unless the report is there within 30 s.
     func examine(_ group: String, reading topic: String) throws -> DoctorReport {
+        try examine(.group(group, reading: topic))
+    }
+
+    /// Fails unless the report is there within 40 s.
+    func examine(_ question: Question) throws -> DoctorReport {
         var report: DoctorReport?
         let list = ClientList(nameServers.map(\.description).joined(separator: ";"))
-        Examination(platform: newHost().platform, timeout: .seconds(3)).run(list, .group(group, reading: topic)) {
-            report = $0
+        notices = []
+        Examination(platform: newHost().platform, sign: sign, timeout: .seconds(3))
+            .run(list, question, onWait: { self.notices.append($0) }, completion: { report = $0 })
+        for second in 0..<40 where report == nil {
+            seconds = second
+            world.run(for: .seconds(1))
         }
-        for _ in 0..<30 where report == nil { world.run(for: .seconds(1)) }
         return try #require(report)
     }
 }

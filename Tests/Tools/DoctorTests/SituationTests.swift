@@ -52,13 +52,15 @@ import Testing
         .init(list: "x:99999", sends: .allFail, cause: "not host:port"),
     ]
 
+    private static let cutOff = Port.Kind.always(1, "name server not ready: this node has lost all brokers")
+
     private static let servers: [Situation] =
         ([
             (.refusing, "refused"), (.silent, "silent"), (.hung, "does not answer"), (.broker(), "port of a broker"),
             (.acl, "port of a broker"), (.authentication, "port of a broker"), (.grpc, "right for a gRPC client"),
             (.http, "console"),
             (.enforcedTLS, "TLS"), (.denying, "access rule"), (.notReady, "not ready"), (.emptyNameServer, "no broker"),
-            (.oldBroker, "port of a broker"),
+            (.oldBroker, "port of a broker"), (cutOff, "this node has lost all brokers"),
         ] as [(Port.Kind, String)]).flatMap {
             [
                 Situation(servers: [$0], sends: .allFail, cause: $1),
@@ -76,7 +78,11 @@ import Testing
         .init(change: { $0.brokerDatas[0].brokerAddrs = [1: "172.17.0.1:10911"] }, sends: .allFail, cause: "no master"),
         .init(change: { $0.orderTopicConf = "b0:4;gone:4" }, sends: .someFail, cause: "gone has no master"),
         .init(topics: [], sends: .allSucceed), .init(brokers: [], topics: [], sends: .allFail, cause: "no broker"),
-        .init(servers: [.clientsOnly], sends: .allSucceed),
+        .init(
+            servers: [cutOff], sends: .allFail, cause: "lost all", unchecked: "lost all",
+            prints: "network between them and this node"),
+        .init(servers: [.always(1, "ns-1 has lost all brokers")], topics: [], sends: .allFail, cause: "lost all"),
+        .init(servers: [.clientsOnly], sends: .allSucceed, prints: "does not report its problems"),
         .init(servers: [.clientsOnly], topics: [], sends: .unknown, unchecked: "name a topic"),
     ]
 
@@ -211,7 +217,7 @@ import Testing
             #expect(kind != .acl || port.requests.count == 1)
             #expect(
                 port.requests.allSatisfy {
-                    [28, 46, 106, 202, 206, 29_008].contains($0.code) || $0["hearsayInspects"] != nil
+                    [28, 46, 106, 202, 206, 29_001, 29_008].contains($0.code) || $0["hearsayInspects"] != nil
                 })
         }
     }

@@ -59,7 +59,7 @@ import Testing
     }
 
     @Test func moreMembersThanQueuesIsARemark() throws {
-        #expect(try site.examine("billing", reading: "Orders").failures == [.group, .members])
+        #expect(try site.examine("billing", reading: "Orders").failures == [.group])
         var options = ConsumerOptions()
         options.group = "billing"
         let clients = (1...5).map {

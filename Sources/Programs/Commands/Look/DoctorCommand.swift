@@ -4,6 +4,8 @@ import ClusterConfiguration
 import ClusterView
 import Doctor
 import EventLoop
+import Glibc
+import Platform
 
 /// `hearsay doctor`: why a client on this host cannot send, or receives nothing.
 struct DoctorCommand: ParsableCommand {
@@ -16,18 +18,26 @@ struct DoctorCommand: ParsableCommand {
             the store or replication; hearsay produce tries a send.
 
             With --group, it checks the same path for reading. Then it checks the group's settings, members, \
-            subscriptions and listeners, and shows each queue's owner and lag. A fault of the group must show in two \
-            samples 5 s apart.
+            subscriptions and listeners, and shows each queue's owner and lag. A queue is stuck if its next message is \
+            older than 120 s and its offset does not move for 30 s, so the command may wait that long. Check groups in \
+            turn, as --checks does: each run can occupy four of a broker's admin threads.
 
             Exits with 0 if no step fails, even if some could not be checked. Exits with 1 if a step fails, and with 2 for \
-            wrong usage.
+            wrong usage or a file that cannot be read or written.
 
               hearsay doctor Orders -n 'host1:9876;host2:9876'
               hearsay doctor Orders --group billing
+              hearsay doctor --checks doctor.checks --metrics doctor.prom
             """)
 
     @Argument(help: "The topics to check. Default: none, and all brokers are checked.") var topics: [String] = []
     @Option(help: "Check this consumer group instead of a producer. It needs exactly one topic.") var group: String?
+    @Option(help: "Check the lines of this file in turn. Each is TOPIC, or TOPIC GROUP.", completion: .file)
+    var checks: String?
+    @Option(
+        help: "Also write the results to this file, atomically, for node_exporter's textfile collector.",
+        completion: .file)
+    var metrics: String?
     @Option(
         name: [.customShort("n"), .long],
         help:
@@ -38,32 +48,81 @@ struct DoctorCommand: ParsableCommand {
     @OptionGroup var tls: TLSClientOptions
     @OptionGroup var signing: SigningOptions
     @Option(help: "How long to wait for a NameServer or a broker.") var timeout = TimeArgument(.seconds(3))
-    @Flag(help: "Print JSON.") var json = false
+    @Flag(help: "Print JSON; with --checks, one line for each check.") var json = false
 
     func run() throws {
         guard timeout.duration > .zero else { throw failUsage("--timeout must be above 0") }
         guard namesrv.isEmpty || config == nil else {
             throw failUsage("--namesrv and --config cannot be used together")
         }
-        guard group == nil || topics.count == 1 else {
-            throw failUsage("--group needs exactly one topic, as in: hearsay doctor Orders --group billing")
-        }
-        let question = group.map { Question.group($0, reading: topics[0]) } ?? .producer(of: topics)
-        let (list, loop) = (ClientList(try listText()), try EventLoop())
+        let (questions, list, sign) = (try questions(), ClientList(try listText()), try signing.signer())
+        var results = DoctorMetrics(after: try previousMetrics())
         // Slow answers are kept, so that they do not count against the timeout.
         _ = BlockingLookup.addresses(of: list.addresses.map(\.host))
-        let examination = Examination(
-            platform: loop, secured: tls.tls ? try tls.platform(over: loop) : nil, sign: try signing.signer(),
-            timeout: timeout.duration)
-        var report: DoctorReport?
-        examination.run(list, question) {
-            report = $0
+        var isOK = true
+        for (index, question) in questions.enumerated() {
+            if index > 0, !json { printLine("") }
+            let (report, time): (DoctorReport, WallTime) = try onNewLoop { loop, done in
+                let secured = tls.tls ? try tls.platform(over: loop) : nil
+                Examination(platform: loop, secured: secured, sign: sign, timeout: timeout.duration)
+                    .run(
+                        list, question, onWait: { if !json { printError($0) } },
+                        completion: { done(($0, loop.wallTime)) })
+            }
+            if json { printJSON(report) } else { report.lines(colour: Colours.areWanted).forEach(printLine) }
+            if metrics != nil { results.add(report, at: time) }
+            isOK = isOK && report.isOK
+        }
+        if let metrics {
+            let error: PlatformError? = try onNewLoop {
+                $0.files.replace(metrics, with: Array(results.text.utf8), backup: false, completion: $1)
+            }
+            if let error { throw failUsage("--metrics: \(error)") }
+        }
+        if !isOK { throw ExitCode(1) }
+    }
+
+    /// Runs a loop until the task has called back.
+    private func onNewLoop<Value>(_ task: (EventLoop, @escaping (Value) -> Void) throws -> Void) throws -> Value {
+        let loop = try EventLoop()
+        var value: Value?
+        try task(loop) {
+            value = .some($0)
             loop.stop()
         }
-        if report == nil { loop.run() }
-        guard let report else { preconditionFailure("the examination ended without a report") }
-        if json { printJSON(report) } else { for line in report.lines(colour: Colours.areWanted) { printLine(line) } }
-        if !report.isOK { throw ExitCode(1) }
+        loop.run()
+        guard let value else { preconditionFailure("the loop ended before its task") }
+        return value
+    }
+
+    private func questions() throws -> [Question] {
+        if let checks {
+            guard topics.isEmpty, group == nil else {
+                throw failUsage("--checks cannot be used with a topic or --group")
+            }
+            do {
+                return try CheckList(readFile(checks, limit: CheckList.byteLimit)).questions
+            } catch {
+                throw failUsage(error is CheckList.Fault ? "\(checks): \(error)" : "--checks: \(error)")
+            }
+        }
+        guard let group else { return [.producer(of: topics)] }
+        guard topics.count == 1 else {
+            throw failUsage("--group needs exactly one topic, as in: hearsay doctor Orders --group billing")
+        }
+        return [.group(group, reading: topics[0])]
+    }
+
+    private func previousMetrics() throws -> [UInt8] {
+        guard let metrics else { return [] }
+        // The rename would replace a device or a link itself.
+        var status = stat()
+        guard !metrics.isEmpty, !metrics.hasSuffix("/"),
+            lstat(metrics, &status) != 0 || status.st_mode & S_IFMT == S_IFREG
+        else {
+            throw failUsage("--metrics needs the name of a regular file, such as doctor.prom")
+        }
+        return (try? readFile(metrics, limit: min(Int(status.st_size), DoctorMetrics.byteLimit))) ?? []
     }
 
     private func listText() throws -> String {

@@ -8,45 +8,44 @@ struct QueueRow: Encodable, Equatable {
     var broker: String
     var queue: Int32
     var owners: [String]?
-    /// Stored messages that the group has not consumed.
+    /// Stored messages that the group has not consumed. Negative if its offset is beyond the end of the queue.
     var lag: Int64?
 }
 
-/// Judges a consumer group. A sign is a fault only if both samples show it, and lag is no sign.
+/// Judges a consumer group. A sign is a fault only if both samples show it.
 struct GroupCheck {
     let target: GroupTarget
     let first: GroupSample
     let last: GroupSample
 
-    /// How long a message must have waited before an offset that does not move counts, in milliseconds.
-    private static let blockedAfter: Int64 = 60_000
     private static let repeatAdvice = "If queues, brokers or members have just changed, repeat this command in a minute"
+
+    var progress: ProgressCheck { ProgressCheck(target: target, first: first, last: last) }
 
     var steps: [Step] {
         func step(_ kind: Step.Kind, _ verdict: Verdict) -> Step { Step(kind, target.name, verdict) }
         if let fault = target.faultOfName { return [step(.group, fault)] }
         if target.masters.isEmpty { return [step(.group, .notChecked("no master with readable queues can be asked"))] }
-        var steps = [step(.group, settings), step(.members, nobodyOnline ?? equalIDs ?? connections)]
-        if let silentMembers { steps.append(step(.members, silentMembers)) }
-        if last.answered.isEmpty { return steps }
-        steps.append(step(.subscriptions, subscriptions))
-        // Wrong subscriptions also leave queues unread, and the advice for those would mislead.
-        if steps.last?.result == .failed { return steps }
-        return steps + [step(.queues, ownership)] + listeners.map { step(.listeners, $0) }
+        var verdicts: [(Step.Kind, Verdict?)] = [
+            (.group, settings), (.members, equalIDs ?? connections), (.members, silentMembers),
+        ]
+        if !last.answered.isEmpty {
+            verdicts.append((.subscriptions, subscriptions))
+            // Wrong subscriptions also leave queues unread, and the advice for those would mislead.
+            if subscriptions.result != .failed { verdicts += [(.queues, ownership), (.listeners, listeners)] }
+        }
+        return (verdicts + [(.progress, progress.verdict)]).compactMap { kind, verdict in verdict.map { step(kind, $0) }
+        }
     }
 
-    /// For a check of one sample against itself: whether time can change a verdict.
-    var needsSecondSample: Bool {
-        if target.masters.isEmpty { return false }
-        return steps.contains { $0.result == .failed } || silentMembers != nil || stalls.contains { $0.delay == nil }
-    }
+    /// For a check of one sample against itself: whether it shows a sign that must be confirmed.
+    var needsSecondSample: Bool { !target.masters.isEmpty && steps.contains { $0.result == .failed } }
 
     var rows: [QueueRow] {
         // Broadcasting members keep their offsets themselves.
-        let (owners, masters) = (last.owners(of: target), last.isBroadcasting ? [:] : last.masters)
-        return target.queues.map { queue in
-            let lag = masters[queue.brokerName]?.offsets[queue].map { max(0, $0.stored - $0.consumed) }
-            return QueueRow(broker: queue.brokerName, queue: queue.queueID, owners: owners[queue], lag: lag)
+        let (owners, offsets) = (last.owners(of: target), last.isBroadcasting ? nil : last)
+        return target.queues.map {
+            QueueRow(broker: $0.brokerName, queue: $0.queueID, owners: owners[$0], lag: offsets?[$0]?.lag)
         }
     }
 
@@ -96,20 +95,6 @@ struct GroupCheck {
         return absent ?? disabled ?? forbidden ?? gap("its settings", \.setting) ?? .ok("it exists and is enabled")
     }
 
-    private var nobodyOnline: Verdict? {
-        let text = "no member is online at \(listed(last.masters.filter { $1.members.value != nil }.keys))"
-        let advances = last.masters.contains { name, master in
-            master.offsets.contains { $1.consumed > first.masters[name]?.offsets[$0]?.consumed ?? .max }
-        }
-        if first.isOffline, last.isOffline, advances {
-            return .notChecked("\(text), but a client reads without joining: the offsets advance")
-        }
-        return confirm(
-            \.isOffline, text,
-            fix: "start a consumer. If one runs, check its group, topic, NameServers and credentials. "
-                + "Brokers may not list the members behind a proxy")
-    }
-
     private var equalIDs: Verdict? {
         if last.isBroadcasting { return nil }
         let verdict = confirm(\.sharedIDs, fix: "give each member its own instanceName, or leave that unset") {
@@ -117,7 +102,7 @@ struct GroupCheck {
         }
         // Request 38 does not return the message model, but only clustering stores offsets at a broker.
         let isClustering = last.masters.values.contains {
-            $0.messageModel == "CLUSTERING" || $0.offsets.values.contains { $0.consumed > 0 }
+            $0.messageModel == "CLUSTERING" || $0.queues.values.contains(where: \.hasOffset)
         }
         return isClustering
             ? verdict : verdict.map { .notChecked("\($0.text); this is a fault unless they use broadcasting") }
@@ -129,6 +114,7 @@ struct GroupCheck {
     }
 
     private var connections: Verdict {
+        if last.isOffline { return .notChecked("none is listed: nobody may be running, or all are behind a proxy") }
         func missing(_ sample: GroupSample) -> Set<Link> {
             // A member that subscribes only to other topics need not know this topic's brokers.
             let readers = Set(
@@ -158,7 +144,6 @@ struct GroupCheck {
         let reasons = last.members.compactMapValues(\.reason)
         return reasons.min { $0.key < $1.key }.map {
             .notChecked("the subscriptions, queues and listeners of \(listed(reasons.keys)) are not known: \($0.value)")
-                .remarking(["a member that stays silent while the lag grows may hang; check its process"])
         }
     }
 
@@ -209,7 +194,7 @@ struct GroupCheck {
         let verdict = confirm({ Set($0.owners(of: target).filter { $1.count != 1 }.keys) }, fix: fix) { queues in
             let unread = queues.filter { owners[$0] == [] }
             let kinds = [("no owner reads", unread), ("two or more owners read", queues.subtracting(unread))]
-            return kinds.filter { !$1.isEmpty }.map { "\($0) \(listed($1.map(Self.name)))" }.joined(separator: "; ")
+            return kinds.filter { !$1.isEmpty }.map { "\($0) \(listed($1))" }.joined(separator: "; ")
         }
         if let verdict { return verdict.remarking(differentLists) }
         let unknown = last.sharedIDs.isEmpty ? target.queues.count { owners[$0] == nil } : target.queues.count
@@ -220,57 +205,14 @@ struct GroupCheck {
             idle > 0 ? ["there are more members than queues, which leaves \(idle) idle"] : [])
     }
 
-    private static func name(of queue: MessageQueue) -> String { "\(queue.brokerName) queue \(queue.queueID)" }
-
-    /// A queue in which a member holds messages at the same offset in both samples.
-    private typealias Stall = (member: String, queue: MessageQueue, delay: Int64?)
-
-    private var stalls: [Stall] {
-        let masters = last.isBroadcasting ? [:] : last.masters
-        return last.answered.flatMap { id, member in
-            (member.queues ?? [:]).compactMap { queue, now -> Stall? in
-                guard let before = first.members[id]?.value?.queues?[queue], before.cached > 0, now.cached > 0,
-                    before.committed == now.committed
-                else { return nil }
-                return (id, queue, masters[queue.brokerName]?.delays[queue])
-            }
-        }
-    }
-
-    private var listeners: [Verdict] {
-        guard last.isPushing else { return [] }
+    private var listeners: Verdict? {
+        guard last.isPushing else { return nil }
         let fix = "look for exceptions, or the result RECONSUME_LATER, in that member's log"
         let failing = confirm({ Set($0.answered.filter { $1.onlyFails == true }.keys) }, fix: fix) {
             "the listener fails for every message in \(listed($0))"
         }
-        let verdicts = [blockedListeners, failing].compactMap { $0 }
-        if !verdicts.isEmpty { return verdicts }
-        if last.answered.values.contains(where: { $0.queues == nil }) {
-            return [.notChecked("not all members report their progress")]
-        }
-        let who = silentMembers == nil ? "none" : "among the members that answered, none"
-        let haveRates = last.answered.values.allSatisfy { $0.onlyFails != nil }
-        return [
-            .ok(
-                "\(who) is blocked"
-                    + (haveRates
-                        ? " or fails for every message"
-                        : "; some members have no statistics, so failing listeners are not checked"))
-        ]
-    }
-
-    private var blockedListeners: Verdict? {
-        func places(_ stalls: [Stall]) -> String {
-            "\(listed(stalls.map(\.member))) in \(listed(stalls.map { Self.name(of: $0.queue) }))"
-        }
-        let blocked = stalls.filter { $0.delay ?? 0 > Self.blockedAfter }
-        if let longest = blocked.compactMap(\.delay).max() {
-            return .failed(
-                "the listener is blocked or very slow: \(places(blocked)); a message has waited for \(longest / 1_000) s",
-                fix: "take a thread dump of that member, and see what its consume threads wait for")
-        }
-        let undated = stalls.filter { $0.delay == nil }
-        if undated.isEmpty { return nil }
-        return .notChecked("the listener may be blocked, but the broker does not report since when: \(places(undated))")
+        let unknown = last.members.count { $1.value?.onlyFails == nil }
+        let remarks = unknown == 0 ? [] : ["there are no statistics of \(counted(unknown, "member"))"]
+        return failing ?? .ok("none reports that it fails for every message").remarking(remarks)
     }
 }

@@ -1,5 +1,6 @@
 // What brokers and members answer about a consumer group (protocol.md, "Requests about a consumer group").
 
+import Basics
 import ClusterView
 import Remoting
 import RouteClient
@@ -25,7 +26,7 @@ enum GroupSetting {
     case absent, disabled, noBroadcasting, enabled
 
     /// Every broker has built-in groups, so an empty table proves nothing.
-    init?(_ json: LooseJSON, group: String) {
+    private init?(_ json: LooseJSON, group: String) {
         guard json["subscriptionGroupTable"].entries?.isEmpty == false else { return nil }
         let entry = json["subscriptionGroupTable"][group]
         switch (entry.entries, entry["consumeEnable"].text, entry["consumeBroadcastEnable"].text) {
@@ -35,6 +36,40 @@ enum GroupSetting {
         default: self = .enabled
         }
     }
+
+    static let partialAnswer = "the broker has listed only some of its groups"
+
+    static func read(_ result: CallResult, group: String) -> Answer<GroupSetting> {
+        let answer = Answer(result) { GroupSetting($0, group: group) }
+        guard answer.value == .absent, let total = Int((try? result.get())?["totalGroupNum"] ?? "") else {
+            return answer
+        }
+        return total > LooseJSON(result.body)["subscriptionGroupTable"].entries?.count ?? 0
+            ? .unknown(partialAnswer) : answer
+    }
+}
+
+/// The values of `consumeType`.
+enum ConsumeStyle: String { case push = "CONSUME_PASSIVELY", pull = "CONSUME_ACTIVELY" }
+
+/// A group's place in one queue.
+struct QueueSample {
+    var stored: Int64
+    var consumed: Int64
+    /// `delayTime` and `minTimeStamp` of request 303.
+    var span: (delay: Int64?, oldest: Int64?) = (nil, nil)
+
+    /// Without a stored offset, or if the next message is deleted, a broker reports the time since 1970.
+    private var validDelay: Int64? { span.delay.flatMap { $0 > 1_000_000_000_000 ? nil : $0 } }
+
+    var lag: Int64 { stored - consumed }
+    var hasOffset: Bool { consumed > 0 || lag > 0 && validDelay ?? 0 > 0 }
+    /// How long the next message has waited, in milliseconds; nil if that is not known.
+    var age: Int64? {
+        if lag <= 0 { return 0 }
+        guard validDelay == nil, let now = span.delay, let oldest = span.oldest, oldest > 0 else { return validDelay }
+        return now - oldest
+    }
 }
 
 /// The answers of one master.
@@ -43,13 +78,9 @@ struct MasterSample {
     /// One client id for each connection.
     var members: Answer<[String]>
     var messageModel: String?
-    var consumeType: String?
-    var offsets: [MessageQueue: (stored: Int64, consumed: Int64)] = [:]
-    /// The age of the first message that is not consumed, in milliseconds.
-    var delays: [MessageQueue: Int64] = [:]
+    var style: ConsumeStyle?
+    var queues: [MessageQueue: QueueSample] = [:]
 
-    /// Without a stored offset, a broker reports the time since 1970.
-    private static let invalidDelay: Int64 = 1_000_000_000_000
     /// Far above real groups. Each id goes into a request, and is looked up at every master.
     private static let idLimit = (count: 10_000, bytes: 1_024)
 
@@ -58,17 +89,21 @@ struct MasterSample {
         let online = LooseJSON(results[0].body)
         members = Answer(results[0]) { Self.clientIDs($0["connectionSet"].elements?.map { $0["clientId"] }) }
         if results[0].code == ResponseCode.consumerNotOnline { members = .known([]) }
-        (messageModel, consumeType) = (online["messageModel"].text, online["consumeType"].text)
-        setting = Answer(results[3]) { GroupSetting($0, group: group) }
-        for (key, value) in LooseJSON(results[1].body)["offsetTable"].entries ?? [] {
-            guard let queue = MessageQueue(key), let stored = value["brokerOffset"].natural else { continue }
-            offsets[queue] = value["consumerOffset"].natural.map { (stored, $0) }
-        }
+        (messageModel, style) = (online["messageModel"].text, online["consumeType"].text.flatMap(ConsumeStyle.init))
+        setting = GroupSetting.read(results[3], group: group)
+        replaceOffsets(with: results[1])
         for span in LooseJSON(results[2].body)["consumeTimeSpanSet"].elements ?? [] {
-            guard let queue = MessageQueue(span["messageQueue"]), let delay = span["delayTime"].natural else {
-                continue
-            }
-            if delay < Self.invalidDelay { delays[queue] = delay }
+            guard let queue = MessageQueue(span["messageQueue"]) else { continue }
+            queues[queue]?.span = (span["delayTime"].natural, span["minTimeStamp"].natural)
+        }
+    }
+
+    /// Reads an answer to request 208.
+    mutating func replaceOffsets(with result: CallResult) {
+        queues = [:]
+        for (key, value) in LooseJSON(result.body)["offsetTable"].entries ?? [] {
+            guard let queue = MessageQueue(key), let stored = value["brokerOffset"].natural else { continue }
+            queues[queue] = value["consumerOffset"].natural.map { QueueSample(stored: stored, consumed: $0) }
         }
     }
 
@@ -80,7 +115,9 @@ struct MasterSample {
         }
         let numbers = results.dropFirst().map { LooseJSON.scalar((try? $0.get())?["offset"] ?? "").natural }
         for (index, queue) in queues.enumerated() {
-            if let stored = numbers[2 * index], let read = numbers[2 * index + 1] { offsets[queue] = (stored, read) }
+            if let stored = numbers[2 * index], let read = numbers[2 * index + 1] {
+                self.queues[queue] = QueueSample(stored: stored, consumed: read)
+            }
         }
     }
 
@@ -97,13 +134,15 @@ struct MemberSample {
     var subscriptions: [String: String] = [:]
     /// The tags that it wants of the examined topic; empty unless it filters by tag.
     var tags: [String] = []
-    /// Its queues of that topic; nil if it does not report them, or shares them in POP mode.
-    var queues: [MessageQueue: (cached: Int64, committed: Int64?)]?
+    var usesSQL = false
+    var style: ConsumeStyle?
+    /// Whether it holds messages, for each of its queues of that topic; nil if it does not report them, or uses POP.
+    var queues: [MessageQueue: Bool]?
     /// Whether its listener has recently failed and never succeeded; nil if it has no statistics.
     var onlyFails: Bool?
     var nameServers: String?
 
-    init?(_ json: LooseJSON, topic: String) {
+    init?(_ json: LooseJSON, topic: String, group: String) {
         guard let subscribed = json["subscriptionSet"].elements else { return nil }
         for entry in subscribed {
             guard let name = entry["topic"].text else { return nil }
@@ -111,21 +150,26 @@ struct MemberSample {
             let filter = entry["subString"].text ?? "*"
             let wanted = entry["expressionType"].text == "SQL92" ? nil : Self.tags(in: filter)
             subscriptions[name] = wanted.map { $0.isEmpty ? "*" : $0.joined(separator: " || ") } ?? filter
-            if name == topic { tags = wanted ?? [] }
+            if name == topic { (tags, usesSQL) = (wanted ?? [], wanted == nil) }
         }
-        if let table = json["mqTable"].entries, json["mqPopTable"].entries?.isEmpty != false {
+        style = json["properties"]["PROP_CONSUME_TYPE"].text.flatMap(ConsumeStyle.init)
+        // A pull consumer of 4.x sends an empty table although it owns queues.
+        if let table = json["mqTable"].entries, json["mqPopTable"].entries?.isEmpty != false,
+            style != .pull || !table.isEmpty
+        {
             queues = [:]
             // Java and C++ spell it "droped".
             for (key, value) in table where (value["droped"].text ?? value["dropped"].text) != "true" {
                 guard let queue = MessageQueue(key) else { return nil }
                 if queue.topic != topic { continue }
-                queues?[queue] = (value["cachedMsgCount"].natural ?? 0, value["commitOffset"].natural)
+                // A message inside an orderly listener is in the second count.
+                queues?[queue] = ["cachedMsgCount", "transactionMsgCount"].contains { value[$0].natural ?? 0 > 0 }
             }
         }
-        let rates = ["consumeFailedTPS", "consumeOKTPS"].compactMap {
-            Double(json["statusTable"][topic][$0].text ?? "")
+        func rate(_ name: String, _ topic: String) -> Double? { Double(json["statusTable"][topic][name].text ?? "") }
+        if let failures = rate("consumeFailedTPS", topic), let successes = rate("consumeOKTPS", topic) {
+            onlyFails = failures > 0 && successes == 0 && rate("consumeOKTPS", "%RETRY%\(group)") ?? 0 == 0
         }
-        if rates.count == 2 { onlyFails = rates[0] > 0 && rates[1] == 0 }
         nameServers = json["properties"]["PROP_NAMESERVER_ADDR"].text?.split(separator: ";").sorted().joined(
             separator: ";")
     }
@@ -138,8 +182,10 @@ struct MemberSample {
 
 /// The state of a group at one time.
 struct GroupSample {
+    /// When the offsets were read.
+    var time: Instant
     /// By broker group.
-    let masters: [String: MasterSample]
+    var masters: [String: MasterSample]
     /// By client id: every member that a master has listed.
     let members: [String: Answer<MemberSample>]
     /// The hash codes of the tags of recent messages.
@@ -147,8 +193,13 @@ struct GroupSample {
 
     var answered: [String: MemberSample] { members.compactMapValues(\.value) }
     var isBroadcasting: Bool { masters.values.contains { $0.messageModel == "BROADCASTING" } }
-    var isPushing: Bool { Set(masters.values.compactMap(\.consumeType)) == ["CONSUME_PASSIVELY"] }
+    /// A master reports the style of the last heartbeat, which alternates in a mixed group.
+    var onlyPulls: Bool { masters.values.contains { $0.style == .pull } && !hasPushMember }
+    var isPushing: Bool { hasPushMember || Set(masters.values.compactMap(\.style)) == [.push] }
+    private var hasPushMember: Bool { members.values.contains { $0.value?.style == .push } }
     var isOffline: Bool { members.isEmpty && masters.values.contains { $0.members.value != nil } }
+
+    subscript(queue: MessageQueue) -> QueueSample? { masters[queue.brokerName]?.queues[queue] }
 
     /// The client ids that have several connections to one master.
     var sharedIDs: Set<String> {
@@ -162,7 +213,7 @@ struct GroupSample {
             for (queue, _) in member.queues ?? [:] { owners[queue, default: []].append(id) }
         }
         let haveAllReported = isPushing && sharedIDs.isEmpty && members.values.allSatisfy { $0.value?.queues != nil }
-        guard members.isEmpty || haveAllReported && !target.isStatic else { return owners }
+        guard haveAllReported, !target.isStatic else { return owners }
         for queue in target.queues where owners[queue] == nil && masters[queue.brokerName]?.members.value != nil {
             owners[queue] = []
         }

@@ -3,6 +3,7 @@ import ClusterView
 import Platform
 import Remoting
 import RouteClient
+import TerminalText
 
 /// Asks the masters about a consumer group, and through them its members.
 ///
@@ -10,43 +11,67 @@ import RouteClient
 struct GroupSurvey {
     let dialer: Dialer
     let target: GroupTarget
+    let onWait: (String) -> Void
 
     /// Between the samples. When a member joins or leaves, queues have no owner or two for about a second.
     static let pause = Duration.seconds(5)
-    /// The least time that members get. Two samples and the pause then take less than 30 s.
-    private static let memberTimeout = Duration.seconds(8)
-    /// Members that are asked at a time. Each one occupies an admin thread of the broker until it answers.
-    private static let memberBatch = 100
-    /// Members, and queues of one master, that are asked for one by one. It bounds the load that a huge answer can cause.
+    /// Queues of one master that are asked for one by one. It bounds the load that a huge route can cause.
     private static let requestLimit = 2_000
     /// The queues, and the last messages of each, whose tags are compared with the filter.
     private static let tagSample = (queues: 8, messages: Int64(32))
 
-    /// A fault must show in both samples, so the second one is not needed if the first shows none.
+    private var masters: [(key: String, value: Address)] { target.masters.sorted { $0.key < $1.key } }
+    private var offsetRequest: RemotingCommand {
+        RemotingCommand(
+            request: RequestCode.getConsumeStats, fields: ["consumerGroup": target.name, "topic": target.topic])
+    }
+
+    /// One sample is enough if it shows neither a sign of a fault nor an old message.
     func examine(_ done: @escaping (GroupCheck) -> Void) {
-        sample { first in
+        sample(after: nil) { first in
             let check = GroupCheck(target: target, first: first, last: first)
-            guard check.needsSecondSample else { return done(check) }
-            var timer: (any PlatformTimer)?
-            timer = dialer.platform.makeTimer {
-                timer.take()?.cancel()
-                sample { done(GroupCheck(target: target, first: first, last: $0)) }
+            if check.progress.verdict == nil {
+                onWait(
+                    "Group \(target.name) has old messages in \(counted(check.progress.waiting.count, "queue")) of \(target.topic). "
+                        + "Waiting up to \(ProgressCheck.watch.components.seconds) s for the offsets to move.")
             }
-            timer?.start(at: dialer.platform.now + Self.pause)
+            guard check.needsSecondSample else { return watch(check, done) }
+            dialer.wait(until: dialer.platform.now + Self.pause) {
+                sample(after: first) { watch(GroupCheck(target: target, first: first, last: $0), done) }
+            }
         }
     }
 
-    private func sample(_ done: @escaping (GroupSample) -> Void) {
-        let masters = target.masters.sorted { $0.key < $1.key }
+    /// Reads only the offsets again, until there is a verdict on the progress.
+    private func watch(_ check: GroupCheck, _ done: @escaping (GroupCheck) -> Void) {
+        guard check.progress.verdict == nil else { return done(check) }
+        dialer.wait(until: check.last.time + Self.pause) {
+            var last = check.last
+            last.time = dialer.platform.now
+            inBatches(masters) {
+                dialer.ask($0.value, [offsetRequest], $1)
+            } then: { results in
+                for (master, result) in zip(masters, results) {
+                    last.masters[master.key]?.replaceOffsets(with: result[0])
+                }
+                watch(GroupCheck(target: target, first: check.first, last: last), done)
+            }
+        }
+    }
+
+    private func sample(after first: GroupSample?, _ done: @escaping (GroupSample) -> Void) {
         inBatches(masters) {
             ask(master: $0.key, at: $0.value, $1)
         } then: { samples in
             let links = zip(masters, samples).flatMap { master, sample in
                 (sample.members.value ?? []).map { ($0, master.value) }
             }
-            ask(members: Dictionary(links) { first, _ in first }) {
+            let (time, members) = (dialer.platform.now, Dictionary(links) { first, _ in first })
+            // A member that was silent in the first sample can confirm nothing, and would occupy the broker again.
+            let silent = first?.members.filter { $1.value == nil && members[$0] != nil } ?? [:]
+            MemberSurvey(dialer: dialer, target: target).ask(members.filter { silent[$0.key] == nil }) { answers in
                 let byName = Dictionary(uniqueKeysWithValues: zip(masters.map(\.key), samples))
-                addTags(to: GroupSample(masters: byName, members: $0), done)
+                addTags(to: GroupSample(time: time, masters: byName, members: answers.merging(silent) { $1 }), done)
             }
         }
     }
@@ -55,12 +80,22 @@ struct GroupSurvey {
         let (group, topic) = (target.name, target.topic)
         let requests = [
             RemotingCommand(request: RequestCode.getConsumerConnectionList, fields: ["consumerGroup": group]),
-            RemotingCommand(request: RequestCode.getConsumeStats, fields: ["consumerGroup": group, "topic": topic]),
+            offsetRequest,
             RemotingCommand(request: RequestCode.queryConsumeTimeSpan, fields: ["group": group, "topic": topic]),
-            RemotingCommand(request: RequestCode.getAllSubscriptionGroupConfig, fields: ["hearsayInspects": "true"]),
+            // RocketMQ 5.5.1 logs an error if this request has fields, such as a signature, but no `groupSeq`.
+            RemotingCommand(
+                request: RequestCode.getAllSubscriptionGroupConfig,
+                fields: ["groupSeq": "0", "hearsayInspects": "true"]),
         ]
         dialer.ask(address, requests) { results in
             var sample = MasterSample(results, group: group)
+            if sample.setting.reason == GroupSetting.partialAnswer, dialer.sign == nil {
+                // A request without any field gets all groups.
+                return dialer.ask(address, [RemotingCommand(request: RequestCode.getAllSubscriptionGroupConfig)]) {
+                    sample.setting = GroupSetting.read($0[0], group: group)
+                    done(sample)
+                }
+            }
             guard results.prefix(2).contains(where: { Denial(try? $0.get()) != nil }) else { return done(sample) }
             // The account of a consumer may send only what a consumer sends.
             let queues = Array(target.queues.filter { $0.brokerName == name }.prefix(Self.requestLimit))
@@ -74,30 +109,12 @@ struct GroupSurvey {
         }
     }
 
-    /// - Parameter members: for each client id, a master to which it is connected.
-    private func ask(members: [String: Address], _ done: @escaping ([String: Answer<MemberSample>]) -> Void) {
-        var dialer = dialer
-        dialer.timeout = max(dialer.timeout, Self.memberTimeout)
-        let deadline = dialer.platform.now + dialer.timeout
-        let asked = Array(members.sorted { $0.key < $1.key }.prefix(Self.requestLimit))
-        inBatches(asked, size: Self.memberBatch) { (member, done: @escaping (Answer<MemberSample>) -> Void) in
-            guard dialer.platform.now < deadline else { return done(.unknown("other members took too long")) }
-            let request = RemotingCommand(
-                request: RequestCode.getConsumerRunningInfo,
-                fields: ["consumerGroup": target.name, "clientId": member.key, "jstackEnable": "false"])
-            dialer.ask(member.value, [request]) { done(Answer($0[0]) { MemberSample($0, topic: target.topic) }) }
-        } then: { answers in
-            let skipped = Answer<MemberSample>.unknown("only \(Self.requestLimit) members are asked")
-            done(members.mapValues { _ in skipped }.merging(zip(asked.map(\.key), answers)) { $1 })
-        }
-    }
-
     private func addTags(to sample: GroupSample, _ done: @escaping (GroupSample) -> Void) {
         guard sample.answered.values.contains(where: { !$0.tags.isEmpty }) else { return done(sample) }
         let count = Self.tagSample.messages
         let requests = target.queues.compactMap { queue -> (Address, RemotingCommand)? in
             guard let address = target.masters[queue.brokerName],
-                let end = sample.masters[queue.brokerName]?.offsets[queue]?.stored, end > 0
+                let end = sample[queue]?.stored, end > 0
             else { return nil }
             let fields: KeyValuePairs = [
                 "topic": queue.topic, "queueId": "\(queue.queueID)", "index": "\(max(0, end - count))",

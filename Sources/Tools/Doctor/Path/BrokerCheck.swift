@@ -8,7 +8,20 @@ struct BrokerCheck {
     /// A full disk does not stop consumers.
     let isForReading: Bool
 
-    var step: Step { Step(.broker, "\(clipped(broker.name)):\(broker.id) at \(clipped(broker.address))", verdict) }
+    var step: Step {
+        var step = Step(.broker, "\(clipped(broker.name)):\(broker.id) at \(clipped(broker.address))", withNodeProblems)
+        step.isSlave = broker.id != 0
+        return step
+    }
+
+    /// Nodes report the same problems, so the first one with a failure stands for all.
+    private var withNodeProblems: Verdict {
+        let reports = path.servers.compactMap { $0.problems?.value?.verdicts(on: broker) }.filter { !$0.isEmpty }
+        let problems = reports.first { $0.contains { $0.result == .failed } } ?? reports.first ?? []
+        let own = verdict.remarking(problems.map { "a NameServer reports that \($0.text)" })
+        let fixes = ([own] + problems).compactMap(\.fix)
+        return fixes.isEmpty ? own : .failed(own.text, fix: fixes.joined(separator: "; "))
+    }
 
     private var verdict: Verdict {
         let (own, rivals) = (verdictOnAnswer, path.rivals(of: broker))

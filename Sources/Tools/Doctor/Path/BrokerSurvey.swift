@@ -59,7 +59,8 @@ struct BrokerSurvey {
     ) {
         dialer.greet(address, with: RemotingCommand(inspectingRouteOf: Examination.defaultTopic)) { outcome in
             guard let lookup = (try? outcome.get()).map(CallResult.success),
-                lookup.code == ResponseCode.topicNotExist || lookup.isNotReady || lookup.body?.isEmpty == false
+                lookup.code == ResponseCode.topicNotExist || lookup.isNotReady || lookup.hasLostAllBrokers
+                    || lookup.body?.isEmpty == false
             else { return otherwise() }
             dialer.ask(address, [RemotingCommand(request: RequestCode.checkClientConfig, body: Array("{}".utf8))]) {
                 let isProxy = $0[0].code == ResponseCode.success || $0[0].reason.contains("subscription is null")

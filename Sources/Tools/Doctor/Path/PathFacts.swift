@@ -7,6 +7,8 @@ struct ListedBroker: Hashable, Comparable {
     var id: Int64
     var address: String
 
+    var label: String { "\(name):\(id)" }
+
     static func < (left: Self, right: Self) -> Bool {
         (left.name, left.id, left.address) < (right.name, right.id, right.address)
     }

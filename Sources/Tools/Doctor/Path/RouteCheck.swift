@@ -20,7 +20,8 @@ struct RouteCheck {
         let isKnown = servers.contains { $0.routes[topic] != nil }
         let sides = ClusterComparison.sides(servers) { server -> Verdict? in
             guard let route = server.routes[topic] else { return judgeMissing(server, isElsewhere: isKnown) }
-            return isForReading ? judgeReading(route) : judgeWriting(route, server)
+            let verdict = isForReading ? judgeReading(route) : judgeWriting(route, server)
+            return verdict.remarking(verdict.result == .ok ? loneMaster : [])
         }
         let steps = sides.map { verdict, members in
             Step(
@@ -29,6 +30,31 @@ struct RouteCheck {
         }
         guard let verdict = (isForReading ? missingBrokers : nil) ?? difference else { return steps }
         return steps + [Step(.topic, topic, verdict)]
+    }
+
+    /// A remark if only one of its cluster's masters has the topic. Ordered, retry and read-only topics are left as they are.
+    private var loneMaster: [String] {
+        let routes = servers.compactMap { $0.routes[topic] }
+        guard let server = servers.first(where: { $0.routes[topic] != nil && $0.groups != nil }),
+            let queues = routes.first?.queueDatas.first, !topic.hasPrefix("%"),
+            routes.allSatisfy({
+                $0.queueDatas.count == 1 && $0.orderTopicConf == nil && $0.targets(of: topic) == [queues.brokerName]
+            }),
+            let groups = server.groups,
+            let cluster = groups.first(where: { $0.brokerName == queues.brokerName })?.cluster
+        else { return [] }
+        let others = groups.filter {
+            $0.cluster == cluster && $0.brokerName != queues.brokerName && $0.brokerAddrs[0] != nil
+        }
+        if others.isEmpty { return [] }
+        let options = [
+            "-n", "\(server.address)", "-c", clipped(cluster), "-t", topic, "-r", "\(queues.readQueueNums)",
+            "-w", "\(queues.writeQueueNums)", "-p", "\(queues.perm)",
+        ]
+        return [
+            "only one of \(others.count + 1) masters has it, so sends fail while that one is down. Unless the order of its messages "
+                + "matters, create it on \(listed(others.map(\.brokerName))) too: mqadmin updateTopic \(shellArguments([], options: options))"
+        ]
     }
 
     private var missingBrokers: Verdict? {
@@ -122,6 +148,7 @@ struct RouteCheck {
 
     private func judgeMissing(_ server: ServerFacts, isElsewhere: Bool) -> Verdict {
         let lookup = server.lookups[topic]
+        if lookup?.hasLostAllBrokers == true { return .notChecked("the NameServer has lost all brokers") }
         if lookup?.isNotReady == true {
             return .failed("the NameServer is not ready, and refuses the lookup", fix: ServerCheck.notReady)
         }

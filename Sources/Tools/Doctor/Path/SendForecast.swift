@@ -72,7 +72,7 @@ enum SendForecast: String, CaseIterable, Comparable, Encodable {
             let masters = route.targets(of: topic ?? "").map { forecast($0, at: route.master(of: $0)) }
             return SendForecast(masters: masters, isKeyed: route.orderTopicConf != nil)
         }
-        if !server.givesRoutes {
+        if !server.givesRoutes || server.hasLostAllBrokers {
             self = .allFail
         } else if let topic, let route = server.routes[topic] {
             self = through(route)

@@ -24,7 +24,13 @@ enum ServerCheck {
                 "an access rule refuses lookups: \(remark)",
                 fix: "allow this host in access.lookup, or give the client valid credentials (--access-key)")
         case .isProxy: .ok("this is a proxy, which serves Java clients, but not those in Go or C++")
-        case .answers: coversAllGroups || server.hasNoBroker ? verdict(onGroupsOf: server) : .ok("it answers")
+        case .answers where server.hasLostAllBrokers:
+            .failed(
+                "this node has lost all brokers, and refuses lookups so that running clients keep their routes",
+                fix: "check that the brokers run, and check the network between them and this node")
+        case .answers:
+            (coversAllGroups || server.hasNoBroker ? verdict(onGroupsOf: server) : .ok("it answers"))
+                .remarking(server.problems?.reason.map { ["it does not report its problems: \($0)"] } ?? [])
         }
     }
 

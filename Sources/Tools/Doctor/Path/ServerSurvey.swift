@@ -22,8 +22,11 @@ struct ServerFacts {
     var topics: [String] = []
     /// All its broker groups, if it was asked for them and lists them.
     var groups: [BrokerData]?
+    /// Nil unless it may be a Hearsay node.
+    var problems: Answer<NodeProblems>?
 
     var givesRoutes: Bool { state == .answers || state == .isProxy }
+    var hasLostAllBrokers: Bool { lookups.values.contains(where: \.hasLostAllBrokers) }
     var hasNoBroker: Bool { groups?.isEmpty == true && routes.isEmpty }
 }
 
@@ -56,6 +59,21 @@ struct ServerSurvey {
             var facts = facts
             facts.groups = results[0].decoded(ClusterInfo.self).map { Array($0.brokerAddrTable.values) }
             if results[0].code == ResponseCode.requestCodeNotSupported { facts.state = .isProxy }
+            done(facts)
+        }
+    }
+
+    /// Adds a Hearsay node's problems. Other servers would log the request, so it needs the version that Hearsay reports.
+    func addProblems(_ facts: ServerFacts, _ done: @escaping (ServerFacts) -> Void) {
+        let version = try? facts.lookups[Examination.defaultTopic]?.get().version
+        guard facts.state == .answers, version == RemotingVersion.v5_3_3 else { return done(facts) }
+        dialer.ask(facts.address, [RemotingCommand(request: RequestCode.getNodeStatus)]) { results in
+            var facts = facts
+            if let status = results[0].document(NodeStatus.self) {
+                facts.problems = .known(NodeProblems(status, at: facts.address))
+            } else if results[0].code != ResponseCode.requestCodeNotSupported {
+                facts.problems = .unknown(clipped(results[0].reason))
+            }
             done(facts)
         }
     }
@@ -109,5 +127,6 @@ struct ServerSurvey {
 }
 
 extension CallResult {
+    var hasLostAllBrokers: Bool { code == ResponseCode.systemError && reason.contains("has lost all brokers") }
     var isNotReady: Bool { code == ResponseCode.systemError && reason.contains("not ready") }
 }

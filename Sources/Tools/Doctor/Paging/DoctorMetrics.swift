@@ -1,0 +1,72 @@
+import Basics
+
+/// The file of `--metrics`, in Prometheus's text format.
+///
+/// Runs differ in length, so an alert cannot count them by time. Each file therefore continues the counts of the one before.
+/// Every series has the topic and the group, so that node_exporter can merge the files of several commands.
+package struct DoctorMetrics {
+    /// Of the previous file. A check takes about 4 KB.
+    package static let byteLimit = 64 << 20
+
+    private static let step = "hearsay_doctor_step"
+    private static let failures = "hearsay_doctor_consecutive_failures"
+    private static let time = "hearsay_doctor_last_run_timestamp_seconds"
+    private static let families = [
+        (step, "1 for the result of the step in the last run, and 0 for the other results."),
+        (failures, "The number of runs in a row in which the step has failed."),
+        (time, "When the last check ended, in seconds since 1970."),
+    ]
+    /// The worst is first.
+    private static let results: [(outcome: Step.Outcome, label: String)] = [
+        (.failed, "failed"), (.notChecked, "notChecked"), (.ok, "passed"),
+    ]
+
+    /// Both are by series: the name with its labels.
+    private var previous: [String: UInt32] = [:], values: [String: Int64] = [:]
+
+    /// - Parameter file: that of the last run. Lines that cannot be read are ignored.
+    package init(after file: [UInt8]) {
+        for line in file.split(separator: 0x0A) where line.starts(with: Self.failures.utf8) {
+            guard let space = line.lastIndex(of: 0x20) else { continue }
+            let count = UInt32(String(decoding: line[(space + 1)...], as: UTF8.self))
+            previous[String(decoding: line[..<space], as: UTF8.self)] = count
+        }
+    }
+
+    package mutating func add(_ report: DoctorReport, at time: WallTime) {
+        for part in report.byTopic {
+            let (topic, group) = (part.question.topics.first ?? "", part.question.group ?? "")
+            let check = "topic=\(Self.quoted(topic)),group=\(Self.quoted(group))"
+            values["\(Self.time){\(check)}"] = time.milliseconds / 1_000
+            for (name, outcome) in Self.outcomes(in: part) {
+                let labels = "\(check),step=\"\(name)\""
+                for result in Self.results {
+                    values["\(Self.step){\(labels),result=\"\(result.label)\"}"] = result.outcome == outcome ? 1 : 0
+                }
+                let series = "\(Self.failures){\(labels)}"
+                values[series] = outcome == .failed ? Int64(previous[series] ?? 0) + 1 : 0
+            }
+        }
+    }
+
+    package var text: String {
+        Self.families.map { name, help in
+            "# HELP \(name) \(help)\n# TYPE \(name) gauge\n"
+                + values.filter { $0.key.hasPrefix(name) }.map { "\($0) \($1)\n" }.sorted().joined()
+        }.joined()
+    }
+
+    /// The worst outcome of each kind of step. A step that the run has not reached is not checked.
+    private static func outcomes(in report: DoctorReport) -> [String: Step.Outcome] {
+        var kinds: [Step.Kind] = [.nameServer, .broker]
+        if report.question.group != nil { kinds = Step.Kind.allCases }
+        var steps = Dictionary(grouping: report.steps) { $0.isSlave ? "slave" : $0.kind.rawValue }
+        for kind in kinds where steps[kind.rawValue] == nil { steps[kind.rawValue] = [] }
+        return steps.mapValues { results.map(\.outcome).first(where: $0.map(\.result).contains) ?? .notChecked }
+    }
+
+    private static func quoted(_ text: String) -> String {
+        let escapes: [Unicode.Scalar: String] = ["\\": #"\\"#, "\"": #"\""#, "\n": #"\n"#]
+        return "\"" + text.unicodeScalars.map { escapes[$0] ?? String($0) }.joined() + "\""
+    }
+}

@@ -1,0 +1,41 @@
+import Basics
+import ClusterView
+import NodeReport
+import ProblemCatalogue
+
+/// The critical problems that one Hearsay node reports, in the words of `hearsay status`.
+struct NodeProblems {
+    private let status: NodeStatus
+    private let port: UInt16
+    private let model: ClusterModel
+
+    init(_ status: NodeStatus, at address: Address) {
+        var reading = NodeReading(name: "\(address)", address: address)
+        reading.status = status
+        (self.status, port, model) = (status, address.port, ClusterModel(cluster: "", readings: [reading]))
+    }
+
+    /// An outage is no failure here. It may concern other topics or only the node's probes, and other steps test this client.
+    func verdicts(on broker: ListedBroker) -> [Verdict] {
+        let role = "A slave also needs brokerRole=SLAVE, or it registers with id 0 whatever its brokerId"
+        let contests = model.differences.filter {
+            $0.kind == .duplicateID && broker.id == 0 && $0.subject == broker.label
+        }
+        return contests.map { .failed($0.text, fix: "\($0.advice). \(role)") }
+            + model.findings.filter { $0.level == .critical && concerns($0, broker) }.map {
+                $0.kind == .topicOutage ? .ok($0.text) : .failed($0.text, fix: $0.advice)
+            }
+    }
+
+    private func concerns(_ finding: ClusterFinding, _ broker: ListedBroker) -> Bool {
+        let own = status.brokers.first { $0.name == broker.name && $0.id == broker.id }?.address ?? broker.address
+        let views = status.views ?? []
+        guard let view = views.first(where: { finding.subject == "view \($0.name)" }) else {
+            return [broker.label, own].contains(finding.subject) || finding.subject == broker.name && broker.id == 0
+        }
+        // Behind a NAT, only the mapped address shows that the client uses a view.
+        guard view.port == port || views.count == 1 && own != broker.address else { return false }
+        return finding.members?.contains(broker.name)
+            ?? view.clashes.contains { $0.split { " ,".contains($0) }.contains(broker.label[...]) }
+    }
+}

@@ -1,0 +1,115 @@
+import Basics
+import Remoting
+import Testing
+
+@testable import Doctor
+
+/// Orders is on master a (10.0.0.1:9876), and Refunds on master b.
+@Suite struct ClusterTests {
+    private let site = Site()
+
+    /// - Parameter problems: members of a Hearsay node's status; nil for Apache's NameServer 5.5.1.
+    private func open(problems: String? = nil, change: (inout TopicRouteData) -> Void = { _ in }) throws -> Port {
+        var routes = try ["a", "b"].map { name in
+            let port = Port(.broker(), routes: [:])
+            port.name = name
+            return Site.route(on: [(name, try site.open(port))])
+        }
+        change(&routes[1])
+        let status = """
+            {"node":"n","software":"hearsay","uptimeMillis":900000,"wallMillis":1,"events":[],"lastEventSequence":0,
+            "totals":{"brokers":1,"groups":1,"topics":1,"clusters":1},
+            "counters":{"requests":0,"registrations":0,"heartbeats":0,"lookups":0,"lookupMisses":0},
+            "brokers":[{"cluster":"C","name":"a","id":0,"address":"10.0.0.1:9876","ageMillis":0,"registrationAgeMillis":0,
+            "timeoutMillis":120000,"topics":1}],\(problems ?? "")}
+            """
+        let server = Port(.nameServer, routes: ["Orders": routes[0], "Refunds": routes[1]])
+        server.rewrite = { request, answer in
+            if request.code == 29_001 { answer = .response(to: request, code: 0, body: Array(status.utf8)) }
+            if problems == nil { answer?.version = 515 }
+        }
+        site.nameServers = [try site.open(server)]
+        return server
+    }
+
+    private static func view(port: Int, _ members: String) -> String {
+        #""views":[{"name":"v","port":\#(port),"rules":"","unmapped":[],"isAsked":true,\#(members)}]"#
+    }
+
+    private static let clashes = AddressView.clashes(["a:0", "c:0"].map { ($0, Address(host: "h", port: 1)) })
+    private static let problems: [(String, Bool, String)] = [
+        (#""contested":[{"name":"a","id":0,"sinceMillis":1,"addresses":["x:1","y:1"]}]"#, true, "brokerRole=SLAVE"),
+        (
+            #""findings":[{"parameters":{"problem":"sharedAddress","subject":"10.0.0.1:9876","brokers":"a:0, c:0"}}]"#,
+            true, "a:0 and c:0"
+        ),
+        (view(port: 9_876, #""clashes":\#(clashes)"#), true, "view v"),
+        (view(port: 9_876, #""clashes":[],"changedIDs":["a"]"#), true, "view v"),
+        (view(port: 19_876, #""clashes":\#(clashes)"#), false, "10% full\n"),
+        (
+            #""topics":{"inUse":[],"inUseCount":0,"digests":[],"outages":[{"problem":"unreachableTopics","broker":"a","topics":["Orders"],"count":1}]}"#,
+            false, "a NameServer reports that 1 topic"
+        ),
+    ]
+
+    @Test(arguments: problems) func aNodesProblemsAboutTheRouteAreRepeated(problems: String, fails: Bool, text: String)
+        throws
+    {
+        _ = try open(problems: problems)
+        for question in [Question.producer(of: ["Orders"]), .producer(of: []), .group("billing", reading: "Orders")] {
+            let report = try site.examine(question)
+            #expect(report.failures == (fails ? [.broker] : []), "\(report.text)")
+            #expect(question.group != nil || report.text.contains(text), "\(report.text)")
+        }
+        #expect(try !site.examine(.producer(of: ["Refunds"])).text.contains("reports"))
+    }
+
+    @Test(arguments: ["C", "another"]) func aTopicOnOneMasterOfItsClusterIsARemark(cluster: String) throws {
+        let server = try open { $0.brokerDatas[0].cluster = cluster }
+        let report = try site.examine(.producer(of: ["Orders"]))
+        let command = "on b too: mqadmin updateTopic -n 10.0.0.3:9876 -c C -t Orders -r 2 -w 2 -p 6\n"
+        #expect(report.isOK && report.text.contains(command) == (cluster == "C"), "\(report.text)")
+        #expect(Set(server.requests.map(\.code)) == [105, 106])
+    }
+
+    @Test(arguments: [(Int64(0), "broker"), (1, "slave")]) func metricsBlameOnlyTheBrokersTopic(id: Int64, step: String)
+        throws
+    {
+        _ = try open { $0.brokerDatas[0].brokerAddrs[id] = "10.0.0.2:1" }
+        let series = ["Orders", "Refunds"].map {
+            #"hearsay_doctor_consecutive_failures{topic="\#($0)",group="",step="\#(step)"}"#
+        }
+        var metrics = DoctorMetrics(after: Array("junk\n\(series[0]) 7\n\(series[1]) 2\n".utf8))
+        metrics.add(
+            try site.examine(.producer(of: ["Orders", "Refunds", "Refunds"])), at: WallTime(milliseconds: 5_000))
+        let lines = metrics.text.split(separator: "\n").filter {
+            !$0.hasPrefix("#") && !$0.hasSuffix(" 0") && !$0.contains("passed")
+        }
+        let expected = """
+            hearsay_doctor_step{topic="Refunds",group="",step="\(step)",result="failed"} 1
+            \(series[1]) 3
+            hearsay_doctor_last_run_timestamp_seconds{topic="Orders",group=""} 5
+            hearsay_doctor_last_run_timestamp_seconds{topic="Refunds",group=""} 5
+            """
+        #expect(lines.joined(separator: "\n") == expected)
+    }
+
+    @Test func metricsQuoteNamesAndListStepsThatWereNotReached() throws {
+        var metrics = DoctorMetrics(after: [])
+        metrics.add(try site.examine("a\"\\\n", reading: "T"), at: WallTime(milliseconds: 0))
+        #expect(metrics.text.contains(#"{topic="T",group="a\"\\\n",step="progress",result="notChecked"} 1"#))
+    }
+
+    @Test(arguments: [
+        ("\u{FEFF}A\r\n# B\n\n A\tg # x\nA g\n", "A -, A g"), ("A\r\n\r\nA g h", "line 3: write TOPIC, or TOPIC GROUP"),
+        ("# A", "it names no topic; write TOPIC, or TOPIC GROUP, on each line"),
+    ])
+    func listsOfChecks(file: String, meaning: String) {
+        do {
+            let checks = try CheckList(Array(file.utf8)).questions.map { "\($0.topics[0]) \($0.group ?? "-")" }
+            #expect(checks.joined(separator: ", ") == meaning)
+        } catch {
+            #expect("\(error)" == meaning)
+        }
+    }
+}
