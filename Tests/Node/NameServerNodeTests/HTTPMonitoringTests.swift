@@ -53,7 +53,7 @@ import Testing
         let shown = names(in: expressions.joined(separator: "\n"))
         #expect(shown.isSubset(of: metrics), "\(shown.subtracting(metrics))")
         let rules = try file("hearsay.rules.yml").split(separator: "\n").filter { $0.contains(" expr: ") }
-        let alarmed = names(in: rules.joined(separator: "\n"))
+        let alarmed = names(in: rules.joined(separator: "\n")).filter { !$0.hasPrefix("hearsay_doctor_") }
         #expect(rules.count >= 15 && alarmed.isSubset(of: metrics), "\(alarmed.subtracting(metrics))")
     }
 

@@ -62,7 +62,8 @@ import Testing
         #expect(alerts.count > 20)
         for alert in alerts {
             let level = Problem.allCases.filter { $0.alert == String(alert.1) }.map(\.level).min()
-            let fallback = alert.1 == "HearsayAllNodesMissing" ? "critical" : "warning"
+            let fallback =
+                ["HearsayAllNodesMissing", "HearsayDoctorFailing"].contains(alert.1) ? "critical" : "warning"
             #expect(String(alert.2) == (level == .notice ? "info" : level?.rawValue ?? fallback), "\(alert.1)")
         }
     }
