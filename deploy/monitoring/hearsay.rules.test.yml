@@ -776,3 +776,86 @@ tests:
         eval_time: 50s
         exp_samples:
           - {labels: '{alertname="HearsayAllNodesDown", severity="critical"}', value: 1}
+  - name: the alerts of doctor, with one job for each situation
+    interval: 1m
+    input_series:
+      # Doctor pages once, at the third failure in a row.
+      - series: hearsay_doctor_consecutive_failures{job="third",instance="app:9100",topic="A",step="broker"}
+        values: 1 2 0 1+1x16 0
+      - series: hearsay_doctor_consecutive_failures{job="third",instance="app:9100",topic="A",step="topic"}
+        values: 1 2 0 1+1x16 0
+      - series: hearsay_doctor_step{job="third",instance="app:9100",topic="A",step="progress",result="passed"}
+        values: 0x19 1
+      # Doctor loses one NameServer, and then all.
+      - series: hearsay_doctor_consecutive_failures{job="servers",instance="app:9100",topic="A",step="nameServer"}
+        values: 1+1x5
+      - series: hearsay_doctor_step{job="servers",instance="app:9100",topic="A",step="topic",result="passed"}
+        values: 1 1 1 1 0 0
+      # Doctor cannot check a step for long, and a slave is down.
+      - series: hearsay_doctor_step{job="unchecked",instance="app:9100",topic="A",step="progress",result="passed"}
+        values: 0x16
+      - series: hearsay_doctor_step{job="unchecked",instance="app:9100",topic="A",step="queues",result="passed"}
+        values: 0x16
+      - series: hearsay_doctor_step{job="unchecked",instance="app:9100",topic="A",step="slave",result="passed"}
+        values: 0x16
+      - series: hearsay_doctor_consecutive_failures{job="unchecked",instance="app:9100",topic="A",step="slave"}
+        values: 1+1x16
+      # One of two files of doctor is not rewritten.
+      - series: hearsay_doctor_last_run_timestamp_seconds{job="old",instance="app:9100",topic="A"}
+        values: 0x16
+      - series: hearsay_doctor_last_run_timestamp_seconds{job="old",instance="app:9100",topic="B"}
+        values: 0+60x16
+      # A check of doctor is removed, and later the file.
+      - series: hearsay_doctor_last_run_timestamp_seconds{job="removed",instance="app:9100",topic="A"}
+        values: 0 stale
+      - series: hearsay_doctor_last_run_timestamp_seconds{job="removed",instance="app:9100",topic="B"}
+        values: 0+60x2 stale
+    promql_expr_test:
+      - expr: count by (alertname, topic, step) (ALERTS{alertstate="firing",job="third"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count by (alertname, topic, step) (ALERTS{alertstate="firing",job="third"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="HearsayDoctorFailing",topic="A"}', value: 1}
+      - expr: count by (alertname, topic, step) (ALERTS{alertstate="firing",job="third"})
+        eval_time: 19m
+        exp_samples:
+          - {labels: '{alertname="HearsayDoctorFailing",topic="A"}', value: 1}
+      - expr: count by (alertname, topic, step) (ALERTS{alertstate="firing",job="third"})
+        eval_time: 20m
+        exp_samples: []
+      - expr: count by (alertname, topic, step) (ALERTS{alertstate="firing",job="servers"})
+        eval_time: 1m
+        exp_samples: []
+      - expr: count by (alertname, topic, step) (ALERTS{alertstate="firing",job="servers"})
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{alertname="HearsayDoctorDegraded",step="nameServer"}', value: 1}
+      - expr: count by (alertname, topic, step) (ALERTS{alertstate="firing",job="servers"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="HearsayDoctorFailing",topic="A"}', value: 1}
+      - expr: count by (alertname, topic, step) (ALERTS{alertstate="firing",job="unchecked"})
+        eval_time: 14m
+        exp_samples:
+          - {labels: '{alertname="HearsayDoctorDegraded",step="slave"}', value: 1}
+      - expr: count by (alertname, topic, step) (ALERTS{alertstate="firing",job="unchecked"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="HearsayDoctorDegraded",step="slave"}', value: 1}
+          - {labels: '{alertname="HearsayDoctorNotChecked",topic="A",step="progress"}', value: 1}
+      - expr: count by (alertname, topic, step) (ALERTS{alertstate="firing",job="old"})
+        eval_time: 15m
+        exp_samples: []
+      - expr: count by (alertname, topic, step) (ALERTS{alertstate="firing",job="old"})
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{alertname="HearsayDoctorStale"}', value: 1}
+      - expr: count by (alertname, topic, step) (ALERTS{alertstate="firing",job="removed"})
+        eval_time: 17m
+        exp_samples: []
+      - expr: count by (alertname, topic, step) (ALERTS{alertstate="firing",job="removed"})
+        eval_time: 18m
+        exp_samples:
+          - {labels: '{alertname="HearsayDoctorStale"}', value: 1}

@@ -325,3 +325,43 @@ groups:
           summary: "{{ $labels.instance }} and {{ $labels.peer }} have a {{ $labels.kind }} mismatch"
           description: >-
             Their gossip label, key, timings or clocks differ. Run hearsay status to see the difference and how to fix it.
+
+  # These read the file of `hearsay doctor --metrics` through node_exporter, under any job name.
+  - name: hearsay-doctor
+    rules:
+      # Clients work without a slave, and without one NameServer while the others give the route.
+      - alert: HearsayDoctorFailing
+        expr: max by (job, cluster, namespace, service, instance, topic, group) (hearsay_doctor_consecutive_failures{step!~"nameServer|slave"} >= 3 or (hearsay_doctor_consecutive_failures{step="nameServer"} >= 3 unless on (job, cluster, namespace, service, instance, topic, group) hearsay_doctor_step{step="topic",result="passed"} == 1))
+        labels:
+          severity: critical
+        annotations:
+          summary: "hearsay doctor fails for {{ if $labels.topic }}{{ $labels.topic }}{{ else }}all topics{{ end }}{{ if $labels.group }}, group {{ $labels.group }}{{ end }}"
+          description: >-
+            A step has failed in three or more runs in a row. Run journalctl -u hearsay-doctor on the host of
+            {{ $labels.instance }} to see the cause and the fix.
+      - alert: HearsayDoctorDegraded
+        expr: max by (job, cluster, namespace, service, instance, step) (hearsay_doctor_consecutive_failures{step=~"nameServer|slave"} >= 3 unless on (job, cluster, namespace, service, instance, topic, group) ALERTS{alertname="HearsayDoctorFailing"})
+        labels:
+          severity: warning
+        annotations:
+          summary: "hearsay doctor on {{ $labels.instance }} fails at step {{ $labels.step }}"
+          description: "A NameServer or a slave has failed in three or more runs in a row. journalctl -u hearsay-doctor names it."
+      # This includes a step that alternates between failed and not checked. Pull, POP and gRPC members never allow some steps.
+      - alert: HearsayDoctorNotChecked
+        expr: max without (result) (hearsay_doctor_step{result="passed",step!~"subscriptions|queues|listeners"}) == 0 unless hearsay_doctor_consecutive_failures >= 3 unless on (job, cluster, namespace, service, instance, topic, group) ALERTS{alertname="HearsayDoctorFailing"}
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "hearsay doctor cannot check step {{ $labels.step }} for {{ if $labels.topic }}{{ $labels.topic }}{{ else }}all topics{{ end }}{{ if $labels.group }}, group {{ $labels.group }}{{ end }}"
+          description: >-
+            An outage may go unnoticed; journalctl -u hearsay-doctor has the reason. For a group behind a proxy, silence the
+            step members.
+      - alert: HearsayDoctorStale
+        expr: time() - (min by (job, cluster, namespace, service, instance) (hearsay_doctor_last_run_timestamp_seconds) or max by (job, cluster, namespace, service, instance) (max_over_time(hearsay_doctor_last_run_timestamp_seconds[1d]))) > 900
+        labels:
+          severity: warning
+        annotations:
+          summary: "hearsay doctor on {{ $labels.instance }} has given no result for 15 minutes"
+          description: >-
+            Check hearsay-doctor.timer, its service and node_exporter. If you have removed the file, the alert ends after one day.

@@ -56,7 +56,9 @@ install -d -o hearsay -g hearsay -m 0750 /var/lib/hearsay
 if [ -d /run/systemd/system ]; then systemctl daemon-reload || :; fi
 
 %preun
-if [ "$1" = 0 ] && [ -d /run/systemd/system ]; then systemctl stop hearsay.service 'hearsay@*.service' || :; fi
+if [ "$1" = 0 ] && [ -d /run/systemd/system ]; then
+    systemctl stop hearsay-doctor.timer hearsay-doctor.service hearsay.service 'hearsay@*.service' || :
+fi
 
 # What runs goes on with the new program after an upgrade.
 %postun
