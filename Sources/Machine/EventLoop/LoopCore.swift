@@ -41,7 +41,7 @@ struct LoopCore: ~Copyable {
     var openStreams = 0
     /// Blocks of memory that streams own now: partial frames and queued writes. An idle connection owns none.
     var liveBlocks = 0
-    /// Bytes of those blocks.
+    /// Bytes of those blocks, and of the buffers of layers such as TLS.
     var ownedBytes = 0
     /// What all streams together may own; see `EventLoop.ownedBytesLimit`.
     var ownedBytesLimit = 1 << 30

@@ -17,10 +17,12 @@ extension TCPStream {
     }
 
     /// Whether all streams together own too much and this one more than an equal share of it.
-    var ownsTooMuch: Bool {
+    ///
+    /// - Parameter layerBytes: the buffers of the layer above it.
+    func ownsTooMuch(with layerBytes: Int = 0) -> Bool {
         let core = loop.core
         guard core.pointee.ownedBytes > core.pointee.ownedBytesLimit else { return false }
-        let own = state.pointee.held.capacity + Int(state.pointee.tcp.write_queue_size)
+        let own = state.pointee.held.capacity + Int(state.pointee.tcp.write_queue_size) + layerBytes
         return own > core.pointee.ownedBytesLimit / max(core.pointee.openStreams, 1)
     }
 

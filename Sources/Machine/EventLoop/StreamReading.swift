@@ -104,7 +104,7 @@ extension TCPStream {
         if held >= TCPStream.directReadBytes {
             state.pointee.held.filled(count)
             if held + count >= state.pointee.needed { return deliver(state.pointee.held.bytes) }
-            return ownsTooMuch ? giveUp() : ()
+            return ownsTooMuch() ? giveUp() : ()
         }
         let buffer = loop.core.pointee.readBuffer
         if held + count < state.pointee.needed {
@@ -112,7 +112,7 @@ extension TCPStream {
             if held == 0 { loop.core.pointee.liveBlocks += 1 }
             let new = UnsafeRawBufferPointer(start: buffer + held, count: count)
             changeHeld { $0.append(new, needed: state.pointee.needed) }
-            return ownsTooMuch ? giveUp() : ()
+            return ownsTooMuch() ? giveUp() : ()
         }
         if held > 0 { buffer.copyMemory(from: state.pointee.held.bytes.baseAddress!, byteCount: held) }
         deliver(UnsafeRawBufferPointer(start: buffer, count: held + count))
@@ -153,10 +153,14 @@ extension TCPStream {
             if held > 0 { releaseHeld() }
             return
         }
-        if rest.baseAddress == UnsafeRawPointer(state.pointee.held.base) { return }
-        if held == 0 { loop.core.pointee.liveBlocks += 1 }
-        changeHeld { $0.keep(rest) }
-        if ownsTooMuch { giveUp() }
+        if rest.baseAddress != state.pointee.held.bytes.baseAddress {
+            if held == 0 { loop.core.pointee.liveBlocks += 1 }
+            changeHeld { $0.keep(rest) }
+        } else if state.pointee.isPaused {
+            // A complete frame that waits for its turn does not grow.
+            return
+        }
+        if ownsTooMuch() { giveUp() }
     }
 
     func releaseHeld() {
@@ -198,6 +202,11 @@ extension TCPStream: LargeFrameStream {
         } else {
             state.pointee.flags.remove(.carriesLargeFrame)
         }
+    }
+
+    func countBuffers(_ bytes: Int, before: Int) {
+        loop.core.pointee.ownedBytes += bytes - before
+        if bytes > before, ownsTooMuch(with: bytes) { giveUp() }
     }
 
     func takeSpare(atLeast bytes: Int) -> UnsafeMutableRawBufferPointer? {

@@ -78,7 +78,7 @@ extension TCPStream {
         }
         loop.core.pointee.liveBlocks += 1
         loop.core.pointee.ownedBytes += header + bytes.count
-        if ownsTooMuch { return giveUp() }
+        if ownsTooMuch() { return giveUp() }
         if queuedBytes > options.highWaterMark, !state.pointee.isThrottled {
             state.pointee.isThrottled = true
             updateReading()

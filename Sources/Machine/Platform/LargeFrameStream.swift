@@ -5,6 +5,11 @@ package protocol LargeFrameStream: AnyObject {
     /// The layer waits for a frame of this many bytes; 0 for none.
     func expectFrame(of bytes: Int)
 
+    /// Counts the layer's buffers towards the budget of all streams, which may close this one. The last call must report 0.
+    ///
+    /// - Parameter before: `bytes` of the previous call.
+    func countBuffers(_ bytes: Int, before: Int)
+
     /// The block of an earlier frame, if the loop has one of at least this size. It is from `malloc`, and the caller owns it.
     func takeSpare(atLeast bytes: Int) -> UnsafeMutableRawBufferPointer?
 

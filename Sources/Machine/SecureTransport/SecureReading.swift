@@ -39,6 +39,7 @@ extension SecureStream {
             // A handler that paused and read on inside the call gave the loop a turn: the stream below calls again.
             if offset == start || !wantsRecords || offersRest { break }
         }
+        countBuffers()
         return consumption(of: bytes, used: offset)
     }
 
@@ -69,7 +70,8 @@ extension SecureStream {
     }
 
     private func take(_ record: UnsafeRawBufferPointer, following: Int) {
-        switch engine.read(record, into: plain.room(record.count, following: following, expected: needed)) {
+        if plain.room.count < record.count { grow(for: record.count, following: following) }
+        switch engine.read(record, into: plain.room) {
         case .bytes(let count): plain.filled(count)
         case .nothing: break
         case .ended: readingEnd = .endOfStream
@@ -77,6 +79,26 @@ extension SecureStream {
         case .failed(let failure): readingEnd = .secure(failure)
         }
         if plain.count == 0 { plain.free() }
+    }
+
+    /// Growing may copy the block, so this also makes room for the `following` bytes that have arrived.
+    private func grow(for length: Int, following: Int) {
+        // Small frames leave the loop's spare block to large ones.
+        if plain.count >= Self.batchBytes, let spare = memory?.takeSpare(atLeast: plain.count + length + following) {
+            plain.move(into: spare)
+        } else {
+            plain.reserve(length + following, needed: needed + length)
+        }
+    }
+
+    /// Removes the first `length` bytes, and releases the memory that the rest does not need.
+    private func consume(_ length: Int) {
+        guard length > 0 else { return }
+        let rest = UnsafeRawBufferPointer(rebasing: plain.bytes[length...])
+        guard let memory, plain.capacity > 2 * rest.count else { return plain.keep(rest) }
+        let old = exchange(&plain, with: HeldBytes())
+        plain.keep(rest)
+        memory.recycle(old.block)
     }
 
     /// One handler call, and then what it answered.
@@ -90,8 +112,8 @@ extension SecureStream {
             used.consumed >= 0 && used.consumed <= plain.count && used.needed >= 0,
             "stream \(id): consumed \(used.consumed) of \(plain.count), needs \(used.needed)")
         guard phase != .closed else { return }
-        plain.consume(used.consumed)
-        if needed != used.needed { plain.source?.expectFrame(of: used.needed) }
+        consume(used.consumed)
+        if needed != used.needed { memory?.expectFrame(of: used.needed) }
         needed = used.needed
         encrypt(output.bytes)
         if !afterOutput.isEmpty {

@@ -36,7 +36,11 @@ public final class SecureStream: ByteStream {
 
     // Reading.
     /// Decrypted, and not consumed by the handler.
-    var plain = PlainBytes()
+    var plain = HeldBytes()
+    /// The stream below, if it has a budget for buffers and reuses large blocks.
+    private(set) var memory: (any LargeFrameStream)?
+    /// The bytes that `memory` has counted for this stream.
+    private var countedBytes = 0
     /// How many plain bytes the handler waits for.
     var needed = 0
     /// Bytes of the handshake that have arrived.
@@ -70,6 +74,8 @@ public final class SecureStream: ByteStream {
         self.inner = inner
         engine = TLSEngine(context)
     }
+
+    deinit { plain.free() }
 
     // MARK: Making
 
@@ -124,11 +130,18 @@ public final class SecureStream: ByteStream {
     /// Whether the client has asked for HTTP/2 in the handshake, as gRPC does, and has sent no data.
     package var wantsHTTP2: Bool { engine.transit.pointee.wantsHTTP2 }
 
+    /// Reports what stays buffered between two reads. OpenSSL keeps the messages of an unfinished handshake.
+    func countBuffers() {
+        let bytes = plain.capacity + (phase == .handshaking ? handshakeBytes : 0)
+        if bytes != countedBytes { memory?.countBuffers(bytes, before: exchange(&countedBytes, with: bytes)) }
+    }
+
     // MARK: Opening
 
     fileprivate func outerOpened() {
         guard phase == .connecting else { return }
         phase = .handshaking
+        memory = outer as? any LargeFrameStream
         let timer = platform.makeTimer { [weak self] in
             guard let self, phase == .handshaking else { return }
             ending = .secure(.handshakeTimeout)
@@ -158,7 +171,6 @@ public final class SecureStream: ByteStream {
 
     private func open() {
         phase = .open
-        plain.source = outer as? any LargeFrameStream
         timer?.cancel()
         timer = nil
         early.withUnsafeBytes { encrypt($0) }
@@ -224,6 +236,7 @@ public final class SecureStream: ByteStream {
         timer?.cancel()
         timer = nil
         plain.free()
+        countBuffers()
         early = []
         let handler = inner
         inner = nil
