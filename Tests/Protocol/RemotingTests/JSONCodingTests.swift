@@ -68,4 +68,15 @@ import Testing
         #expect(words.map(\.offset) == [1, 6])
         #expect(words[1].fault("no") == JSONFault(offset: 6, reason: "no"))
     }
+
+    @Test(arguments: [1, 16, 17, 5_000]) func findsEveryMemberAndEveryDuplicate(count: Int) throws {
+        func read(_ keys: [Int]) throws -> [String: Int] {
+            let text = "{" + keys.map { "\"k\($0)\":\($0)" }.joined(separator: ",") + "}"
+            return try Array(text.utf8).withUnsafeBytes { try JSONReader.decode([String: Int].self, from: $0) }
+        }
+        let keys = Array(0..<count)
+        let expected = Dictionary(uniqueKeysWithValues: keys.map { ("k\($0)", $0) })
+        #expect(try read(keys) == expected)
+        for twice in [0, count - 1] { #expect(throws: JSONFault.self) { try read(keys + [twice]) } }
+    }
 }

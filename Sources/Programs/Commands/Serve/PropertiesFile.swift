@@ -15,6 +15,8 @@ struct PropertiesFile {
         let number: Int
         /// `namesrv.properties:3`.
         let place: String
+        /// The key of the property before it.
+        fileprivate let previousKey: String?
     }
 
     /// More is no file of settings.
@@ -59,7 +61,7 @@ struct PropertiesFile {
         for (entry, number) in PropertiesText.numberedEntries(of: content) {
             let line = Line(
                 key: Self.asUTF8(entry.key), value: Self.asUTF8(entry.value), javaValue: entry.value, number: number,
-                place: "\(path):\(number)")
+                place: "\(path):\(number)", previousKey: lines.last?.key)
             lines.append(line)
             let keepsGuard = line.key == "configBlackList" || TLSProperties.Key(rawValue: line.key)?.mayBeEmpty == true
             if !(keepsGuard && line.value.trimmed.isEmpty) || used[line.key] == nil { used[line.key] = line }
@@ -108,8 +110,8 @@ struct PropertiesFile {
     /// What messages call an unknown line. A single word below the key of a secret may be that secret.
     func name(of line: Line) -> String {
         let maySlip = line.value.isEmpty && withoutValue(line.key) == line.key
-        let before = maySlip ? lines.last { $0.number < line.number } : nil
-        return line.key.isEmpty || before.map { NamesrvProperties.isSecret($0.key) } == true
+        let before = maySlip ? line.previousKey : nil
+        return line.key.isEmpty || before.map { NamesrvProperties.isSecret($0) } == true
             ? "(line \(line.number))" : line.key
     }
 

@@ -146,6 +146,11 @@ private struct TextOffset: CodingKey {
 private struct Members<Key: CodingKey>: KeyedDecodingContainerProtocol {
     private let object: JSONReader
     private var members: [(name: String, value: JSONReader)] = []
+    /// The places of the members after the first `searchLimit`.
+    private var places: [String: Int] = [:]
+
+    /// Up to so many members, a linear search is faster than hashing.
+    private static var searchLimit: Int { 16 }
 
     init(_ object: JSONReader) throws {
         self.object = object
@@ -154,6 +159,7 @@ private struct Members<Key: CodingKey>: KeyedDecodingContainerProtocol {
         members.reserveCapacity(8)
         while let name = try reader.nextKey()?.string {
             if find(name) != nil { throw reader.misfit("duplicate key \"\(name)\"") }
+            if members.count >= Self.searchLimit { places[name] = members.count }
             members.append((name, reader))
             try reader.skipValue()
         }
@@ -163,9 +169,10 @@ private struct Members<Key: CodingKey>: KeyedDecodingContainerProtocol {
     var allKeys: [Key] { members.compactMap { Key(stringValue: $0.name) } }
 
     private func find(_ name: String) -> JSONReader? {
+        if let place = places[name] { return members[place].value }
         // Most names differ in length already.
         let count = name.utf8.count
-        return members.first { $0.name.utf8.count == count && $0.name == name }?.value
+        return members.prefix(Self.searchLimit).first { $0.name.utf8.count == count && $0.name == name }?.value
     }
 
     func contains(_ key: Key) -> Bool { find(key.stringValue) != nil }
