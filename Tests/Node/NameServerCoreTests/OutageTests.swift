@@ -31,7 +31,10 @@ import Testing
         let idle = (0..<TopicMemory.idleLimit + 10).map { Registration.topic("idle-\($0)") }
         node.register(Registration().with { $0.topics = idle + $0.topics })
         poll([])
-        poll(["B"])
+        // A pass over so many topics would need more steps.
+        _ = node.route("B")
+        let needsMoreSteps = node.core.scanTopics(now: node.now, wallTime: node.wallTime)
+        #expect(!needsMoreSteps)
         #expect(node.core.topicMemory.count == TopicMemory.idleLimit + 1)
         node.core.callers.limits.missingTopics = 2
         node.unregister()
@@ -176,8 +179,60 @@ import Testing
         node.register(Registration().with { $0.topics.append(Registration.topic("订单 \"1\"")) })
         poll(["A"])
         _ = node.call(RequestCode.deleteTopicInNameServer, ["topic": "B"])
-        let file = node.core.topicMemory.encoded()
-        let copy = try file.withUnsafeBytes { try JSONReader.decode(TopicMemory.self, from: $0) }
-        #expect(copy.topics == node.core.topicMemory.topics && copy.count == 3 && copy.encoded() == file)
+        let file = node.core.topicMemory.encoded(.standard)
+        let copy = try #require(try TopicMemory.decode(file))
+        #expect(copy.topics == node.core.topicMemory.topics && copy.count == 3 && copy.encoded(.standard) == file)
+    }
+
+    @Test func everyFieldOfTheFileIsRead() throws {
+        let file =
+            #"{"topics":{"A":{"groups":[{"name":"a","cluster":"C"}],"closedGroups":[{"name":"b","cluster":"D"}],"#
+            + #""closed":["b"],"openedAt":1,"stoppedAt":2},"B":{"groups":[],"isDeleted":true}},"#
+            + #""deletions":[{"topic":"B","at":3}],"ports":{"a":"h:1"}}"#
+        let extended = file.replacing(#""groups""#, with: #""later":[{}],"groups""#)
+        let memory = try #require(try TopicMemory.decode(Array(extended.utf8)))
+        #expect(String(decoding: memory.encoded(.standard), as: UTF8.self) == file && memory.count(deleted: true) == 1)
+    }
+
+    @Test(arguments: ["{}", #"{"topics":{"A":"#, #"{"topics":{"A":null}}"#, #"{"topics":{"A":{"groups":[{}]}}}"#])
+    func aDamagedFileIsRefused(file: String) {
+        #expect(throws: RemotingError.self) { try TopicMemory.decode(Array(file.utf8)) }
+    }
+
+    @Test func deletedTopicsKeepNoLiveOneOut() {
+        var memory = TopicMemory()
+        for number in 0..<TopicMemory.idleLimit {
+            memory.set("job-\(number)", to: .init(isDeleted: true, stoppedAt: node.wallTime.milliseconds))
+        }
+        node.core.topicMemory = memory
+        node.register()
+        poll([])
+        #expect(node.core.topicMemory.topics["A"] != nil)
+        node.pass(.seconds(130))
+        node.unregister()
+        #expect(poll(["A"]) == ["A"] && node.core.topicMemory.count(deleted: true) == TopicMemory.idleDeletedLimit)
+    }
+
+    @Test(arguments: [
+        ("crash wipe", true), ("wipe crash", true), ("crash wipe hour", true), ("stop wipe", false),
+        ("crash hour wipe", false), ("crash return stop wipe", false), ("crash", false),
+    ])
+    func aLostMasterCountsWhenTheOtherIsWiped(steps: String, pages: Bool) {
+        let other = Registration().with { ($0.name, $0.address) = ("broker-b", "10.0.0.2:10911") }
+        node.register()
+        node.register(other, from: 2)
+        for step in steps.split(separator: " ") {
+            poll(["A"])
+            switch step {
+            case "crash": node.close(2)
+            case "return": node.register(other, from: 3)
+            case "stop": node.unregister("10.0.0.2:10911", name: "broker-b", from: 3)
+            case "wipe": _ = node.call(RequestCode.wipeWritePermOfBroker, ["brokerName": "broker-a"])
+            default: node.pass(LostReplicas.lifetime)
+            }
+        }
+        poll(["A"])
+        let blamed = node.core.topicOutages(now: node.now, wallTime: node.wallTime).map(\.broker)
+        #expect(blamed == (pages ? ["broker-b"] : []))
     }
 }

@@ -79,6 +79,8 @@ struct CallerLog: ~Copyable {
         var key: UInt32 = 0
         /// Whether `SystemTopicNames` has it. Monitors may skip those.
         var isReserved = false
+        /// Whether it has come into use since `takeNewlyUsed` last returned it.
+        var isNewlyUsed = false
         /// The last lookup of an application.
         var askedAt = Instant.never
 
@@ -95,8 +97,9 @@ struct CallerLog: ~Copyable {
     private static let listerWait = Duration.seconds(10)
 
     var limits = Limits()
-    /// Grows whenever a connection asks for a topic for the first time.
-    private(set) var firstLookups = 0
+    /// False if no name has `isNewlyUsed`.
+    private var hasNewlyUsed = false
+    private let pollingNanoseconds = CallerReport.pollingWindow.wholeNanoseconds
     /// By slot.
     private var listers: [Int: Lister] = [:]
     private(set) var names = NameTable<AskedKind>()
@@ -134,6 +137,19 @@ struct CallerLog: ~Copyable {
         }
     }
 
+    /// Returns each topic once after it has come into use.
+    mutating func takeNewlyUsed(atMost limit: Int) -> [String] {
+        guard hasNewlyUsed else { return [] }
+        var found: [String] = []
+        for index in facts.indices where facts[index].isNewlyUsed {
+            if found.count == limit { return found }
+            facts[index].isNewlyUsed = false
+            if !facts[index].isSystem { found.append(names.text(of: AskedID(number: UInt32(index)))) }
+        }
+        hasNewlyUsed = false
+        return found
+    }
+
     /// Whether applications poll any topic through this view.
     func isAsked(view: String, now: Instant) -> Bool {
         zip(connections, tables).contains { connection, table in
@@ -169,7 +185,7 @@ struct CallerLog: ~Copyable {
             connections[slot]?.isMonitor = isMonitor
             if !isMonitor, isOver || now - lister.grewAt >= Self.listerWait {
                 for lookup in table.all where lookup.at > lister.sweptAt {
-                    facts[lookup.topic.index].askedAt = max(facts[lookup.topic.index].askedAt, lookup.at)
+                    use(lookup.topic, at: max(facts[lookup.topic.index].askedAt, lookup.at))
                 }
             }
             (listers[slot], tables[slot].isLister) = (isOver ? nil : lister, !isOver)
@@ -221,8 +237,15 @@ struct CallerLog: ~Copyable {
     @inline(__always)
     mutating func asked(for topic: AskedID, by slot: UInt32, now: Instant) {
         guard slot != 0 else { return }
-        if !tables[Int(slot)].isLister { facts[topic.index].askedAt = now }
+        if !tables[Int(slot)].isLister { use(topic, at: now) }
         if !tables[Int(slot)].refresh(topic, at: now) { insert(topic, slot, now) }
+    }
+
+    @inline(__always)
+    private mutating func use(_ topic: AskedID, at time: Instant) {
+        if exchange(&facts[topic.index].askedAt, with: time).nanoseconds <= time.nanoseconds &- pollingNanoseconds {
+            (facts[topic.index].isNewlyUsed, hasNewlyUsed) = (true, true)
+        }
     }
 
     /// A lookup got no route. Unknown names cannot take the room of a remembered topic.
@@ -247,7 +270,6 @@ struct CallerLog: ~Copyable {
     @inline(never)
     private mutating func insert(_ topic: AskedID, _ slot: UInt32, _ now: Instant) {
         facts[topic.index].wasAsked = true
-        firstLookups &+= 1
         if facts[topic.index].showsProxy { connections[Int(slot)]?.isProxy = true }
         guard count < limits.lookups else {
             fullAt = now
@@ -296,6 +318,7 @@ struct CallerLog: ~Copyable {
     }
 
     mutating func forget(_ id: AskedID) {
+        facts[id.index].isNewlyUsed = false
         names.release(id)
     }
 }

@@ -38,13 +38,15 @@ struct OutageRule {
     private(set) var work = 0
     /// By group: whether its last order since the previous pass was a wipe or a grant. The group may have left since.
     private let orders: [String: Bool]
+    /// The groups whose master is reported as lost. They count as a topic's groups even while it works without them.
+    private let lost: Set<String>
     /// By group: whether it has a master that is neither wiped nor read-only.
     private var writableMasters: [String: Bool] = [:]
     /// These two are by `ShownGroup.index`, which also stands for a group in an `Observation`.
     private var facts: [Facts?] = []
     private var names: [TopicMemory.Group] = []
 
-    init(orders: [String: Bool]) { self.orders = orders }
+    init(orders: [String: Bool], lost: Set<String> = []) { (self.orders, self.lost) = (orders, lost) }
 
     /// Returns what to remember about the topic, and the cause if it is an outage.
     ///
@@ -91,7 +93,9 @@ struct OutageRule {
         if open == record.groups, record.closedGroups == nil { return }
         let (writable, listed) = (named(seen.writable), named(seen.masterless + seen.readOnly))
         for group in record.groups + (record.closedGroups ?? [])
-        where !writable.contains(group.name) && (!takesSends || listed.contains(group.name)) {
+        where !writable.contains(group.name)
+            && (!takesSends || listed.contains(group.name) || lost.contains(group.name))
+        {
             let isClosed = isClosed(group.name, before: !record.groups.contains(group), seen, node)
             if isClosed { closed.append(group) } else { open.append(group) }
         }

@@ -49,7 +49,11 @@ extension NameServer {
         var scan = TopicScan()
         swap(&scan, &topicScan)
         defer { topicScan = scan }
-        return scan.advance(self, Arrival(now: now, wallTime: wallTime))
+        let time = Arrival(now: now, wallTime: wallTime)
+        if scan.advance(self, time) { return true }
+        let used = callers.takeNewlyUsed(atMost: TopicScan.admissionStep)
+        scan.admit(used, self, time)
+        return used.count == TopicScan.admissionStep
     }
 
     /// Whether the node has had the group, or reports an outage under its name. Iterates over all topics.

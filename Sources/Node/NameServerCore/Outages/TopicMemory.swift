@@ -4,15 +4,15 @@ import Remoting
 /// What a node remembers about its topics in order to recognise an outage. The shell stores it for the next start.
 ///
 /// For each topic it has the groups that should take its sends. A group enters when its master registers the topic as writable. It
-/// leaves when the topic is deleted, or when it is gone while the topic works without it. So a topic that does not work is an outage
-/// if it has a group that no operator has closed. Times are wall times in milliseconds.
-package struct TopicMemory: Decodable, Sendable {
-    struct Group: Decodable, Equatable {
+/// leaves when the topic is deleted, or when it is gone, and not reported as lost, while the topic works without it. So a topic that
+/// does not work is an outage if it has a group that no operator has closed. Times are wall times in milliseconds.
+package struct TopicMemory: Sendable {
+    struct Group: Hashable {
         var name: String
         var cluster: String
     }
 
-    struct Record: Decodable, Equatable {
+    struct Record: Hashable {
         /// At most `groupLimit`. Others take the place of those that leave.
         var groups: [Group] = []
         /// The groups that are wiped or read-only, at most `groupLimit`. They return to `groups` when that order ends.
@@ -41,7 +41,7 @@ package struct TopicMemory: Decodable, Sendable {
         }
     }
 
-    struct Deletion: Codable {
+    struct Deletion: Encodable, Hashable {
         var topic: String
         var at: Int64
     }
@@ -50,6 +50,8 @@ package struct TopicMemory: Decodable, Sendable {
     /// Beyond so many records, only topics in use get one.
     static let idleLimit = 20_000
     static let limit = 50_000
+    /// Deleted topics are counted apart, with this in place of `idleLimit`.
+    static let idleDeletedLimit = 10_000
     /// Each status lists the deletions, so only the latest are kept.
     private static let deletionLimit = 200
     /// How long an idle topic without a route is remembered: a week.
@@ -63,13 +65,19 @@ package struct TopicMemory: Decodable, Sendable {
     /// Grows with each change.
     package private(set) var revision = 0
 
-    private enum CodingKeys: CodingKey { case topics, deletions, ports }
+    private var deletedCount = 0
 
     package var count: Int { topics.count }
 
+    /// How many of the topics are deleted, or how many are not.
+    func count(deleted: Bool) -> Int { deleted ? deletedCount : count - deletedCount }
+
     mutating func set(_ topic: String, to record: Record?) {
-        if topics[topic]?.isDeleted == true, record?.isDeleted != true { deletions.removeAll { $0.topic == topic } }
-        topics[topic] = record
+        let wasDeleted = exchange(&topics[topic], with: record)?.isDeleted == true
+        if wasDeleted != (record?.isDeleted == true) {
+            deletedCount += wasDeleted ? -1 : 1
+            if wasDeleted { deletions.removeAll { $0.topic == topic } }
+        }
         revision += 1
     }
 
@@ -81,7 +89,7 @@ package struct TopicMemory: Decodable, Sendable {
 
     /// An operator has deleted the topic in one cluster, or in all. The topic need not have a route.
     mutating func delete(_ topic: String, in cluster: String?, at wallTime: WallTime) {
-        guard var record = topics[topic] ?? (count < Self.idleLimit ? Record() : nil) else { return }
+        guard var record = topics[topic] ?? (deletedCount < Self.limit ? Record() : nil) else { return }
         record.groups.removeAll { cluster == nil || $0.cluster == cluster }
         record.closedGroups?.removeAll { cluster == nil || $0.cluster == cluster }
         if record.groups.isEmpty, record.closedGroups?.isEmpty != false {
@@ -92,19 +100,101 @@ package struct TopicMemory: Decodable, Sendable {
         }
         set(topic, to: record)
     }
+}
 
-    /// The content of its file.
-    package func encoded() -> [UInt8] {
-        JSONWriter.object(.standard) { json in
-            json.member("topics") { json in
-                for (name, record) in topics.sorted(by: { $0.key < $1.key }) {
-                    json.key(name)
-                    json.object { record.encode(to: &$0) }
+// The file is read without Codable, which is too slow for a node that answers nothing meanwhile. Unknown keys are skipped.
+extension TopicMemory: RemotingBody {
+    package init(members reader: inout JSONReader) throws(RemotingError) {
+        var hasTopics = false
+        while let key = try reader.nextKey() {
+            switch key.string {
+            case "topics":
+                hasTopics = try reader.beginObject()
+                while hasTopics, let name = try reader.nextKey()?.string { topics[name] = try reader.readRecord() }
+            case "deletions":
+                guard try reader.beginArray() else { continue }
+                while try reader.nextElement() { deletions.append(try reader.readDeletion()) }
+            case "ports":
+                try reader.readMembers { reader, group throws(RemotingError) in ports[group] = try reader.readString() }
+            default: try reader.skipValue()
+            }
+        }
+        guard hasTopics else { throw RemotingError(.missingValue, "topics") }
+        deletions = deletions.suffix(Self.deletionLimit)
+        deletedCount = topics.values.count { $0.isDeleted == true }
+    }
+
+    package func writeMembers(to json: inout JSONWriter) {
+        json.member("topics") { json in
+            for name in topics.keys.sorted() {
+                json.key(name)
+                json.object { topics[name]?.encode(to: &$0) }
+            }
+        }
+        json.member("deletions", encoding: deletions)
+        json.member("ports", encoding: ports)
+    }
+}
+
+extension JSONReader {
+    /// Reads an object. `read` must read or skip the value of each key.
+    fileprivate mutating func readMembers(_ read: (inout JSONReader, String) throws(RemotingError) -> Void)
+        throws(RemotingError)
+    {
+        guard try beginObject() else { throw RemotingError(.body, "expected an object") }
+        while let key = try nextKey() { try read(&self, key.string) }
+    }
+
+    fileprivate mutating func readRecord() throws(RemotingError) -> TopicMemory.Record {
+        var record = TopicMemory.Record()
+        try readMembers { reader, key throws(RemotingError) in
+            switch key {
+            case "groups": record.groups = try reader.readGroups() ?? []
+            case "openedAt": record.openedAt = try reader.readInt64()
+            case "stoppedAt": record.stoppedAt = try reader.readInt64()
+            case "isDeleted": record.isDeleted = try reader.readBoolean()
+            case "closedGroups": record.closedGroups = try reader.readGroups()
+            case "closed":
+                guard try reader.beginArray() else { return }
+                record.closed = []
+                while try reader.nextElement() { if let name = try reader.readString() { record.closed?.append(name) } }
+            default: try reader.skipValue()
+            }
+        }
+        return record
+    }
+
+    private mutating func readGroups() throws(RemotingError) -> [TopicMemory.Group]? {
+        guard try beginArray() else { return nil }
+        var groups: [TopicMemory.Group] = []
+        while try nextElement() {
+            var name: String?
+            var cluster: String?
+            try readMembers { reader, key throws(RemotingError) in
+                switch key {
+                case "name": name = try reader.readString()
+                case "cluster": cluster = try reader.readString()
+                default: try reader.skipValue()
                 }
             }
-            json.member("deletions", encoding: deletions)
-            json.member("ports", encoding: ports)
+            guard let name, let cluster else { throw RemotingError(.missingValue, "a group's name or cluster") }
+            if groups.count < TopicMemory.groupLimit { groups.append(.init(name: name, cluster: cluster)) }
         }
+        return groups
+    }
+
+    fileprivate mutating func readDeletion() throws(RemotingError) -> TopicMemory.Deletion {
+        var topic: String?
+        var time: Int64?
+        try readMembers { reader, key throws(RemotingError) in
+            switch key {
+            case "topic": topic = try reader.readString()
+            case "at": time = try reader.readInt64()
+            default: try reader.skipValue()
+            }
+        }
+        guard let topic, let time else { throw RemotingError(.missingValue, "a deletion's topic or time") }
+        return .init(topic: topic, at: time)
     }
 }
 

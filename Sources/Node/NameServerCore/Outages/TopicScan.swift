@@ -23,12 +23,14 @@ struct TopicScan {
         var revision: UInt64
         var failed: [BrokerID], missing: Set<String>
         var goneRevision: Int
-        /// It matters only while the memory has no room for idle topics.
-        var firstLookups: Int
+        /// See `OutageRule.lost`.
+        var lost: Set<String>
+        /// Counts polling windows while the memory is full, so that topics that have become idle give way.
+        var window: Int64?
     }
 
     private struct Pass {
-        var orders: [String: Bool]
+        var orders: [String: Bool], lost: Set<String>
         var position = 0
         /// The remembered topics that are still to be checked for a route; nil while the routed ones are read.
         var remembered: [String]?
@@ -41,6 +43,8 @@ struct TopicScan {
 
     /// The work of one step, in queue entries.
     private static let stepSize = 40_000
+    /// The topics for one call of `admit`.
+    static let admissionStep = 1_000
     private static let unreadLimit = 100
 
     var memory = TopicMemory()
@@ -71,8 +75,8 @@ struct TopicScan {
 
     /// Does one step if anything has changed, and returns whether more steps are needed.
     mutating func advance(_ node: borrowing NameServer, _ time: Arrival) -> Bool {
-        guard var pass = self.pass.take() ?? beginPass(node) else { return false }
-        var rule = OutageRule(orders: pass.orders)
+        guard var pass = self.pass.take() ?? beginPass(node, time) else { return false }
+        var rule = OutageRule(orders: pass.orders, lost: pass.lost)
         // Reading both tables as one takes several times as long.
         var budget = Self.stepSize / (node.registry.learnedCount == 0 ? 1 : 4)
         while budget > 0, pass.remembered == nil, pass.position < node.registry.topicPositions {
@@ -94,12 +98,25 @@ struct TopicScan {
         return budget <= 0
     }
 
-    private mutating func beginPass(_ node: borrowing NameServer) -> Pass? {
+    /// Judges those of these topics for which the memory had no room while they were idle. Call it between two passes.
+    mutating func admit(_ names: [String], _ node: borrowing NameServer, _ time: Arrival) {
+        // Orders and losses matter only for groups that a record already has.
+        var rule = OutageRule(orders: [:])
+        for name in names where memory.topics[name] == nil {
+            let topic = name.withBytes { isNamedAfterBrokers($0, node) ? nil : node.registry.routedTopic(named: $0) }
+            if let topic, let outage = judge(name, topic, &rule, node, time) { outages.append(outage) }
+        }
+    }
+
+    private mutating func beginPass(_ node: borrowing NameServer, _ time: Arrival) -> Pass? {
+        let lost = Set(
+            node.lostBrokers(at: time.wallTime).filter { $0.id == 0 && !node.hasMaster($0.name) }.map(\.name))
+        let isFull = memory.count(deleted: false) >= TopicMemory.limit
         let inputs = Inputs(
             revision: node.revision, failed: node.detector.failed, missing: node.serving.missingGroups,
-            goneRevision: node.registry.goneRevision,
-            firstLookups: memory.count < TopicMemory.idleLimit ? 0 : node.callers.firstLookups)
-        return exchange(&scanned, with: inputs) == inputs ? nil : Pass(orders: exchange(&orders, with: [:]))
+            goneRevision: node.registry.goneRevision, lost: lost,
+            window: isFull ? time.now.nanoseconds / CallerReport.pollingWindow.wholeNanoseconds : nil)
+        return exchange(&scanned, with: inputs) == inputs ? nil : Pass(orders: exchange(&orders, with: [:]), lost: lost)
     }
 
     /// Returns the work that it has done.
@@ -136,14 +153,17 @@ struct TopicScan {
     ) -> Outage? {
         let old = memory.topics[name]
         let (record, cause) = rule.judge(name, topic, remembered: old, node, at: time.wallTime)
-        let count = memory.count + (old == nil ? 1 : 0)
+        let isDeleted = record.isDeleted == true
+        let count = memory.count(deleted: isDeleted) + (old == nil || old?.isDeleted != record.isDeleted ? 1 : 0)
         let isOutdated = topic == nil && time.wallTime.age(of: record.stoppedAt ?? .max) > TopicMemory.retentionMillis
-        if count > TopicMemory.idleLimit || isOutdated {
+        if count > (isDeleted ? TopicMemory.idleDeletedLimit : TopicMemory.idleLimit) || isOutdated {
             // After a start, clients need time to ask again.
             let mayBeInUse =
                 old != nil && time.now - node.startedAt < CallerReport.pollingWindow
                 || name.withBytes { node.callers.isInUse($0, now: time.now) }
-            guard mayBeInUse, count <= TopicMemory.limit else {
+            let isRecentDeletion =
+                isDeleted && !isOutdated && record.stoppedAt ?? 0 > memory.deletions.first?.at ?? .max
+            guard mayBeInUse || isRecentDeletion, count <= TopicMemory.limit else {
                 if old != nil { memory.set(name, to: nil) }
                 return nil
             }

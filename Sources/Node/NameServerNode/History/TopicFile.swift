@@ -22,14 +22,13 @@ final class TopicFile {
         (self.node, path) = (node, node.options.properties.kvConfigPath + ".topics")
         do {
             guard let content = try node.platform.files.read(path, limit: Self.fileLimit) else { return }
-            node.hot.pointee.core.topicMemory = try content.withUnsafeBytes {
-                try JSONReader.decode(TopicMemory.self, from: $0)
-            }
+            guard let memory = try TopicMemory.decode(content) else { throw RemotingError(.body, "not a JSON object") }
+            node.hot.pointee.core.topicMemory = memory
         } catch {
             revision = nil
             node.log.logger.warning(
                 "the list of this node's topics cannot be read, so an outage that began before this start may go unreported",
-                metadata: ["file": path, "error": (error as? JSONFault)?.reason ?? "\(error)"])
+                metadata: ["file": path, "error": "\(error)"])
         }
     }
 
@@ -38,9 +37,9 @@ final class TopicFile {
         let memory = node.hot.pointee.core.topicMemory
         guard memory.revision != revision, isLast || node.platform.now >= nextWrite else { return }
         (revision, nextWrite) = (memory.revision, node.platform.now + .milliseconds(memory.count / 2))
-        if isLast || memory.count <= Self.inlineLimit { return write(memory.encoded()) }
+        if isLast || memory.count <= Self.inlineLimit { return write(memory.encoded(.standard)) }
         node.platform.offload {
-            memory.encoded()
+            memory.encoded(.standard)
         } completion: { [weak self] in
             if self?.revision == memory.revision { self?.write($0) }
         }
