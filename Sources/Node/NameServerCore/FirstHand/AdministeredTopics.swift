@@ -51,7 +51,7 @@ extension FirstHandTracking {
         of group: GroupID, _ tables: borrowing RouteTables, _ body: (TopicID, AdministeredKind, QueueEntry?) -> Void
     ) {
         guard tables.exists(group) else { return }
-        let contributor = topicSource(of: group, tables)
+        let contributor = tables.topicSource(of: group)
         if let contributor {
             let entry = tables.live[contributor.index]
             let isReadOnly = entry.brokerID != 0 && entry.actingMaster == true
@@ -75,16 +75,7 @@ extension FirstHandTracking {
     /// The topics that 217 has added to the group, and that its broker has not registered.
     private func unregisteredAdditions(to group: GroupID, _ tables: borrowing RouteTables) -> Set<TopicID> {
         guard let added = administered[group]?.added, !added.isEmpty else { return [] }
-        return added.subtracting(topicSource(of: group, tables).map { tables.live[$0.index].topics.ids } ?? [])
-    }
-
-    /// The replica that supplies the group's topics: the one with the smallest id that contributes any.
-    func topicSource(of group: GroupID, _ tables: borrowing RouteTables) -> LiveID? {
-        for slot in tables.groups[group.index].slots {
-            guard let live = tables.live(cluster: slot.cluster, address: slot.address, group: group) else { continue }
-            if replicas[live.index].contributes { return live }
-        }
-        return nil
+        return added.subtracting(tables.topicSource(of: group).map { tables.live[$0.index].topics.ids } ?? [])
     }
 
     // MARK: Following the requests
@@ -103,7 +94,7 @@ extension FirstHandTracking {
     /// 217 put the topic on the group.
     mutating func topicPut(_ topic: TopicID, in group: GroupID, _ tables: inout RouteTables) {
         markAdministered(group)
-        if let contributor = topicSource(of: group, tables), tables.live[contributor.index].topics.ids.contains(topic) {
+        if let contributor = tables.topicSource(of: group), tables.live[contributor.index].topics.ids.contains(topic) {
             return
         }
         if administered[group]?.added.insert(topic).inserted == true { tables.topicNames.retain(topic) }
@@ -132,7 +123,7 @@ extension FirstHandTracking {
     ) {
         let group = tables.live[live.index].group
         guard let administered = administered[group], tables.exists(group),
-            topicSource(of: group, tables) == live
+            tables.topicSource(of: group) == live
         else { return }
         let (record, hasOrder) = (tables.live[live.index].topics, tables.hasOrder(group))
         record.forEachInImage { id, registered in

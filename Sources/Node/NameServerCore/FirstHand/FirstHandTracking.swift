@@ -5,8 +5,6 @@ import Remoting
 struct FirstHandTracking: ~Copyable {
     /// What gossip needs about a live entry besides its `ReplicaTopics`.
     struct Replica {
-        /// Whether its topics entered the tables with its last registration. A slave's do not while its master is there.
-        var contributes = false
         var zone: String?
         var fieldsHash: UInt64 = 0
         /// How many of its topics the tables lacked after its last registration; nil if that is not known.
@@ -60,17 +58,14 @@ struct FirstHandTracking: ~Copyable {
 
     /// Call it after a registration has entered the tables and the record.
     mutating func follow(
-        _ step: RegistrationUnderWay, removesUnnamed: Bool, _ tables: inout RouteTables, _ directives: inout [Directive]
+        _ step: RegistrationUnderWay, _ tables: inout RouteTables, _ directives: inout [Directive]
     ) {
         let (live, contributes) = (step.live, step.standing.contributesTopics)
         if step.body.kept.isEmpty || replicas[live.index].zone != step.registration.request.zone {
             takeFields(of: live, tables)
         }
-        replicas[live.index].contributes = contributes
         // A registration only adds topics to a group that nothing else has changed.
         if !contributes || !step.isGroupUntouched || replicas[live.index].missing != 0 { recount(live, tables) }
-        // A registration of one topic is an increment. It does not show that the broker has dropped the others.
-        if !removesUnnamed || step.body.topicCount != 1 { dropDeletedTopics(of: live, &tables) }
         settleAdministration(of: step.registration.names.group, &tables, &directives)
         report(live, tables, &directives)
     }
@@ -103,13 +98,13 @@ struct FirstHandTracking: ~Copyable {
     /// Topics that the tables hold for the group and the replica does not register; 0 for one that contributes none.
     func residueCount(of live: LiveID, _ tables: borrowing RouteTables) -> Int {
         let group = tables.live[live.index].group
-        guard replicas[live.index].contributes, tables.exists(group) else { return 0 }
+        guard tables.live[live.index].contributes, tables.exists(group) else { return 0 }
         return tables.groups[group.index].topicCount - tables.live[live.index].topics.ids.count
             + missingCount(of: live, tables)
     }
 
     private func missingCount(of live: LiveID, _ tables: borrowing RouteTables) -> Int {
-        guard replicas[live.index].contributes else { return 0 }
+        guard tables.live[live.index].contributes else { return 0 }
         if let known = replicas[live.index].missing, tables.isUntouched(since: live) { return known }
         let group = tables.live[live.index].group
         return tables.live[live.index].topics.ids.count { tables.entry(of: group, in: $0) == nil }
@@ -118,26 +113,7 @@ struct FirstHandTracking: ~Copyable {
     /// Call it when the record has lost topics, or was replaced.
     mutating func recount(_ live: LiveID, _ tables: borrowing RouteTables) {
         replicas[live.index].missing = nil
-        if replicas[live.index].contributes { replicas[live.index].missing = missingCount(of: live, tables) }
-    }
-
-    /// 216 has taken a topic from the group.
-    mutating func followDeletion(in group: GroupID, _ tables: inout RouteTables, _ directives: inout [Directive]) {
-        if let live = topicSource(of: group, tables), dropDeletedTopics(of: live, &tables) {
-            report(live, tables, &directives)
-        }
-    }
-
-    /// A topic that was deleted here and that the broker no longer names leaves the record at once. Otherwise peers would learn
-    /// it from this node. Returns whether there was one.
-    @discardableResult private mutating func dropDeletedTopics(of live: LiveID, _ tables: inout RouteTables) -> Bool {
-        guard tables.live[live.index].topics.hasEarlierSpans, missingCount(of: live, tables) > 0 else { return false }
-        let group = tables.live[live.index].group
-        let deleted = tables.live[live.index].topics.outdated.indices { tables.entry(of: group, in: $0) == nil }
-        guard !deleted.isEmpty else { return false }
-        tables.live[live.index].topics.remove(at: Array(deleted.ranges), &tables.topicNames)
-        recount(live, tables)
-        return true
+        if tables.live[live.index].contributes { replicas[live.index].missing = missingCount(of: live, tables) }
     }
 
     /// Computes all registration hashes again with another key.

@@ -117,7 +117,7 @@ struct IncomingRegistration {
                 if tables.topicNames.lookup(names.part(topic.nameStart, topic.nameLength)) == nil { unknown += 1 }
             }
         }
-        guard unknown > 0, taken + unknown > limits.topics else { return nil }
+        guard unknown > 0, !tables.hasRoom(forTopics: topicsToCome + unknown, limit: limits.topics) else { return nil }
         return "\(unknown) new topics would exceed the limit of \(limits.topics)"
     }
 }

@@ -57,6 +57,15 @@ extension RouteTables {
             && groups[group.index].slots.allSatisfy { $0 == slot || $0.address != slot.address }
     }
 
+    /// The replica that supplies the group's topics: the one with the smallest id that contributes any.
+    func topicSource(of group: GroupID) -> LiveID? {
+        for slot in groups[group.index].slots {
+            guard let id = live(cluster: slot.cluster, address: slot.address, group: group) else { continue }
+            if live[id.index].contributes { return id }
+        }
+        return nil
+    }
+
     /// Whether the topics of a replica that is in its place enter the tables; see `RegistrationStanding`.
     func contributesTopics(_ entry: LiveID) -> Bool {
         let id = live[entry.index].brokerID

@@ -6,8 +6,8 @@
 //     version 2: E, an increment         │ A B C D │ E │
 //     version 2: A C D E, the table      │ B │ A C D E │
 //
-// The topics of an earlier span are gone once the broker has had the chance to name them again: it has repeated its table, or
-// `NameServerLimits.topicWindow` has passed. They leave the record at the end of that window, so that all nodes have the same hash.
+// Only registrations show that a topic is gone: the broker has gone once round its table without naming it. Silence and
+// QUERY_DATA_VERSION only decide when a span leaves the record (`NameServerLimits.topicWindow`), so that all nodes have one hash.
 
 import Basics
 import Remoting
@@ -18,18 +18,13 @@ struct ReplicaTopics {
 
     /// Consecutive topics that were last named under one DataVersion.
     private struct Span {
+        /// Counted from 1.
+        let number: Int
         var count = 0
         /// The last registration under that DataVersion; `.distantFuture` while it is the current one.
         var namedAt = Instant.distantFuture
-        var state = State.expected
-    }
-
-    /// A span only moves down this list. The last span is always `expected`.
-    private enum State {
-        case expected
-        /// A registration that looks like the whole table lacks its topics, so `count` leaves them out.
-        case omitted
-        case gone
+        /// False once a larger registration has lacked its topics. That is a guess, and only for display.
+        var isCounted = true
     }
 
     private(set) var ids: ContiguousArray<TopicID> = []
@@ -41,27 +36,37 @@ struct ReplicaTopics {
     private(set) var image: RegistrationImage?
     /// Whether the topics of the last registration entered the tables.
     private(set) var haveEntered = false
-    /// False if the broker probably has more topics, because only increments have arrived or a limit was reached.
-    private(set) var isComplete = false
+
+    /// The spans before this one are gone. Only `take` and `repeated` change it.
+    private var firstRegistered = 0
+    /// The span in which the broker's current round through its table began.
+    private var roundStart = 0
+    /// The last span with topics that are not in `ids`, because of its window or a limit. Span 0 is the time before the record.
+    private var lastUnrecorded = 0
 
     /// The topics of the last registration that are not in `ids`, such as a slave's that no master has registered.
     private var unnumbered = 0
     /// How many topics at the end came in consecutive pieces that do not overlap.
     private var inPieces = 0
-    /// Whether the current span has had a registration that was no increment.
+    /// Whether the current span has had a registration of several topics.
     private var hasTable = false
-    /// The last registration that was no increment, and the last QUERY_DATA_VERSION with the current DataVersion.
-    private var tableAt = Instant.never, queriedAt = Instant.never
+    /// Whether the tables may lack some of `ids`.
+    private var mayHaveDeleted = false
+    /// The last QUERY_DATA_VERSION with the current DataVersion. It restarts the window, because no table need follow an increment.
+    var queriedAt = Instant.never
 
     init(hash: KeyedHash? = nil) { image = hash.map { RegistrationImage(key: $0) } }
 
     // MARK: Reading
 
     /// How many topics the broker probably has, for display.
-    var count: Int { spans.reduce(unnumbered) { $0 + ($1.state == .expected ? $1.count : 0) } }
+    var count: Int { spans.reduce(unnumbered) { $0 + ($1.isCounted && $1.number >= firstRegistered ? $1.count : 0) } }
 
-    /// The topics that are not gone. The spans that are gone are always the first ones.
-    var registered: ArraySlice<TopicID> { ids.dropFirst(spans.reduce(0) { $0 + ($1.state == .gone ? $1.count : 0) }) }
+    /// The topics that are not gone; nil if the broker may have others too.
+    var registered: ArraySlice<TopicID>? {
+        guard lastUnrecorded < firstRegistered else { return nil }
+        return ids.dropFirst(spans.reduce(0) { $0 + ($1.number < firstRegistered ? $1.count : 0) })
+    }
 
     /// The topics that were named under the current DataVersion.
     var current: ArraySlice<TopicID> { ids.suffix(spans.last?.count ?? 0) }
@@ -71,10 +76,12 @@ struct ReplicaTopics {
         ids.prefix(spans.reduce(0) { $0 + ($1.namedAt == .distantFuture ? 0 : $1.count) })
     }
 
-    var hasEarlierSpans: Bool { spans.count > 1 }
+    private var currentSpan: Int { spans.last?.number ?? 0 }
 
-    /// Whether the record has exactly so many topics, all from the last registration.
-    func isOneTable(of topics: Int) -> Bool { ids.count == topics && inPieces == topics && unnumbered == 0 }
+    /// Whether the broker has exactly so many topics, all from the last registration.
+    func isOneTable(of topics: Int) -> Bool {
+        ids.count == topics && inPieces == topics && lastUnrecorded < firstRegistered
+    }
 
     /// Calls `body` with each topic of the image. The order is that of the numbers, which a new piece does not change.
     func forEachInImage(_ body: (TopicID, ImageTopic) -> Void) {
@@ -107,7 +114,7 @@ struct ReplicaTopics {
             spans[index].namedAt = lastNamedAt ?? .distantFuture
         }
         if haveEntered != self.haveEntered { forgetText() }
-        spans.append(Span())
+        spans.append(Span(number: currentSpan + 1))
         (inPieces, hasTable, self.haveEntered) = (0, false, haveEntered)
     }
 
@@ -116,8 +123,9 @@ struct ReplicaTopics {
     /// - Parameters:
     ///   - numbers: of `body.topics`; nil for a topic that is only counted.
     ///   - text: what may be remembered of the body's text.
+    ///   - changes: how many of its topics were new to the tables, or had other values there.
     mutating func take(
-        _ body: RegistrationBody, numbers: ContiguousArray<TopicID?>, text: TopicRuns, now: Instant,
+        _ body: RegistrationBody, numbers: ContiguousArray<TopicID?>, text: TopicRuns, changes: Int,
         _ names: inout Names
     ) -> Bool {
         let known = ids.count
@@ -126,6 +134,15 @@ struct ReplicaTopics {
         let isPiece = inPieces > 0 && unnumbered == 0 && !named.contains { $0.overlaps(known - inPieces..<known) }
         inPieces = isPiece ? inPieces + total : total
         spans[spans.count - 1].count += ids.count - known
+        if unnumbered > 0 { lastUnrecorded = currentSpan }
+        if body.topicCount != 1 {
+            (hasTable, firstRegistered) = (true, max(firstRegistered, 1))
+            // A round ends when a table or a piece has only topics of that round. A batch of changes is neither.
+            let round = spans.reduce(0) { $0 + ($1.number < roundStart ? $1.count : 0) }..<known
+            if 2 * changes < total, round.contains(sorted[0].lowerBound) {
+                (firstRegistered, roundStart) = (max(firstRegistered, roundStart), currentSpan)
+            }
+        }
 
         // A body is compared with the text in one pass, so only the text of the larger part is kept.
         if 2 * total >= ids.count {
@@ -137,8 +154,9 @@ struct ReplicaTopics {
             runs.append(TopicRuns(unknown: total))
         }
         cut(sorted, appending: named)
-        if total > count - unnumbered - current.count { advanceEarlierSpans(from: .expected, to: .omitted) }
-        if body.topicCount != 1 { (hasTable, tableAt, isComplete) = (true, now, unnumbered == 0) }
+        if changes < total, total > count - unnumbered - current.count {
+            for index in spans.indices.dropLast() { spans[index].isCounted = false }
+        }
         if !body.mappingInfos.isEmpty { image?.take(body.mappingInfos, of: Set(ids), names) }
         return isPiece
     }
@@ -188,9 +206,8 @@ struct ReplicaTopics {
                 range = min(end, range.upperBound)..<range.upperBound
             }
         }
-        let current = moved.reduce(spans.removeLast().count) { $0 + $1.count }
-        spans.removeAll { $0.count == 0 }
-        spans.append(Span(count: current))
+        spans[spans.count - 1].count += moved.reduce(0) { $0 + $1.count }
+        spans.removeAll { [currentSpan] in $0.count == 0 && $0.number != currentSpan }
         if moved.count == 1, moved[0].upperBound == ids.count { return }
         let others = zip([0] + places.map(\.upperBound), places.map(\.lowerBound) + [ids.count]).map { $0..<$1 }
         ids.keep(others + moved)
@@ -198,7 +215,7 @@ struct ReplicaTopics {
     }
 
     /// Call it when something else has changed the tables' entries of these topics.
-    mutating func forgetText() { runs = TopicRuns(unknown: ids.count) }
+    mutating func forgetText() { (runs, mayHaveDeleted) = (TopicRuns(unknown: ids.count), true) }
 
     mutating func rehash(with key: KeyedHash, _ names: borrowing Names) { image?.rehash(with: key, ids, names) }
 
@@ -206,41 +223,40 @@ struct ReplicaTopics {
 
     /// The broker has repeated a registration, so it has sent all pieces of its table. Returns whether topics are now gone.
     mutating func repeated() -> Bool {
-        guard hasTable else { return false }
-        advanceEarlierSpans(from: .expected, to: .omitted)
-        return advanceEarlierSpans(from: .omitted, to: .gone)
-    }
-
-    /// The broker has sent QUERY_DATA_VERSION in place of a repetition. Such a broker sends no table after an increment, so this
-    /// restarts the window. Returns whether topics are now gone.
-    mutating func queried(at now: Instant) -> Bool {
-        queriedAt = now
-        return advanceEarlierSpans(from: .omitted, to: .gone)
-    }
-
-    @discardableResult private mutating func advanceEarlierSpans(from old: State, to new: State) -> Bool {
-        var hasChanged = false
-        for index in spans.indices.dropLast() where spans[index].state == old {
-            (spans[index].state, hasChanged) = (new, true)
-        }
-        return hasChanged
+        guard hasTable, firstRegistered < currentSpan else { return false }
+        defer { (firstRegistered, roundStart) = (currentSpan, currentSpan) }
+        return spans.count > 1 || lastUnrecorded >= firstRegistered
     }
 
     /// When the window of the oldest topics began; nil if all are current.
     var windowStart: Instant? {
-        guard let first = spans.first?.namedAt, first != .distantFuture else { return nil }
-        return max(first, queriedAt)
+        guard let first = spans.first, first.namedAt != .distantFuture else { return nil }
+        // Only the hash needs topics that are gone.
+        return image == nil && first.number < firstRegistered ? first.namedAt : max(first.namedAt, queriedAt)
     }
 
     /// Removes the oldest span, whose window has ended.
     mutating func removeOldest(_ names: inout Names) {
-        // No table has arrived within the window, as when the link was cut after an increment.
-        if spans[0].state == .expected, tableAt <= spans[0].namedAt { isComplete = false }
+        lastUnrecorded = max(lastUnrecorded, spans[0].number)
         remove(at: [0..<spans[0].count], &names)
     }
 
+    /// Removes the `outdated` topics that the group no longer has, so that they do not count as topics and no peer learns them.
+    /// Returns whether there were any.
+    @discardableResult static func removeDeleted(of live: LiveID, _ tables: inout RouteTables) -> Bool {
+        let (index, group) = (live.index, tables.live[live.index].group)
+        guard tables.live[index].topics.spans.count > 1,
+            tables.live[index].topics.mayHaveDeleted || !tables.isUntouched(since: live)
+        else { return false }
+        let deleted = tables.live[index].topics.ids.indices { tables.entry(of: group, in: $0) == nil }
+        let places = deleted.intersection(RangeSet(tables.live[index].topics.outdated.indices))
+        tables.live[index].topics.mayHaveDeleted = places != deleted
+        if !places.isEmpty { tables.live[index].topics.remove(at: Array(places.ranges), &tables.topicNames) }
+        return !places.isEmpty
+    }
+
     /// Removes `outdated` topics at ascending places.
-    mutating func remove(at places: [Range<Int>], _ names: inout Names) {
+    private mutating func remove(at places: [Range<Int>], _ names: inout Names) {
         for place in places.joined() {
             image?.subtract(ids[place], at: place, name: names.bytes(of: ids[place]))
             names.release(ids[place])

@@ -139,7 +139,12 @@ extension BrokerRegistry {
         updateOrder(after: step)
         step.settle(isPiece: record(step), &tables)
         endGivingWay(step)
-        firstHand?.follow(step, removesUnnamed: properties.deleteTopicWithBrokerRegistration, &tables, &directives)
+        tables.live[step.live.index].contributes = standing.contributesTopics
+        // With this property, an increment removes the other topics from the tables, although the broker still has them.
+        if standing.contributesTopics, !properties.deleteTopicWithBrokerRegistration || body.topicCount != 1 {
+            ReplicaTopics.removeDeleted(of: step.live, &tables)
+        }
+        firstHand?.follow(step, &tables, &directives)
 
         if standing.live == nil {
             let verb = registration.fingerprint == nil ? "is back with a light heartbeat" : "registered"

@@ -46,7 +46,7 @@ extension BrokerRegistry {
         if tables.live[id.index].connection != arrival.connection { moved(id, arrival, &directives) }
         heartbeatReceived(id, arrival, &directives)
         tables.live[id.index].registeredAt = arrival.now
-        if tables.live[id.index].topics.hasEarlierSpans, tables.live[id.index].topics.repeated() { goneRevision += 1 }
+        if tables.live[id.index].topics.repeated() { goneRevision += 1 }
         return true
     }
 
@@ -139,7 +139,7 @@ extension BrokerRegistry {
         if tables.topicWindows.due(of: id) ?? .distantFuture < arrival.now {
             expireTopics(of: id, now: arrival.now, &directives)
         }
-        if tables.live[id.index].topics.queried(at: arrival.now) { goneRevision += 1 }
+        tables.live[id.index].topics.queriedAt = arrival.now
         return known
     }
 

@@ -208,11 +208,11 @@ extension BrokerRegistry {
             registered = learnedTable[master.entry].places.compactMap { shownTopic($0.topic).firstHand }[...]
         } else {
             let entry = tables.live[master.entry.index]
-            registered = entry.topics.registered
             let hasAll =
                 tables.isUntouched(since: master.entry)
                 && entry.topics.current.count == tables.groups[id.index].topicCount
-            guard entry.underWay == 0, entry.topics.isComplete, !hasAll else { return [] }
+            guard entry.underWay == 0, !hasAll, let known = entry.topics.registered else { return [] }
+            registered = known
         }
         var isRegistered = [Bool](repeating: false, count: tables.topicNames.bound)
         for topic in registered { isRegistered[topic.index] = true }

@@ -26,7 +26,13 @@ extension BrokerRegistry {
             tables.groups[group.index].revisedAt = tick
             firstHand?.topicDeleted(topic, in: group, &tables)
         }
-        for group in groups { firstHand?.followDeletion(in: group, &tables, &directives) }
+        for group in groups {
+            guard let live = tables.topicSource(of: group), ReplicaTopics.removeDeleted(of: live, &tables) else {
+                continue
+            }
+            firstHand?.recount(live, tables)
+            firstHand?.report(live, tables, &directives)
+        }
         if firstHand != nil { directives.append(.firstHand(.administered)) }
         events.note(
             .topicDeleted, nil, .topicDeleted(topic: text, groups: groups.count, isLearned: false),
@@ -43,7 +49,7 @@ extension BrokerRegistry {
             throw RequestError(
                 "a topic name of \(name.count) bytes is above the limit of \(limits.topicNameBytes)")
         }
-        if isNew, tables.topicNames.count >= limits.topics {
+        if isNew, !tables.hasRoom(forTopics: 1, limit: limits.topics) {
             throw RequestError("the limit of \(limits.topics) topics is reached")
         }
         let entries = knownEntries(of: queues)
@@ -92,7 +98,7 @@ extension BrokerRegistry {
         let group = name.withBytes {
             ShownGroup(firstHand: tables.group(named: $0), learned: learnedTable.group(named: $0))
         }
-        if !isMasterLearned(group), let live = group.firstHand.flatMap({ firstHand?.topicSource(of: $0, tables) }) {
+        if !isMasterLearned(group), let live = group.firstHand.flatMap({ tables.topicSource(of: $0) }) {
             let version = tables.live[live.index].dataVersion
             registration = (
                 firstHand?.registrationHash(of: live, tables) ?? 0,

@@ -32,6 +32,7 @@ extension BrokerRegistry {
             && (tables.live[live.index].topics.image == nil) == (hash == nil)
         if isSame { return }
         tables.setTopics(ReplicaTopics(hash: hash), of: live)
+        tables.live[live.index].contributes = false
         firstHand?.reset(live)
     }
 
@@ -50,7 +51,7 @@ extension BrokerRegistry {
         // If an entry kept a value that differs from the body, the next registration must not skip that part of the body.
         let isPiece = tables.live[index].topics.take(
             step.body, numbers: enters ? step.topics : borrowed, text: step.isAsSaid ? step.body.runs : TopicRuns(),
-            now: now, &tables.topicNames)
+            changes: step.difference.added + step.difference.altered, &tables.topicNames)
         for case let topic? in borrowed { tables.topicNames.release(topic) }
         if enters, step.body.topicCount != 1 { tables.groups[tables.live[index].group.index].addedTopics = [] }
         removeOverdueTopics(of: step.live, now: now)
@@ -103,5 +104,18 @@ extension BrokerRegistry {
             hasChanged = true
         }
         return hasChanged
+    }
+}
+
+extension RouteTables {
+    /// Whether so many new topics are within the limit. Deleted topics that only a slave's record still has do not count: they stay
+    /// in its hash for as long as it sends QUERY_DATA_VERSION.
+    func hasRoom(forTopics new: Int, limit: Int) -> Bool {
+        if topicNames.count + new <= limit { return true }
+        var deleted: Set<TopicID> = []
+        for index in live.indices where live[index].isInUse && !live[index].contributes {
+            for topic in live[index].topics.outdated where !isTopic(topic) { deleted.insert(topic) }
+        }
+        return topicNames.count - deleted.count + new <= limit
     }
 }

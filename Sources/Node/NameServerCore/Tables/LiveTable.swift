@@ -54,6 +54,8 @@ struct LiveEntry {
     var isVersionVoid = false
     /// Whether another broker has taken its id since its last registration.
     var isDisplaced = false
+    /// Whether its topics entered the tables with its last registration. A slave's do not while its master is there.
+    var contributes = false
     /// The master that it has displaced, and when; nil once it has registered under another id.
     var displacedMaster: (entry: LiveID, at: Instant)?
     /// The replica's own zone. Its group has that of whoever registered last.
