@@ -175,11 +175,13 @@ package struct MappingReader<Key: SectionKey> {
     }
 
     private func ranged<Value: Comparable>(
-        _ key: Key, _ value: Value?, in range: ClosedRange<Value>, default fallback: Value, _ show: (Value) -> String
+        _ key: Key, _ value: Value?, in range: ClosedRange<Value>, default fallback: Value, hint: String? = nil,
+        _ show: (Value) -> String
     ) -> Value {
         guard let value else { return fallback }
         guard range.contains(value) else {
-            report(key, "\(show(value)) is out of range; \(show(range.lowerBound)) to \(show(range.upperBound))")
+            let fault = "\(show(value)) is out of range; \(show(range.lowerBound)) to \(show(range.upperBound))"
+            report(key, hint.map { "\(fault); \($0)" } ?? fault)
             return fallback
         }
         return value
@@ -187,7 +189,12 @@ package struct MappingReader<Key: SectionKey> {
 
     package func duration(_ key: Key, in range: ClosedRange<Duration>, default fallback: Duration) -> Duration {
         let expected = "duration; write a number and ms, s, m, h or d, as in \(fallback.text)"
-        return ranged(key, value(key, expected) { Duration(text: $0) }, in: range, default: fallback) { $0.text }
+        guard let (duration, text) = value(key, expected, { text in Duration(text: text).map { ($0, text) } }) else {
+            return fallback
+        }
+        let hint = Duration.unitHint(for: text)
+        if let hint { remark(key, hint) }
+        return ranged(key, duration, in: range, default: fallback, hint: hint) { $0.text }
     }
 
     package func byteSize(_ key: Key, in range: ClosedRange<Int>, default fallback: Int) -> Int {

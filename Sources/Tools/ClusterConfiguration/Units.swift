@@ -26,6 +26,14 @@ extension Duration {
         self = .microseconds(Int64((milliseconds * 1_000).rounded()))
     }
 
+    /// A remark if the text is 1,000 or more without a unit. RocketMQ's own settings are in milliseconds.
+    static func unitHint(for text: String) -> String? {
+        guard !text.contains(where: \.isLetter), let duration = Duration(text: text), duration >= .seconds(1_000) else {
+            return nil
+        }
+        return "a number without a unit means seconds, not milliseconds; did you mean \(duration.components.seconds)ms?"
+    }
+
     /// In the largest unit that leaves a whole number: `2m`, `90s`.
     package var text: String {
         let unit = Duration.units.last { wholeMilliseconds % $0.milliseconds == 0 && wholeMilliseconds != 0 }

@@ -109,4 +109,20 @@ struct ValueTests {
     func notSizes(text: String) {
         #expect(ByteSize.bytes(text) == nil)
     }
+
+    @Test(arguments: [("999", 999, false), ("1000", 1_000, true), ("'60000'", 60_000, true), ("60000s", 60_000, false)])
+    func remarksOnALargeDurationWithoutAUnit(text: String, seconds: Int, isRemarked: Bool) throws {
+        let configuration = try parse("nodes: [{name: a, listen: h:9876}]\ntimings: {expiry: \(text)}")
+        let remark =
+            "c.yaml:2: timings.expiry: a number without a unit means seconds, not milliseconds; did you mean \(seconds)ms?"
+        #expect(configuration.timings.expiry == .seconds(seconds))
+        #expect(configuration.notices.map(\.description) == (isRemarked ? [remark] : []))
+    }
+
+    @Test func namesTheUnitIfSuchADurationIsOutOfRange() {
+        let errors = #expect(throws: ConfigurationErrors.self) {
+            try parse("nodes: [{name: a, listen: h:9876}]\ntimings: {expiry: 120000}")
+        }
+        #expect(errors?.description.hasSuffix("did you mean 120000ms?") == true)
+    }
 }
