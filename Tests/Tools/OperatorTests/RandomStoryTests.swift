@@ -48,7 +48,7 @@ import Testing
 private final class RandomStory {
     /// What the story has done to one topic at one node.
     private struct Past {
-        /// The groups that the topic has had since sends last succeeded.
+        /// The groups that the topic has had since sends last succeeded, and those that were reported as lost then.
         var groups: Set<String> = []
         /// The groups that were wiped or made read-only, and have not been writable since.
         var closed: Set<String> = []
@@ -81,7 +81,10 @@ private final class RandomStory {
     /// Sends to each topic in use. Returns a topic once for each asked node through which it fails without an order.
     func unorderedOutages() -> [String] {
         cluster.running.flatMap { node in
-            cluster.topicsInUse.filter { failsUnordered($0, at: node) && cluster.asked.contains { $0 === node } }
+            let lost = cluster.lostMasters(at: node)
+            return cluster.topicsInUse.filter {
+                failsUnordered($0, at: node, lost: lost) && cluster.asked.contains { $0 === node }
+            }
         }
     }
 
@@ -93,13 +96,13 @@ private final class RandomStory {
         Set(cluster.masters.filter { $0.topics.contains(topic) }.map(\.identity.name))
     }
 
-    private func failsUnordered(_ topic: String, at node: SimulatedNode) -> Bool {
+    private func failsUnordered(_ topic: String, at node: SimulatedNode, lost: [String]) -> Bool {
         let (sends, holders) = (cluster.send(to: topic, through: node), holders(of: topic))
         var past = pasts[node.index][topic] ?? Past()
         defer { pasts[node.index][topic] = past }
         past.closed.subtract(sends.writable.intersection(holders))
         past.groups.formUnion(sends.mastered.intersection(holders))
-        if !sends.stored.isEmpty { past.groups.formIntersection(sends.listed.intersection(holders)) }
+        if !sends.stored.isEmpty { past.groups.formIntersection(sends.listed.intersection(holders).union(lost)) }
         if !past.groups.isEmpty { past.isDeleted = false }
         let failing: Set<String> =
             topic == "keyed" && !past.isDeleted

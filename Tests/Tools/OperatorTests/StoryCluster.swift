@@ -140,6 +140,14 @@ final class StoryCluster {
             \.headline)
     }
 
+    /// The groups whose master the node reports as lost.
+    func lostMasters(at node: SimulatedNode) -> [String] {
+        let client = ClusterClient(platform: platform, nodes: [(node.host.name, node.address)], timeout: .seconds(1))
+        defer { client.close() }
+        let model = ClusterModel(cluster: "", readings: result { NodeReader(client).read(completion: $0) })
+        return model.lostRows.filter { $0.id == 0 }.map(\.name)
+    }
+
     /// What `explain --topic` and `route` print about the topic at the node.
     func cause(of topic: String, at node: SimulatedNode) -> TopicCause? {
         let answer = NodeAnswer<TopicState>(node.host.name, call(TopicState.request(topic), at: node.address))
