@@ -45,14 +45,13 @@ struct RoundEncoder: Sendable {
         var cluster: String
         var name: String
         var id: Int64
-        /// The address of a lost broker, whose name and id another broker may have now.
-        var lostAddress: String?
+        var address: String
+        var isLost: Bool
     }
 
     private struct Row: Sendable {
         var number: Int
         var key: Key
-        var address: String
         var topics: Int?
         var cells: [Cell]
     }
@@ -141,7 +140,7 @@ struct RoundEncoder: Sendable {
         for (place, broker) in (lost + brokers).prefix(Self.rowLimit).enumerated() {
             let isLost = place < lost.count
             let key = Key(
-                cluster: broker.cluster, name: broker.name, id: broker.id, lostAddress: isLost ? broker.address : nil)
+                cluster: broker.cluster, name: broker.name, id: broker.id, address: broker.address, isLost: isLost)
             var cells = zip(broker.sights, model.nodes).map {
                 isLost && $0 == .missing ? Cell(kind: "lost") : cell($0, $1.reading.answeredAt ?? origin)
             }
@@ -150,14 +149,13 @@ struct RoundEncoder: Sendable {
                 cells[node].lateAfter = limit
             }
             guard var row = left.removeValue(forKey: key) else {
-                let row = Row(
-                    number: nextNumber, key: key, address: broker.address, topics: broker.topics, cells: cells)
+                let row = Row(number: nextNumber, key: key, topics: broker.topics, cells: cells)
                 nextNumber += 1
                 rows[key] = row
                 change.rows.append(row)
                 continue
             }
-            let isOther = row.address != broker.address || row.topics != broker.topics
+            let isOther = row.topics != broker.topics
             for index in cells.indices {
                 if cells[index].isLike(row.cells[index]) {
                     cells[index] = row.cells[index]
@@ -165,7 +163,7 @@ struct RoundEncoder: Sendable {
                     change.cells.append((row.number, index, cells[index]))
                 }
             }
-            (row.address, row.topics, row.cells) = (broker.address, broker.topics, cells)
+            (row.topics, row.cells) = (broker.topics, cells)
             rows[key] = row
             if isOther { change.rows.append(row) }
         }
@@ -212,7 +210,7 @@ struct RoundEncoder: Sendable {
                     json.add(row.number)
                     for text in [row.key.cluster, row.key.name] { json.add(text) }
                     json.add(row.key.id)
-                    json.add(row.address)
+                    json.add(row.key.address)
                     if let topics = row.topics { json.add(topics) } else { json.addNull() }
                     json.array { json in for cell in row.cells { Self.add(cell, to: &json) } }
                 }

@@ -172,4 +172,13 @@ import Testing
             #expect(change.change.count < 4 << 10, "\(change.change.count) bytes")
         }
     }
+
+    @Test func eachAddressOfAnIDHasItsRow() throws {
+        var encoder = RoundEncoder(origin: Self.start)
+        var model = model([("a", [0, 0])], at: Self.start)
+        model.nodes[1].status?.brokers[0].address = "h:2"
+        let whole = try tell(&encoder, model, at: Self.start, wantsWhole: true).whole
+        #expect(whole?["rows"]?.elements.map { $0.elements[4].text } == ["10.0.1.1:10911", "h:2"])
+        #expect(try tell(&encoder, model, at: Self.start).change["rows"] == nil)
+    }
 }

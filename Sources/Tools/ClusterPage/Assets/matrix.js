@@ -68,7 +68,7 @@ let drained = new Set();
 /// What is broken comes first, then clusters and names.
 const inOrder = (one, other) =>
   one.isBroken !== other.isBroken ? (one.isBroken ? -1 : 1) : one.cluster < other.cluster ? -1 : one.cluster > other.cluster ? 1
-    : one.name < other.name ? -1 : one.name > other.name ? 1 : one.id - other.id;
+    : one.name < other.name ? -1 : one.name > other.name ? 1 : one.id - other.id || one.address.localeCompare(other.address);
 
 // MARK: Data
 
@@ -265,7 +265,7 @@ const drawRow = (element, index, now) => {
   say(name, row.name);
   say(id, `:${row.id}`);
   mark(element, "class", row.goneAt !== undefined || isLost(row) ? "ghost" : isTroubled(row) ? "troubled" : false);
-  mark(head, "title", `${row.name}:${row.id}`);
+  mark(head, "title", `${row.name}:${row.id} ${row.address}`);
   say(clusterName, row.cluster);
   say(role, t(row.id === 0 ? "role.master" : "role.slave"));
   say(topics, row.topics == null ? "" : number(row.topics));

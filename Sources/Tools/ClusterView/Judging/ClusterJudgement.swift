@@ -21,7 +21,7 @@ struct ClusterJudgement {
 
     /// The gravest first, then by subject.
     var findings: [ClusterFinding] {
-        let (rows, majority) = (model.brokers, unreachableMajority)
+        let (rows, majority) = (model.brokersByID, unreachableMajority)
         let nodes = readings.flatMap(node) + misfits + unseenPeers + oldLists + Self.reported(readings)
         let topics = Self.outages(readings, rows) + RouteComparison(readings).findings(model.differences)
         let groups = brokers(rows, mayBePartitioned: !majority.isEmpty) + Self.routing(readings)

@@ -216,21 +216,29 @@ public struct ClusterModel: Sendable {
         }
     }
 
-    /// All brokers that any node lists, sorted by cluster, name and id.
-    public var brokers: [BrokerRow] {
+    /// All brokers that any node lists, sorted by cluster, name, id and address. If nodes have different addresses for one id, each
+    /// address has its row.
+    public var brokers: [BrokerRow] { rows(byAddress: true) }
+
+    /// One row for each id of a group, with the address at the first node that has it. Problems are reported by id.
+    var brokersByID: [BrokerRow] { rows(byAddress: false) }
+
+    private func rows(byAddress: Bool) -> [BrokerRow] {
         struct Key: Hashable, Comparable {
             var cluster: String
             var name: String
             var id: Int64
+            var address: String
             static func < (left: Key, right: Key) -> Bool {
-                (left.cluster, left.name, left.id) < (right.cluster, right.name, right.id)
+                (left.cluster, left.name, left.id, left.address) < (right.cluster, right.name, right.id, right.address)
             }
         }
         let tables = nodes.map(\.reading.replicas)
         var rows: [Key: BrokerRow] = [:]
         for (index, table) in tables.enumerated() {
             for (replica, seen) in table {
-                let key = Key(cluster: seen.cluster, name: replica.name, id: replica.id)
+                let key = Key(
+                    cluster: seen.cluster, name: replica.name, id: replica.id, address: byAddress ? seen.address : "")
                 var row =
                     rows[key]
                     ?? BrokerRow(

@@ -12,6 +12,13 @@ struct RouteComparison {
         var reading: NodeReading
         var digests: [String: TopicReport.Digest]
         var lists: [String: TopicReport.Group]
+
+        /// Nil if the node serves the group, and has not listed enough of its queues.
+        func readableQueues(of topic: String, at group: String) -> Int32? {
+            if digests[group] == nil { return 0 }
+            return lists[group]?.queues[topic].flatMap(QueueShape.init)?.readable
+                ?? (lists[group]?.omitted == 0 ? 0 : nil)
+        }
     }
 
     private let nodes: [Node]
@@ -78,6 +85,15 @@ struct RouteComparison {
                 })
         }
         return comparison.differences(serving.map(\.reading))
+    }
+
+    /// The topics whose readable queues differ between the nodes now, however briefly.
+    var splitTopics: [String] {
+        suspects.flatMap { name in
+            Set(nodes.flatMap { ($0.lists[name]?.queues ?? [:]).keys }).filter { topic in
+                Set(nodes.compactMap { $0.readableQueues(of: topic, at: name) }).count > 1
+            }.sorted()
+        }
     }
 
     /// One finding for each group whose readable queues of topics in use have differed for long, between nodes that clients

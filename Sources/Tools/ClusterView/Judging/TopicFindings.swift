@@ -76,13 +76,17 @@ extension ClusterJudgement {
 }
 
 extension ClusterModel {
-    /// How many topics clients ask for, and how many of them work; nil if no node reports it.
+    /// How many topics clients ask for, and how many of them work and have the same readable queues at all nodes.
+    /// Nil if no node reports it.
     package var topicsInUse: (count: Int, healthy: Int)? {
         let reports = nodes.compactMap { $0.status?.topics }
         if reports.isEmpty { return nil }
         let broken = findings.filter { $0.statement.values[.topics] != nil }
-        let named = Set(broken.flatMap { $0.members ?? [] }.map { TopicReport.key($0.utf8) })
-        let count = reports.map(\.inUseCount).reduce(named.union(reports.flatMap(\.inUse)).count, max)
+        let inUse = Set(reports.flatMap(\.inUse))
+        let split = RouteComparison(nodes.map(\.reading)).splitTopics.map { TopicReport.key($0.utf8) }
+        let named = inUse.intersection(split).union(
+            broken.flatMap { $0.members ?? [] }.map { TopicReport.key($0.utf8) })
+        let count = reports.map(\.inUseCount).reduce(named.union(inUse).count, max)
         return (count, max(0, count - named.count - broken.map(\.unnamedMembers).reduce(0, +)))
     }
 }

@@ -134,7 +134,7 @@ public struct ClusterStatus: Sendable, Encodable {
         brokers = model.brokers.map { row in
             let sights = model.nodes.indices.map { node in
                 var sight = Self.sight(row.sights[node], isLate: row.isLate(at: node))
-                sight.probe = probes[node][ReplicaKey(name: row.name, id: row.id)]
+                if row.sights[node] != .missing { sight.probe = probes[node][ReplicaKey(name: row.name, id: row.id)] }
                 return (model.nodes[node].name, sight)
             }
             return Broker(

@@ -62,7 +62,9 @@ struct BrokerTable {
                     row.topics.map { "\($0)" } ?? "-",
                 ] + row.sights.indices.map { cell(row.sights[$0], isLate: row.isLate(at: $0)) })
         }
-        return width == .max ? table : table.fitted(to: width, dropping: ["TOPICS", "ROLE", "ADDRESS"])
+        let needsAddress = zip(rows, rows.dropFirst()).contains { ($0.name, $0.id) == ($1.name, $1.id) }
+        let optional = ["TOPICS", "ROLE"] + (needsAddress ? [] : ["ADDRESS"])
+        return width == .max ? table : table.fitted(to: width, dropping: optional)
     }
 
     private func cell(_ sight: ReplicaSight, isLate: Bool) -> String {

@@ -1,0 +1,39 @@
+import TerminalText
+import Testing
+
+@testable import ClusterView
+@testable import NodeReport
+
+/// What the tools show while the nodes serve different things.
+@Suite struct SplitClusterTests {
+    @Test func eachMasterOfASplitBrainHasItsRow() {
+        let readings = zip(1..., ["old:1", "new:1", "new:1"]).map {
+            ours($0, [broker("a", 0, age: 1_000, address: $1)])
+        }
+        let model = ClusterModel(cluster: "", readings: readings)
+        #expect(model.brokers.map(\.address) == ["new:1", "old:1"])
+        #expect(model.brokers.map { $0.sights.map(\.isServed) } == [[false, true, true], [true, false, false]])
+        let narrow = BrokerTable(palette: Palette(isOn: false), width: 40).lines(model)
+        #expect(narrow[1].contains("new:1") && narrow[2].contains("old:1"))
+    }
+
+    /// The second node's queues of the group (nil if it lacks the group), how many it has omitted, and the healthy topics.
+    private static let cases: [([String: [Int32]]?, Int, Int)] = [
+        (nil, 0, 0), ([:], 0, 0), ([:], 2, 1), (["T": [2, 4, 6, 0]], 1, 0), (["T": [4, 4, 2, 0]], 0, 0),
+        (["T": [4, 4, 4, 0]], 0, 1),
+    ]
+
+    @Test(arguments: cases) func aTopicWithDifferentReadableQueuesIsNotHealthy(
+        queues: [String: [Int32]]?, omitted: Int, healthy: Int
+    ) {
+        var readings = [ours(1, []), ours(2, [])]
+        readings[0].status?.topics = TopicReport(
+            inUse: [TopicReport.key("T".utf8)], inUseCount: 1, digests: [.init(broker: "a", digest: 1, sinceMillis: 0)],
+            groups: [.init(broker: "a", queues: ["T": [4, 4, 6, 0], "idle": [4, 4, 6, 0]], omitted: 0)])
+        readings[1].status?.topics = TopicReport(
+            inUse: [], inUseCount: 0, digests: queues == nil ? [] : [.init(broker: "a", digest: 2, sinceMillis: 0)],
+            groups: queues.map { [.init(broker: "a", queues: $0, omitted: omitted)] })
+        let topics = ClusterModel(cluster: "", readings: readings).topicsInUse
+        #expect(topics?.count == 1 && topics?.healthy == healthy)
+    }
+}
