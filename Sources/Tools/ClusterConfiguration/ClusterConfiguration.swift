@@ -66,12 +66,8 @@ public struct ClusterConfiguration: Hashable, Sendable {
     static func parse(
         bytes: [UInt8], fileName: String, edit: (inout YAMLNode?, FaultLog) -> Void
     ) throws(ConfigurationErrors) -> ClusterConfiguration {
-        do {
-            return try read(bytes, fileName, edit)
-        } catch {
-            guard let stray = ConfigurationFile.strayCharacter(in: bytes) else { throw error }
-            let first = ConfigurationError(file: fileName, line: stray.line, message: stray.message)
-            throw ConfigurationErrors(errors: [first] + error.errors)
+        try ConfigurationFile.namingStrayCharacters(in: bytes, name: fileName) { () throws(ConfigurationErrors) in
+            try read(bytes, fileName, edit)
         }
     }
 

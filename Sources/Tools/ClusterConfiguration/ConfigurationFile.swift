@@ -31,12 +31,32 @@ package enum ConfigurationFile {
         }
     }
 
+    /// Runs `read`. If it finds faults, a hint on the first stray character in the file precedes them.
+    ///
+    /// - Parameter prose: the top-level keys whose values are free text, in which any character is right.
+    package static func namingStrayCharacters<Value>(
+        in bytes: [UInt8], name: String, prose: [String] = [], _ read: () throws(ConfigurationErrors) -> Value
+    ) throws(ConfigurationErrors) -> Value {
+        do {
+            return try read()
+        } catch {
+            guard let stray = strayCharacter(in: bytes, prose: prose) else { throw error }
+            let first = ConfigurationError(file: name, line: stray.line, message: stray.message)
+            throw ConfigurationErrors(errors: [first] + error.errors)
+        }
+    }
+
     /// What text from web pages and chats brings along and nobody sees, for a file that has faults; nil when there is none of it.
-    static func strayCharacter(in bytes: [UInt8]) -> (line: Int, message: String)? {
+    private static func strayCharacter(in bytes: [UInt8], prose: [String]) -> (line: Int, message: String)? {
+        var isProse = false
         for (index, line) in bytes.withoutTextMark.split(separator: 0x0A, omittingEmptySubsequences: false).enumerated()
         {
             let content = line.drop { $0 == 0x20 }
-            if content.first == 0x23 { continue }
+            if let first = line.first, first > 0x20 {
+                let key = line.prefix { $0 > 0x20 }
+                isProse = prose.contains { key.elementsEqual("\($0):".utf8) }
+            }
+            if isProse || content.first == 0x23 { continue }
             if content.starts(with: "```".utf8) {
                 return (index + 1, "``` is a Markdown code fence, not part of the file: remove this line")
             }
