@@ -38,6 +38,15 @@ extension Scenario {
     public static func parse(bytes: [UInt8], fileName: String, with changes: [Setting] = []) throws(ConfigurationErrors)
         -> Scenario
     {
+        let prose = [ScenarioKey.title, .question].map(\.rawValue)
+        return try ConfigurationFile.namingStrayCharacters(in: bytes, name: fileName, prose: prose) {
+            () throws(ConfigurationErrors) in try read(bytes, fileName, changes)
+        }
+    }
+
+    private static func read(_ bytes: [UInt8], _ fileName: String, _ changes: [Setting]) throws(ConfigurationErrors)
+        -> Scenario
+    {
         var document = try ConfigurationFile.document(in: bytes, name: fileName)
         let log = FaultLog(
             file: fileName + (changes.isEmpty ? "" : " (with \(changes.map(\.text).joined(separator: ", ")))"))
