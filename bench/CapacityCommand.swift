@@ -5,25 +5,29 @@ import Load
 struct CapacityCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "capacity",
-        abstract: "Find how many registrations a second a NameServer handles. Takes a few minutes.",
+        abstract: "Find how many registrations a second a NameServer or a cluster handles. Takes a few minutes.",
         discussion: """
             Registers 1,000 brokers (fewer if they have more than 1,000 topics), warms the server up, and searches for \
             the highest rate of unchanged registrations at which the p99 of 1,000 lookups per second stays within \
             --bound. The result is a rate that then passed one long run. From it, a number of brokers is extrapolated: \
             that rate times the heartbeat period of 30 s. This overloads the server, so do not use a production \
-            server. The exit status is 1 if a server is too slow even for one heartbeat of each broker in 30 s.
+            server. In a cluster, a registration goes to every node and counts when all have answered. The exit status \
+            is 1 if a response was wrong, or a server is too slow even for one heartbeat of each broker in 30 s.
 
-              hearsay-bench capacity --topics 1000 --gossip protect
+              hearsay-bench capacity --nodes 3 --gossip protect --tls
+              hearsay-bench capacity --server '127.0.0.1:9876;127.0.0.1:9877;127.0.0.1:9878'
               hearsay-bench capacity --server 127.0.0.1:9876 --server hearsay
             """)
 
     @Option(
         help: """
-            The server: host:port or host:port,pid if it is running, or hearsay or its path to start a node. Give \
-            it twice to compare two servers. Default: a Hearsay node started here.
+            The server: host:port or host:port,pid if it is running, or hearsay or its path to start a node. Separate \
+            the nodes of a cluster with ;. Give the option twice to compare two servers or clusters. \
+            Default: a Hearsay node started here.
             """)
     var server: [String] = []
-    @OptionGroup var gossip: GossipOption
+    @Option(help: "Process id of the running server on this host; repeat it for each node.") var pid: [Int32] = []
+    @OptionGroup var cluster: ClusterOptions
     @OptionGroup(title: "Brokers") var fleet: FleetOptions
     @OptionGroup(title: "Programs") var programs: Programs
     @Option(help: "The limit for the p99 of lookups, in milliseconds.") var bound = 10.0
@@ -40,9 +44,9 @@ struct CapacityCommand: ParsableCommand {
         try exiting {
             let capacity = try capacity
             for file in json { try TextFile.prepare(file) }
-            let servers = try programs.open(server.isEmpty ? ["hearsay"] : server, gossip: gossip.mode)
+            let servers = try cluster.open(server.isEmpty ? ["hearsay"] : server, pids: pid, programs)
             defer { for server in servers { server.stop() } }
-            let reports = servers.map { Report(of: $0) }
+            var reports = servers.map { Report(of: $0) }
             let prefixes = servers.count == 2 ? ["A: ", "B: "] : [""]
             for (prefix, (server, report)) in zip(prefixes, zip(servers, reports)) {
                 printText(
@@ -56,12 +60,9 @@ struct CapacityCommand: ParsableCommand {
                 for note in result.notes { printText("  " + note) }
             }
             if results.count == 2 { printText("\n" + CapacityResult.ratio(of: results[1], to: results[0])) }
-            for (index, file) in json.enumerated() {
-                var report = reports[index]
-                report.figures = [results[index].figure, results[index].rateFigure]
-                try report.write(file)
-            }
-            if !results.allSatisfy(\.isFound) { throw ExitCode(1) }
+            for (index, result) in results.enumerated() { reports[index].figures = [result.figure, result.rateFigure] }
+            for (report, file) in zip(reports, json) { try report.write(file) }
+            if !results.allSatisfy(\.isFound) || reports.contains(where: \.hasWrongAnswers) { throw ExitCode(1) }
         }
     }
 
@@ -70,10 +71,12 @@ struct CapacityCommand: ParsableCommand {
             func require(_ isValid: Bool, _ message: String) throws(LoadError) {
                 if !isValid { throw LoadError(.usage, message) }
             }
-            try require(server.count <= 2, "expected one or two servers, not \(server.count)")
+            try require(
+                server.count <= 2,
+                "expected one or two servers, not \(server.count); give a cluster as --server 'A;B;C'")
             try require(json.isEmpty || json.count == max(1, server.count), "--json takes one file per server")
             try require(fleet.changed == nil, "--changed does not apply: capacity sends unchanged registrations")
-            try require(fleet.bystanders == 0, "--bystanders does not apply: use more --brokers")
+            try require(fleet.bystanders ?? 0 == 0, "--bystanders does not apply: use more --brokers")
             try require((0.001...60_000).contains(bound), "--bound \(bound): must be 0.001 to 60,000")
             try require((1...100).contains(runs), "--runs \(runs): must be 1 to 100")
             // With two servers, a longer search or confirmation would let the brokers of the idle server expire.

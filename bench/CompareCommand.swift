@@ -6,9 +6,9 @@ struct CompareCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "compare", abstract: "Compare two result files, B against A, for each workload.",
         discussion: """
-            Percentiles, and their ratios, are those of all requests. Other ratios, and all ranges, are computed per \
-            repetition, which is most meaningful for files written by `pair`. If the ranges of A and B overlap, the \
-            difference may be noise.
+            A and B are medians, or percentiles of all requests, and B/A is their quotient. Its range covers any \
+            repetition of B against any of A. If their spreads overlap, the difference may be noise. The exit status \
+            is 1 if a file records wrong responses.
             """)
 
     @Argument(help: "Results of `run`, `pair`, `limits` or `micro`.", completion: .file) var files: [String]
@@ -23,6 +23,7 @@ struct CompareCommand: ParsableCommand {
                 printText("measured on DIFFERENT machines")
             }
             for line in first.compared(with: second) { printText(line) }
+            try checkAnswers(in: [first, second], files: files)
         }
     }
 }

@@ -9,7 +9,7 @@ struct FleetOptions: ParsableArguments {
     @Option(help: "Topics that differ from one changed registration to the next: 0, 1, 1%, all. Default: 1.")
     var changed: String?
     @Option(help: "Number of client connections for lookups. Default: 8.") var clients: Int?
-    @Option(help: "Additional registered brokers, with ten topics each.") var bystanders = 0
+    @Option(help: "Additional registered brokers, with ten topics each. Default: 0.") var bystanders: Int?
     @Flag(help: "Compress registration bodies.") var compressed = false
     @Flag(help: "Write ROCKETMQ binary headers instead of JSON.") var binary = false
     @Option(help: "Register as a broker of 4.9 or 5.3 does. Default: 5.3.") var style: BrokerStyle?
@@ -29,26 +29,20 @@ struct FleetOptions: ParsableArguments {
         if let style { settings.fleet.style = style }
         if let clients { settings.clients = clients }
         try settings.fleet.check()
-        settings.changedTopics =
-            try changedTopics(of: settings.fleet.topics) ?? min(defaults.changedTopics, settings.fleet.topics)
-        if bystanders > 0 {
-            settings.bystanders = Fleet(brokers: bystanders, topics: 10, spread: 10, label: "other")
-            try settings.bystanders?.check()
+        if let changed {
+            let topics = settings.fleet.topics
+            guard let value = ChangedTopics(changed, topics: topics) else {
+                throw LoadError(.usage, "--changed \(changed): \(ChangedTopics.requirement(topics: topics))")
+            }
+            settings.changed = value
         }
-        guard settings.clients > 0 else { throw LoadError(.usage, "--clients \(settings.clients): must be at least 1") }
+        if let bystanders { settings.setBystanders(bystanders) }
+        try settings.bystanders?.check()
+        let range = WorkloadSettings.clientRange
+        guard range.contains(settings.clients) else {
+            throw LoadError(.usage, "--clients \(settings.clients): must be 1 to \(range.upperBound.grouped)")
+        }
         return settings
-    }
-
-    private func changedTopics(of topics: Int) throws(LoadError) -> Int? {
-        guard let changed else { return nil }
-        if changed == "all" { return topics }
-        if changed.hasSuffix("%"), let percent = Double(changed.dropLast()), (0...100).contains(percent) {
-            return Int((Double(topics) * percent / 100).rounded(.up))
-        }
-        guard let count = Int(changed), (0...topics).contains(count) else {
-            throw LoadError(.usage, "--changed \(changed): must be a number of topics, a percentage, or all")
-        }
-        return count
     }
 }
 

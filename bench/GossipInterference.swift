@@ -1,6 +1,7 @@
 import Basics
 import Glibc
 import GossipBench
+import Load
 import Platform
 
 /// What gossip costs those who ask for routes, and in memory (G8). Three clusters of three nodes run side by side, with gossip off, observing and
@@ -17,7 +18,7 @@ final class GossipInterference {
         self.differing = differing
     }
 
-    func run(rounds: Int, lookups: Int) throws(PlatformError) -> BenchSection {
+    func run(rounds: Int, lookups: Int) throws -> BenchSection {
         var section = BenchSection(
             "interference",
             "Route lookups of one of three nodes, \(brokers) brokers of which \(differing) differ (\(rounds) rounds, alternating)",
@@ -75,14 +76,14 @@ final class GossipInterference {
 
     private func median(_ values: [Double]) -> Double { values.sorted()[values.count / 2] }
 
-    private func latencies(of address: Address, count: Int) throws(PlatformError) -> Sample {
+    private func latencies(of address: Address, count: Int) throws -> Sample {
         let connection = BlockingConnection(to: address)
         var times: [Double] = []
         for lookup in 0..<count {
             let topic = BrokerFleet.topic(lookup % Self.topics, of: lookup % max(1, (brokers - differing) / 10))
             let begin = monotonicNanoseconds()
             guard connection?.route(topic)?.code == 0 else {
-                throw PlatformError(operation: "look up \(topic) at \(address)", name: "EIO", message: "no route")
+                throw LoadError(.wrongAnswer, "look up \(topic) at \(address): no route")
             }
             times.append(Double(monotonicNanoseconds() - begin) / 1_000)
         }

@@ -197,7 +197,7 @@ final class BlockingConnection {
 
 extension BrokerFleet {
     /// Registers all brokers with each node; they live as long as the connections are held.
-    func register(at addresses: some Sequence<Address>) throws(PlatformError) -> [BlockingConnection] {
+    func register(at addresses: some Sequence<Address>) throws -> [BlockingConnection] {
         var connections: [BlockingConnection] = []
         for address in addresses {
             guard let connection = BlockingConnection(to: address) else {
@@ -206,8 +206,7 @@ extension BrokerFleet {
             connections.append(connection)
             for broker in 0..<count {
                 guard connection.call(registration(broker))?.code == 0 else {
-                    throw PlatformError(
-                        operation: "register broker \(broker) at \(address)", name: "EIO", message: "not accepted")
+                    throw LoadError(.wrongAnswer, "register broker \(broker) at \(address): not accepted")
                 }
             }
         }

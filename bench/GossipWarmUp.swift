@@ -16,7 +16,7 @@ final class GossipWarmUp {
     }
 
     /// Starts two nodes, registers all brokers with both, and starts a third node again and again.
-    func run(modes: [String], repeats: Int) throws(PlatformError) -> BenchSection {
+    func run(modes: [String], repeats: Int) throws -> BenchSection {
         var section = BenchSection(
             "warmUp",
             "From the start of the third process until it is ready, \(brokers) brokers × \(topics) topics (two real nodes, loopback)",

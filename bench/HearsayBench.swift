@@ -39,6 +39,12 @@ extension Report {
     }
 }
 
+/// Throws if a result file records wrong responses.
+func checkAnswers(in reports: [Report], files: [String]) throws(LoadError) {
+    guard let index = reports.firstIndex(where: \.hasWrongAnswers) else { return }
+    throw LoadError(.wrongAnswer, "\(files[index]) records wrong or missing responses")
+}
+
 /// One decimal.
 func tenths(_ value: Double) -> String {
     let scaled = Int((value * 10).rounded())

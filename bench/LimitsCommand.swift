@@ -9,7 +9,7 @@ struct LimitsCommand: ParsableCommand {
         discussion: """
             Starts a node and the C server, runs them alternately, and shows the median of the pairwise ratios. Goals \
             use CPU time ratios, which do not depend on the load generator's speed. The exit status is 1 if a goal is \
-            missed.
+            missed, or a response was wrong.
             """)
 
     @Argument(help: "What to measure. Default: everything.") var parts: [Limits.Part] = []
@@ -41,7 +41,7 @@ struct LimitsCommand: ParsableCommand {
                 for figure in measured { printText(figure.line) }
                 if let json { try report.write(json) }
             }
-            if report.figures.contains(where: { $0.isReached == false }) { throw ExitCode(1) }
+            if report.hasWrongAnswers || report.figures.contains(where: { $0.isReached == false }) { throw ExitCode(1) }
         }
     }
 }

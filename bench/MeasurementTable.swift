@@ -22,7 +22,7 @@ struct MeasurementTable {
         let capacity = measurement.capacityPerSecond.map { "; capacity \($0.short)/s" } ?? ""
         printText(" " + measurement.pacing + capacity)
         var median = cells(measurement, \.median, \.overall)
-        if measurement.isNearCeiling { median[0] += "*" }
+        if measurement.isGeneratorLimited { median[0] += "*" }
         median += [
             measurement.residentBytes.map { (Double($0) / 1_048_576).decimals(1) } ?? "-", "\(measurement.wrong)",
         ]

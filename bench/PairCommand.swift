@@ -8,12 +8,13 @@ struct PairCommand: ParsableCommand {
         abstract: "Measure two servers alternately on the same cores, and compare them pairwise.",
         discussion: """
             Give each server as host:port or host:port,pid if it is running, or as hearsay or its path to start a \
-            node. Save the results with --json A.json B.json for `compare` and `plot`.
+            node. Separate the nodes of a cluster with ;. Save the results with --json A.json B.json for `compare` and \
+            `plot`. The exit status is 1 if a response was wrong or missing.
             """)
 
     @Argument(help: "The two servers.") var servers: [String]
     @Option(help: "The workloads.") var workload: [Workload] = [.heartbeat, .hit]
-    @OptionGroup var gossip: GossipOption
+    @OptionGroup var cluster: ClusterOptions
     @OptionGroup(title: "Brokers") var fleet: FleetOptions
     @OptionGroup(title: "Programs") var programs: Programs
     @Option(help: "Requests per second. Default: a closed loop with --depth.") var rate: Double?
@@ -26,11 +27,12 @@ struct PairCommand: ParsableCommand {
         try exiting {
             guard servers.count == 2 else { throw LoadError(.usage, "expected two servers, not \(servers.count)") }
             guard json.isEmpty || json.count == 2 else { throw LoadError(.usage, "--json takes two files") }
-            guard rounds > 0, seconds > 0, depth > 0, rate.map({ $0 > 0 }) ?? true else {
-                throw LoadError(.usage, "rounds, seconds, depth and rate must be above 0")
+            guard rounds > 0, seconds > 0, depth > 0 else {
+                throw LoadError(.usage, "rounds, seconds and depth must be above 0")
             }
+            if let rate, !Rate.isValid(rate) { throw LoadError(.usage, "--rate \(rate): \(Rate.requirement)") }
             for file in json { try TextFile.prepare(file) }
-            let opened = try programs.open(servers, gossip: gossip.mode)
+            let opened = try cluster.open(servers, programs)
             defer { for server in opened { server.stop() } }
             if let pinning = try programs.pinning { try pinning.pinLoad() }
             var reports = opened.map { Report(of: $0) }
@@ -45,9 +47,11 @@ struct PairCommand: ParsableCommand {
                     Arm("A", opened[0], plan), Arm("B", opened[1], plan),
                 ])
                 for index in 0..<2 { reports[index].measurements.append(results[index].measurement) }
-                for line in Comparison(results[0].measurement, results[1].measurement).lines { printText(line) }
+                let comparison = Comparison(results[0].measurement, results[1].measurement, isPaired: true)
+                for line in comparison.lines { printText(line) }
             }
             for (report, file) in zip(reports, json) { try report.write(file) }
+            if reports.flatMap(\.measurements).contains(where: { $0.wrong > 0 }) { throw ExitCode(1) }
         }
     }
 }

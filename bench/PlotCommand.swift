@@ -7,7 +7,8 @@ struct PlotCommand: ParsableCommand {
         commandName: "plot", abstract: "Draw results as SVG: latency by percentile, and answers per second.",
         discussion: """
             Each file is one line in each chart, and workloads with the same name share a chart. Lines differ in \
-            color, dashes and markers, so that they can be distinguished in print.
+            color, dashes and markers, so that they can be distinguished in print. The exit status is 1 if a file \
+            records wrong responses.
             """)
 
     @Argument(help: "Results of `run` or `pair`.", completion: .file) var files: [String]
@@ -31,6 +32,7 @@ struct PlotCommand: ParsableCommand {
                 try TextFile.write("\(output)/\(picture.name).svg", picture.svg)
                 printLine("\(output)/\(picture.name).svg")
             }
+            try checkAnswers(in: reports, files: files)
         }
     }
 }

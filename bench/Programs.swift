@@ -23,29 +23,6 @@ struct Programs: ParsableArguments {
         }
     }
 
-    /// Opens servers that are given as host:port or host:port,pid, and starts those given as `hearsay` or as a path.
-    func open(_ texts: [String], gossip: String?) throws(LoadError) -> [ServerUnderTest] {
-        guard gossip == nil || texts.contains(where: Self.isProgram) else {
-            throw LoadError(.usage, "--gossip applies only to a node that is started here, not to a running server")
-        }
-        return try texts.map { text throws(LoadError) in try open(text, gossip: gossip) }
-    }
-
-    private static func isProgram(_ text: String) -> Bool { text == "hearsay" || text.contains("/") }
-
-    private func open(_ text: String, gossip: String?) throws(LoadError) -> ServerUnderTest {
-        let pinning = try pinning
-        if Self.isProgram(text) {
-            return try .node(text == "hearsay" ? node : Program(text), gossip: gossip, pinning: pinning)
-        }
-        let parts = text.split(separator: ",")
-        guard let address = parts.first, parts.count <= 2, parts.count == 1 || Int32(parts[1]) != nil else {
-            throw LoadError(.usage, "'\(text)': expected host:port, host:port,pid or the path of a program")
-        }
-        return try .running(
-            at: String(address), process: parts.count == 2 ? Int32(parts[1]) : nil, pinning: pinning)
-    }
-
     private func program(_ path: String?, _ name: String) throws(LoadError) -> Program {
         if let path { return try Program(path) }
         return try Program.sibling(name)
@@ -59,13 +36,13 @@ private func removeNodeSettings() {
     for name in names where name.hasPrefix("HEARSAY_") || name.hasPrefix("JAVA_OPT") { unsetenv(name) }
 }
 
-/// Runs a measurement; what went wrong is one line and exit status 2.
+/// Runs a measurement; what went wrong is one line and exit status 2, or 1 for a wrong response.
 func exiting(_ measure: () throws -> Void) throws {
     removeNodeSettings()
     do {
         try measure()
     } catch let error as LoadError {
         writeLine(2, "hearsay-bench: \(error)")
-        throw ExitCode(2)
+        throw ExitCode(error.kind == .wrongAnswer ? 1 : 2)
     }
 }

@@ -10,10 +10,10 @@ struct RunCommand: ParsableCommand {
             The load is an open loop: requests are sent on schedule whether or not responses arrive, and latency is \
             measured from the scheduled time. The rate is --rate, or half of the measured capacity. The table shows \
             the median, lowest and highest of the repetitions, but the latencies in the row median are those of all \
-            requests. CPU US is the server's CPU time per response, and LOAD US is the load generator's. A rate near the \
-            load generator's own limit is marked with *. In a cluster, a broker's request goes to every node and counts \
-            when all have answered, and lookups are spread over the nodes. The exit status is 1 if a response was \
-            wrong or missing, or p99 is above --bound.
+            requests. CPU US is the server's CPU time per response, and LOAD US is the load generator's. A rate that the \
+            load generator may have limited is marked with *. In a cluster, a broker's request goes to every node and counts \
+            when all have answered, lookups are spread over the nodes, and CPU US is that of the busiest node. The exit \
+            status is 1 if a response was wrong or missing, or p99 is above --bound.
             """)
 
     /// What can be measured.
@@ -77,7 +77,7 @@ struct RunCommand: ParsableCommand {
                 if let json { try report.write(json) }
             }
             for figure in report.figures { printText(figure.line) }
-            if report.measurements.contains(where: { $0.wrong > 0 }) { throw ExitCode(1) }
+            if report.hasWrongAnswers || report.measurements.contains(where: { $0.wrong > 0 }) { throw ExitCode(1) }
             try pace.checkBound(report.measurements)
         }
     }
@@ -92,7 +92,7 @@ struct RunCommand: ParsableCommand {
             guard workloads.isEmpty, file.isEmpty else {
                 var steps: [Step] = []
                 for path in file {
-                    let written = try WorkloadFile.read(path)
+                    let written = try WorkloadFile.read(path, topics: fleet.topics)
                     guard let kind = Kind(rawValue: written.workload.rawValue) else {
                         preconditionFailure("\(written.workload) cannot be run")
                     }

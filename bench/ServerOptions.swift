@@ -11,19 +11,13 @@ struct ServerOptions: ParsableArguments {
         help:
             "Process id of the running server on this host, to measure its CPU time and memory; repeat it for each node."
     ) var pid: [Int32] = []
-    @Option(help: "Start a cluster of so many nodes. Brokers register with all of them.") var nodes: Int?
-    @Flag(help: "Send the load over TLS. Any certificate is accepted, and none is presented.") var tls = false
-    @OptionGroup var gossip: GossipOption
+    @OptionGroup var cluster: ClusterOptions
     @OptionGroup var programs: Programs
 
-    private var addresses: [String] {
-        server.flatMap { $0.split(separator: ";").map { String($0.filter { !$0.isWhitespace }) } }.filter {
-            !$0.isEmpty
-        }
-    }
+    private var list: String { server.isEmpty ? "hearsay" : server.joined(separator: ";") }
 
     /// Whether it is one server without TLS.
-    var isPlain: Bool { addresses.count < 2 && nodes ?? 1 == 1 && !tls }
+    var isPlain: Bool { ClusterOptions.entries(of: list).count < 2 && cluster.nodes ?? 1 == 1 && !cluster.tls }
 
     /// Refuses a cluster and TLS for what cannot measure them.
     func requirePlain(for what: String) throws(LoadError) {
@@ -31,42 +25,12 @@ struct ServerOptions: ParsableArguments {
             throw LoadError(
                 .usage,
                 "\(what) measures one server without TLS; remove "
-                    + (tls ? "--tls" : nodes == nil ? "all but one --server" : "--nodes"))
+                    + (cluster.tls ? "--tls" : cluster.nodes == nil ? "all but one --server" : "--nodes"))
         }
     }
 
     /// Starts the nodes, or looks at those that run.
-    func open() throws(LoadError) -> ServerUnderTest {
-        let opened = server.isEmpty ? try start() : try running()
-        if tls { opened.useTLS() }
-        return opened
-    }
-
-    private func start() throws(LoadError) -> ServerUnderTest {
-        if !pid.isEmpty { throw LoadError(.usage, "--pid needs --server") }
-        guard let nodes else {
-            return try .node(try programs.node, gossip: try gossip.mode, pinning: try programs.pinning)
-        }
-        guard (1...9).contains(nodes) else { throw LoadError(.usage, "--nodes \(nodes): must be 1 to 9") }
-        return try .cluster(
-            try programs.node, nodes: nodes, gossip: try gossip.mode ?? "off", pinning: try programs.pinning)
-    }
-
-    private func running() throws(LoadError) -> ServerUnderTest {
-        if try gossip.mode != nil {
-            throw LoadError(.usage, "--gossip and --server cannot be used together: --gossip starts its own node")
-        }
-        if nodes != nil {
-            throw LoadError(.usage, "--nodes and --server cannot be used together: --nodes starts its own nodes")
-        }
-        guard !addresses.isEmpty, Set(addresses).count == addresses.count else {
-            throw LoadError(.usage, "--server must name each node once, as host:port")
-        }
-        guard pid.isEmpty || pid.count == addresses.count else {
-            throw LoadError(.usage, "give one --pid for each of the \(addresses.count) servers, or none")
-        }
-        return try .running(at: addresses, processes: pid, pinning: try programs.pinning)
-    }
+    func open() throws(LoadError) -> ServerUnderTest { try cluster.open([list], pids: pid, programs)[0] }
 }
 
 /// The gossip mode of the nodes that a command starts.
@@ -149,9 +113,7 @@ struct PaceOptions: ParsableArguments {
                 }
                 return .share(share)
             }
-            guard rate > 0, rate <= 10_000_000 else {
-                throw LoadError(.usage, "--rate \(rate): must be above 0 and at most 10,000,000")
-            }
+            guard Rate.isValid(rate) else { throw LoadError(.usage, "--rate \(rate): \(Rate.requirement)") }
             return .rate(rate)
         }
     }

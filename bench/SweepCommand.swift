@@ -37,7 +37,9 @@ struct SweepCommand: ParsableCommand {
 
     func run() throws {
         try exiting {
-            let written = try file.map(WorkloadFile.read)
+            let written = try file.map {
+                try WorkloadFile.read($0, topics: over == .topics ? Fleet.topicLimit : fleet.topics)
+            }
             guard let workload = workload ?? written?.workload, self.workload == nil || file == nil else {
                 throw LoadError(.usage, "name a workload, or a --file")
             }
@@ -69,7 +71,7 @@ struct SweepCommand: ParsableCommand {
                 }
             }
             printLine(stem + ".svg")
-            if report.measurements.contains(where: { $0.wrong > 0 && !$0.isSaturated }) { throw ExitCode(1) }
+            if report.hasWrongAnswers { throw ExitCode(1) }
             try pace.checkBound(report.measurements)
         }
     }

@@ -4,8 +4,9 @@ send: hit           # what is timed: heartbeat, changed, light, version, hit, mi
 brokers: 60
 topics: 2000        # of each broker
 spread: 6           # brokers that hold one topic
-changed: 5          # topics that differ from one changed registration to the next
+changed: 5          # topics that differ from one changed registration to the next: a number, 1% or all
 clients: 32         # connections of those who look up
+bystanders: 0       # more registered brokers, with ten topics each
 compressed: false   # deflated registrations
 binary: false       # binary headers instead of JSON
 style: "5.3"        # or "4.9"

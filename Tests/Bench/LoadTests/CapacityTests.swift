@@ -5,6 +5,17 @@ import Testing
 
 @testable import Load
 
+extension Capacity {
+    static func small(runs: Int = 3) -> Capacity {
+        var capacity = Capacity(WorkloadSettings(fleet: Fleet(brokers: 4, topics: 3)))
+        (capacity.bound, capacity.runs, capacity.length, capacity.warmUp) = (
+            .seconds(60), runs, .milliseconds(30), .zero
+        )
+        capacity.confirmationLength = .milliseconds(100)
+        return capacity
+    }
+}
+
 @Suite("The rate of registrations that a server handles", .serialized)
 struct CapacityTests {
     // MARK: The search
@@ -68,7 +79,7 @@ struct CapacityTests {
             outcome.generatorTimes = [generatorTime * 1_000_000]
             outcome.generatorWait = generatorWait * 1_000_000
             outcome.complaints = [LoadError(.wrongAnswer, "code 2 instead of code 0")]
-            return CapacityTrial(outcome, bound: .milliseconds(10), generators: 1)
+            return CapacityTrial(outcome, bound: .milliseconds(10))
         }
     }
 
@@ -184,13 +195,6 @@ struct CapacityTests {
 
     // MARK: A real node
 
-    private func smallCapacity() -> Capacity {
-        var capacity = Capacity(WorkloadSettings(fleet: Fleet(brokers: 4, topics: 3)))
-        (capacity.bound, capacity.runs, capacity.length, capacity.warmUp) = (.seconds(60), 3, .milliseconds(30), .zero)
-        capacity.confirmationLength = .milliseconds(100)
-        return capacity
-    }
-
     /// The descriptors of this process that are connected to a port.
     private func connections(to port: UInt16) -> [Int32] {
         (0..<1_024).filter { descriptor in
@@ -205,7 +209,7 @@ struct CapacityTests {
     @Test func aClosedConnectionDoesNotFailTheLaterRuns() throws {
         let server = try ServerUnderTest.node(Program(ProductsDirectory.executable("hearsay")))
         defer { server.stop() }
-        let found = try smallCapacity().measure([server]) { line in
+        let found = try Capacity.small().measure([server]) { line in
             // The lookups have the last connections.
             guard line.hasPrefix("search 1 ") else { return }
             for descriptor in connections(to: server.address.port).suffix(7) { shutdown(descriptor, Int32(SHUT_RDWR)) }
@@ -221,7 +225,7 @@ struct CapacityTests {
         }
         defer { for server in servers { server.stop() } }
         var isCut = false
-        let found = try smallCapacity().measure(servers) { line in
+        let found = try Capacity.small().measure(servers) { line in
             guard !isCut, line.hasPrefix("confirming"), line.hasSuffix("gossip off") else { return }
             isCut = true
             for socket in connections(to: servers[1].address.port).suffix(7) { shutdown(socket, Int32(SHUT_RDWR)) }
@@ -246,7 +250,7 @@ struct CapacityTests {
         }
         switch command {
         // `status` makes the node check its topics while they are in use, which otherwise depends on the length of the run.
-        case "capacity": _ = try smallCapacity().measure([server]) { _ in _ = try? status() }
+        case "capacity": _ = try Capacity.small().measure([server]) { _ in _ = try? status() }
         case "run":
             let phases = Phases(warmUp: .zero, repetitions: 1, length: length)
             _ = try Session(server: server, phases: phases).measure(plan, .closed(depth: 1))
@@ -265,20 +269,23 @@ struct CapacityTests {
     }
 
     /// With a bound of a minute, even the slowest host carries four brokers.
-    @Test func aNodeWithGossip() throws {
+    @Test func aClusterWithGossipAndTLS() throws {
         let directory = TemporaryDirectory()
         let file = directory.file("a.json")
         let start = ContinuousClock.now
-        let run = try capacity(["--gossip", "protect", "--runs", "3", "--bound", "60000", "--json", file])
+        let run = try capacity([
+            "--nodes", "2", "--tls", "--gossip", "protect", "--runs", "3", "--bound", "60000", "--json", file,
+        ])
         #expect(run.ending == .exit(0) && ContinuousClock.now - start >= .seconds(20))
         #expect(run.lines.allSatisfy { $0.count <= 100 })
         let text = run.lines.flatMap { $0.split(separator: " ") }.joined(separator: " ")
         let figures = try Report.read(file).figures.map(\.value)
         try #require(figures.map(\.values.count) == [3, 1])
         let brokers = Int(figures[0].median)
-        #expect(text.contains("hearsay, gossip protect handles ") && !text.contains("wrong"), "\(text)")
+        #expect(text.contains("hearsay, 2 nodes, gossip protect, TLS handles ") && !text.contains("wrong"), "\(text)")
         #expect(text.contains(" \(figures[1].median.short) registrations a second (3 unchanged topics each)"))
         #expect(text.contains("by extrapolation, that is \(brokers.grouped) brokers") == (brokers > 4))
+        #expect(text.contains("; the slowest node was ns-"))
         #expect(text.contains("limits.brokers") == (brokers > 10_000))
     }
 
@@ -298,7 +305,8 @@ struct CapacityTests {
         ["--bystanders", "1"], ["--json", "a", "b"], ["--server", "nonsense"],
         ["--server", "a", "--server", "b", "--server", "c"], ["--confirm", "19"], ["--gossip", "on"],
         ["--server", "hearsay", "--server", "hearsay", "--confirm", "51"],
-        ["--gossip", "off", "--server", "127.0.0.1:0"],
+        ["--gossip", "off", "--server", "127.0.0.1:0"], ["--nodes", "2", "--server", "127.0.0.1:0"], ["--nodes", "0"],
+        ["--pid", "1"], ["--server", ";"],
     ])
     func invalidOptionsAreRefused(arguments: [String]) throws {
         let run = try capacity(arguments)

@@ -93,8 +93,23 @@ struct CurveTests {
         #expect(run.lines.count { $0.contains("until a client sees 1 of 9 topics changed") } == 2)
     }
 
+    /// The value, and the changed topics when `--topics 200` replaces the file's 10.
+    @Test(arguments: [("all", 200), ("1.5%", 3), ("0", 0), ("150", 150)])
+    func aFileTakesTheValuesOfTheOptions(changed: String, count: Int) throws {
+        let directory = TemporaryDirectory()
+        let text = "send: changed\ntopics: 10\nchanged: \(changed)\nbystanders: 2\nbeside: [{send: miss, rate: 0.13}]"
+        try TextFile.write(directory.file("w"), text)
+        let run = try bench([
+            "run", "--file", directory.file("w"), "--topics", "200", "--brokers", "1", "--rate", "1e-300",
+        ])
+        #expect(run.ending == .exit(0))
+        #expect(run.lines.contains("registration, \(count) changed, 1 × 200 topics, beside 2 × 10 + 0.130 miss/s"))
+    }
+
     @Test(arguments: [
         ("brokers: 3", "send"), ("send: hit\ntopcs: 3", "topics"), ("send: hit\nbeside: [{send: miss}]", "rate"),
+        ("send: hit\nbeside: [{send: miss, rate: nan}]", "above 0"), ("send: hit\nchanged: 101", "up to 100,"),
+        ("send: hit\ntopics:\u{A0}3", "2: this line contains a no-break space"), ("send：hit", "full-width"),
     ])
     func faultsOfAFileAreNamed(text: String, word: String) throws {
         let directory = TemporaryDirectory()

@@ -31,12 +31,11 @@ struct FleetTests {
         #expect(decoded.dataVersion.counter == 3)
     }
 
-    /// As registrations of real brokers: topics are set, added and deleted; the first two are registered alone before the table.
     @Test("a changing table goes through all that happens to topics")
     func changes() throws {
         let fleet = Fleet(brokers: 1, topics: 10)
-        func topics(_ state: TableState, _ isAlone: Bool) throws -> [String]? {
-            try fleet.body(ofSet: 0, state, changed: 2, isAlone: isAlone)?.withUnsafeBytes {
+        func topics(_ state: TableState) throws -> [String] {
+            try fleet.body(ofSet: 0, state, changed: 2).withUnsafeBytes {
                 let body = try RegistrationBody.decode(
                     $0, version: RemotingVersion.v5_3_3, compressed: false, receivedAt: WallTime(milliseconds: 0))
                 #expect(body.dataVersion.counter == Int64(state.rawValue))
@@ -44,16 +43,9 @@ struct FleetTests {
             }
         }
         let table = ["0:8", "1:8", "2:9", "3:8", "4:8", "5:8", "6:8", "7:9", "8:8", "9:8"]
-        #expect(try topics(.set, true) == ["2:9", "7:9"])
-        #expect(try topics(.set, false) == table)
-        #expect(try topics(.added, true) == ["2-new:8", "7-new:8"])
-        #expect(try topics(.added, false)?.filter { !$0.contains("new") } == table)
-        #expect(try topics(.added, false)?.count == 12)
-        #expect(try topics(.deleted, true) == nil)
-        #expect(try topics(.deleted, false) == table)
-        #expect(try topics(.setBack, true) == ["2:8", "7:8"])
-        #expect(try topics(.setBack, false) == table.map { $0.replacing(":9", with: ":8") })
-        #expect(fleet.body(ofSet: 0, .set, changed: 0, isAlone: true) == nil)
+        #expect(try topics(.set) == table && topics(.restored) == table)
+        #expect(try topics(.replaced) == table.map { $0.replacing(":9", with: "-new:9") })
+        #expect(try topics(.setBack) == table.map { $0.replacing(":9", with: ":8") })
     }
 
     @Test("a 4.9 broker knows no acting master")

@@ -50,9 +50,18 @@ struct ReportTests {
         let left = report([measurement("a", rates: [10, 20, 30], cpu: 2), measurement("b", rates: [1], cpu: nil)])
         let right = report([measurement("a", rates: [20, 40, 60], cpu: 1), measurement("c", rates: [1], cpu: nil)])
         let lines = left.compared(with: right)
-        #expect(lines[1] == "  answers/s: A 20.0, B 40.0, B/A 2.00 (2.00 to 2.00), spreads overlap")
+        #expect(lines[1] == "  answers/s: A 20.0, B 40.0, B/A 2.00 (0.67 to 6.00), spreads overlap")
         #expect(lines[2] == "  server CPU µs: A 2.00, B 1.00, B/A 0.50 (0.50 to 0.50)")
         #expect(lines.suffix(2) == ["b: only in A", "c: only in B"])
+    }
+
+    @Test(arguments: [([8.0, 10, 12], "1.00 to 1.00"), ([10, 12, 8], "0.67 to 1.25")])
+    func onlyTheRangeOfPairsDependsOnTheOrder(rates: [Double], paired: String) {
+        let (first, second) = (
+            measurement("a", rates: [8, 10, 12], cpu: nil), measurement("a", rates: rates, cpu: nil)
+        )
+        #expect(Comparison(first, second).lines[1].contains("A 10.0, B 10.0, B/A 1.00 (0.67 to 1.50)"))
+        #expect(Comparison(first, second, isPaired: true).lines[1].contains("B/A 1.00 (\(paired))"))
     }
 
     @Test("a comparison gives the reasons for wrong responses")

@@ -44,7 +44,12 @@ public struct Capacity {
         let plan = plan
         var crews: [Crew] = []
         for server in servers { crews.append(try Crew(plan, to: server, size: generators, pinning: pinning)) }
-        var results = servers.map { CapacityResult(server: $0.label, fleet: settings.fleet, bound: bound) }
+        defer { for crew in crews { crew.finish() } }
+        var results = servers.map { server in
+            let (label, nodes) = server.readNames()
+            return CapacityResult(
+                server: label, fleet: settings.fleet, bound: bound, nodes: nodes, isStartedHere: server.isStartedHere)
+        }
         if warmUp > .zero {
             let warmUps = try warm(&crews)
             for index in results.indices { results[index].wasStillWarming = !warmUps[index].isSteady }
@@ -61,9 +66,9 @@ public struct Capacity {
         let confirmations = try confirm(results, &crews, progress: progress)
         for (index, server) in servers.enumerated() {
             results[index].confirmation = confirmations[index]
-            results[index].residentBytes = server.usage()?.residentBytes
+            results[index].residentBytes = server.residentBytes
             results[index].reconnections = crews[index].reconnections
-            withExtendedLifetime(crews) { server.unregisterBrokers(of: plan) }
+            results[index].wrongAnswers = crews[index].wrongAnswers
         }
         return results
     }
@@ -90,8 +95,7 @@ public struct Capacity {
 
     /// Heartbeats per second in a closed loop. Every broker sends at least one.
     private func throughput(_ crew: inout Crew, for length: Duration) throws(LoadError) -> Double {
-        let outcome = try crew.run(.closed(depth: 1), warmUp: .zero, length: length)
-        try crew.reconnect(after: outcome)
+        let outcome = try crew.overload(.closed(depth: 1), warmUp: .zero, length: length)
         return Double(outcome.intervals[0][0].answered) / (Double(outcome.lengths[0]) / 1e9)
     }
 
@@ -129,8 +133,7 @@ public struct Capacity {
     }
 
     private func trial(_ crew: inout Crew, brokers: Int, for duration: Duration) throws(LoadError) -> CapacityTrial {
-        let outcome = try crew.run(.open(perSecond: Self.rate(of: brokers)), warmUp: length / 10, length: duration)
-        try crew.reconnect(after: outcome)
-        return CapacityTrial(outcome, bound: bound, generators: min(generators, settings.fleet.brokers))
+        let outcome = try crew.overload(.open(perSecond: Self.rate(of: brokers)), warmUp: length / 10, length: duration)
+        return CapacityTrial(outcome, bound: bound)
     }
 }

@@ -1,7 +1,7 @@
 import Basics
 import NameServerCore
 
-/// What `Capacity` found for one server, and its wording.
+/// What `Capacity` found for one server or cluster, and its wording.
 public struct CapacityResult {
     /// One search.
     struct Run {
@@ -14,6 +14,10 @@ public struct CapacityResult {
     let server: String
     let fleet: Fleet
     let bound: Duration
+    /// The names of the nodes of a cluster; empty for one server.
+    var nodes: [String] = []
+    var isStartedHere = false
+    var wrongAnswers = WrongAnswers()
     var runs: [Run] = []
     /// Nil until the searches are over.
     var confirmation: Confirmation?
@@ -34,16 +38,16 @@ public struct CapacityResult {
     /// The answer in one sentence.
     public var sentence: String {
         guard let step = confirmation?.passed?.step else {
-            return "\(server) did not carry \(fleet.brokers.grouped) \(brokerCondition)."
+            return "\(server) did not carry \(fleet.brokers.grouped) \(brokerCondition)\(slowestNode)."
         }
         let meaning = confirmed > fleet.brokers ? "by extrapolation, that is" : "that is the registered"
         return "\(server) handles \(isGeneratorLimited ? "at least " : "")\(Capacity.rate(of: confirmed).short) "
             + "\(rateCondition), confirmed in one run of \(Self.text(step.length / .seconds(1))) s; "
-            + "\(meaning) \(confirmed.grouped) brokers at a \(Capacity.period) s heartbeat."
+            + "\(meaning) \(confirmed.grouped) brokers at a \(Capacity.period) s heartbeat\(slowestNode)."
     }
 
     /// What a reader must know to interpret the sentence.
-    public var notes: [String] { confirmationNotes + failureNotes + doubts }
+    public var notes: [String] { confirmationNotes + clusterNotes + failureNotes + doubts }
 
     /// The number of brokers, for a file that `compare` reads.
     public var figure: LimitFigure {
@@ -53,7 +57,9 @@ public struct CapacityResult {
 
     /// The confirmed rate, for the same file; 0 if there is none.
     package var rateFigure: LimitFigure {
-        LimitFigure("capacity: confirmed \(rateCondition)", Spread([Capacity.rate(of: confirmed)]), "/s")
+        LimitFigure(
+            "capacity: confirmed \(rateCondition)", Spread([Capacity.rate(of: confirmed)]), "/s",
+            detail: isGeneratorLimited ? GeneratorLoad.warning : "")
     }
 
     /// The ratio of two servers' confirmed rates.
@@ -78,12 +84,31 @@ public struct CapacityResult {
         return 2 * runs.count { $0.failed?.isGeneratorLimited == true } > runs.count
     }
 
+    /// The mean latency of each node in the run that passed, or else in the last that failed.
+    private var nodeLatencies: [(node: String, milliseconds: Double)] {
+        let trial = confirmation?.passed?.trial ?? failedLongRuns.last?.trial ?? medianRun.failed
+        return zip(nodes, trial?.nodeMilliseconds ?? []).map { ($0, $1) }
+    }
+
+    private var slowestNode: String {
+        nodeLatencies.max { $0.milliseconds < $1.milliseconds }.map { "; the slowest node was \($0.node)" } ?? ""
+    }
+
+    private var clusterNotes: [String] {
+        guard !nodes.isEmpty else { return [] }
+        let latencies = nodeLatencies.map { "\($0.node) \($0.milliseconds.short) ms" }.joined(separator: ", ")
+        let sharing = "The nodes and the load generator shared this host. Nodes on separate hosts may handle more."
+        return ["Each registration went to all nodes, and counts once. Mean latency: \(latencies)."]
+            + (isStartedHere ? [sharing] : [])
+    }
+
     private var confirmationNotes: [String] {
         guard let trial = confirmation?.passed?.trial else { return [] }
         var notes = ["In that run, lookup p99 was \(trial.lookupMilliseconds.short) ms."]
         if let serverTime = trial.serverMicroseconds, let generatorTime = trial.generatorMicroseconds {
             notes.append(
-                "CPU time per registration, including the lookups: server \(serverTime.short) µs, "
+                "CPU time per registration, including the lookups: \(nodes.isEmpty ? "server" : "busiest node") "
+                    + "\(serverTime.short) µs, "
                     + "load generator \(generatorTime.short) µs.")
         }
         if confirmed > fleet.brokers {
@@ -113,11 +138,12 @@ public struct CapacityResult {
 
     private var doubts: [String] {
         var notes: [String] = []
+        if wrongAnswers.count > 0 { notes.append("Responses in all runs: \(wrongAnswers.text).") }
         if isGeneratorLimited {
             notes.append(
-                "The load generator was the limit: it lacked CPU time or sent late. The server may handle more. "
-                    + "Use idle cores (--pin), more --generators, or another host.")
-        } else if !isFound {
+                "The load generator was the limit: it lacked CPU time, needed more of it than the server, or sent late. "
+                    + "The server may handle more. Use idle cores (--pin), more --generators, or another host.")
+        } else if !isFound, wrongAnswers.count == 0 {
             notes.append(
                 failedLongRuns.isEmpty
                     ? "Try fewer --brokers or a higher --bound."

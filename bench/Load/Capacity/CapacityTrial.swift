@@ -12,19 +12,22 @@ struct CapacityTrial {
     var serverMicroseconds: Double?
     /// The same for the generator.
     var generatorMicroseconds: Double?
+    /// The mean latency of the responses of each node of a cluster; empty for one server.
+    var nodeMilliseconds: [Double] = []
 
-    /// A generator that runs or waits for a core for more than this share of its threads' time has no reserve.
-    private static let busyShare = 0.9
     /// A late generator also reads late, but that does not explain a p99 of this many times its send delay and the bound.
     private static let unexplainedFactor: Int64 = 4
 }
 
 extension CapacityTrial {
     /// Judges a run of one repetition, whose first traffic is the heartbeats and whose second is the lookups.
-    init(_ outcome: RunOutcome, bound: Duration, generators: Int) {
+    init(_ outcome: RunOutcome, bound: Duration) {
         let (heartbeats, lookups) = (outcome.intervals[0][0], outcome.intervals[1][0])
         let p99 = lookups.latencies.quantile(0.99)
         lookupMilliseconds = Double(p99) / 1e6
+        nodeMilliseconds = outcome.nodeResponses.map {
+            $0.count > 0 ? $0.nanoseconds / 1e6 / Double($0.count) : .infinity
+        }
         let wrong = heartbeats.wrong + lookups.wrong
         let unanswered = heartbeats.unanswered + lookups.unanswered
         let delay = max(heartbeats.sendDelays.quantile(0.99), lookups.sendDelays.quantile(0.99))
@@ -42,8 +45,7 @@ extension CapacityTrial {
             isServersFault = p99 > Self.unexplainedFactor * max(delay, bound.wholeNanoseconds)
         }
         let generatorTime = Double(outcome.generatorTimes[0])
-        let demand = generatorTime + Double(outcome.generatorWait)
-        let isBusy = demand > Double(outcome.lengths[0]) * Double(generators) * Self.busyShare
+        let isBusy = outcome.generatorLoad.isLimit
         isGeneratorLimited = failure != nil && !isServersFault && (isBusy || delay > bound.wholeNanoseconds / 2)
         guard heartbeats.answered > 0 else { return }
         serverMicroseconds = outcome.cpu(0).map { $0 / 1_000 / Double(heartbeats.answered) }

@@ -44,8 +44,10 @@ struct Crew {
     private let server: ServerUnderTest
     private let pinning: Pinning?
     private var members: [Member] = []
-    /// How often `reconnect(after:)` has replaced the connections.
+    /// How often `overload` has replaced the connections.
     private(set) var reconnections = 0
+    /// Of all runs of `overload`.
+    private(set) var wrongAnswers = WrongAnswers()
 
     /// So many generators, but no more than connections; pinned, they take the load's core and those after it.
     init(_ plan: Plan, to server: ServerUnderTest, size: Int, pinning: Pinning?) throws(LoadError) {
@@ -61,15 +63,20 @@ struct Crew {
         }
     }
 
-    /// Replaces all connections if a run lost requests on a closed one, because every later run would lose requests too.
-    mutating func reconnect(after outcome: RunOutcome) throws(LoadError) {
-        guard outcome.closedConnections > 0, outcome.intervals.joined().contains(where: { $0.wrong > 0 }) else {
-            return
+    /// A run that may overload the server. If it loses requests on a closed connection, all connections are replaced, because every
+    /// later run would lose requests too.
+    mutating func overload(_ pacing: Pacing, warmUp: Duration, length: Duration) throws(LoadError) -> RunOutcome {
+        let outcome = try run(pacing, warmUp: warmUp, length: length)
+        wrongAnswers.add(outcome)
+        if outcome.closedConnections > 0, outcome.intervals.joined().contains(where: { $0.wrong > 0 }) {
+            members = try Crew(plan, to: server, size: members.count, pinning: pinning).members
+            reconnections += 1
         }
-        let count = reconnections + 1
-        self = try Crew(plan, to: server, size: members.count, pinning: pinning)
-        reconnections = count
+        return outcome
     }
+
+    /// Unregisters the plan's brokers while their connections are still open.
+    func finish() { withExtendedLifetime(members) { server.unregisterBrokers(of: plan) } }
 
     /// One repetition, which begins when nothing of the one before is left.
     func run(_ pacing: Pacing, warmUp: Duration, length: Duration) throws(LoadError) -> RunOutcome {
@@ -91,6 +98,7 @@ struct Crew {
         }
         var outcome = try members[0].result.get()
         outcome.nodeTimes = zip(readings.first ?? [], readings.last ?? []).map { $1.cpuNanoseconds - $0.cpuNanoseconds }
+        if let largest = readings.last?.map(\.residentBytes).max() { outcome.usages[1]?.residentBytes = largest }
         for member in members.dropFirst() { outcome.add(try member.result.get()) }
         return outcome
     }

@@ -29,9 +29,11 @@ final class Exchange {
         return try exchange.answer()
     }
 
-    /// - Parameter seconds: how long an answer may take.
-    init(_ endpoint: Endpoint, seconds: Int = 10) throws(LoadError) {
-        descriptor = try endpoint.connect(0)
+    /// - Parameters:
+    ///   - connection: a connected socket to take over; nil connects.
+    ///   - seconds: how long an answer may take.
+    init(_ endpoint: Endpoint, over connection: Int32? = nil, seconds: Int = 10) throws(LoadError) {
+        descriptor = if let connection { connection } else { try endpoint.connect(0) }
         self.endpoint = endpoint
         _ = fcntl(descriptor, F_SETFL, 0)
         var limit = timeval(tv_sec: seconds, tv_usec: 0)

@@ -4,7 +4,7 @@ import Remoting
 
 extension Generator {
     /// Wrong answers that are described in words.
-    private static let complaintLimit = 5
+    static let complaintLimit = 5
     /// The largest answer that is waited for: a topic list may be larger than the 16 MiB that a request may have.
     private static let answerLimit = 64 << 20
 
@@ -12,7 +12,12 @@ extension Generator {
     /// may last, those that had no time in the turn before first: epoll tells the events in the same order again and again.
     mutating func poll(until instant: Int64) {
         let wait = !dirty.isEmpty ? 0 : instant == .max ? 1_000_000_000 : instant - monotonicTime()
-        poller.wait(nanoseconds: plan.spins && wait < Self.spinLimit ? 0 : wait)
+        if plan.spins, wait > 0, wait < Self.spinLimit {
+            repeat { poller.wait(nanoseconds: 0) } while poller.count == 0 && monotonicTime() < instant
+            if current != nil { outcome.generatorSpin += wait - max(0, instant - monotonicTime()) }
+        } else {
+            poller.wait(nanoseconds: wait)
+        }
         let count = poller.count
         for number in 0..<count {
             let event = poller.event(number)
@@ -90,6 +95,7 @@ extension Generator {
         }
         let isRight = !plan.checksAnswers || check(frame, entries[Int(request.request)].expectation)
         if !isRight { complain(frame, request, now) }
+        recordForNode(request, now)
         if request.fanOut != 0, let nodes = unanswered.removeValue(forKey: request.fanOut), nodes > 1 {
             unanswered[request.fanOut] = nodes - 1
             return
@@ -132,6 +138,8 @@ extension Generator {
         case .changed(let changed) where header.code == 0: words += " without the field changed=\(changed)"
         case .body, .changed: words += " instead of code 0"
         }
+        if header.code == ResponseCode.systemBusy { outcome.hasRefusals = true }
+        words = located(words, socket: Int(request.socket))
         // A wrong response that arrives after the last repetition still counts.
         count(.wrongAnswer, words, traffic: request.traffic, at: repetition(at: now) == nil ? request.intended : now)
     }
@@ -141,19 +149,27 @@ extension Generator {
         guard sockets[index].isOpen else { return }
         sockets[index].close()
         outcome.closedConnections += 1
+        let why = located(why, socket: index)
         let abandoned = inFlight.abandon(socket: Int32(index))
         if abandoned.isEmpty { count(kind, why, traffic: -1, at: 0) }
         for request in abandoned { count(kind, why, traffic: request.traffic, at: request.intended) }
         if isSending, lanes[lane(of: index)].traffic >= 0, !lanes[lane(of: index)].repeats { unfinishedLanes -= 1 }
     }
 
-    /// Notes something wrong; in a repetition it counts there.
+    /// Notes something wrong; in a repetition it counts there, and in the warm-up for the first repetition.
     mutating func count(_ kind: LoadError.Kind, _ words: String, traffic: Int32, at instant: Int64) {
         let complaint = LoadError(kind, words)
         if outcome.complaints.count < Self.complaintLimit, !outcome.complaints.contains(complaint) {
             outcome.complaints.append(complaint)
         }
-        guard traffic >= 0, let repetition = repetition(at: instant) else { return }
-        outcome.intervals[Int(traffic)][repetition].wrong += 1
+        if kind == .closed { outcome.hasRefusals = true }
+        guard traffic >= 0, !outcome.intervals.isEmpty,
+            let repetition = repetition(at: max(instant, measuring.begin))
+        else { return }
+        if kind == .noAnswer {
+            outcome.intervals[Int(traffic)][repetition].unanswered += 1
+        } else {
+            outcome.intervals[Int(traffic)][repetition].wrong += 1
+        }
     }
 }

@@ -20,7 +20,8 @@ extension Generator {
         var next = Int64.max
         for index in courses.indices {
             guard case .open(let perSecond) = courses[index].pacing else { continue }
-            let interval = 1e9 / perSecond
+            // The limit of eleven days keeps a tiny rate from overflowing the time.
+            let interval = min(1e9 / perSecond, 1e15)
             var sent = 0
             var due = start + Int64(Double(courses[index].issued) * interval)
             while due <= now, sent < Self.burst {
@@ -66,11 +67,14 @@ extension Generator {
         let (first, traffic, nodes) = (lanes[lane].socket, lanes[lane].traffic, endpoints.count)
         if nodes == 1 { return send(request, over: first, traffic: traffic, due: due, fanOut: 0) }
         guard entries[Int(request)].goesToAll else {
-            return send(request, over: first + Int32(lane % nodes), traffic: traffic, due: due, fanOut: 0)
+            lastNode = (lastNode + 1) % nodes
+            return send(request, over: first + Int32(lastNode), traffic: traffic, due: due, fanOut: 0)
         }
         lastFanOut += 1
         unanswered[lastFanOut] = nodes
-        for socket in first..<first + Int32(nodes) {
+        // A node that always came last would appear to be the slowest.
+        for step in 0..<nodes {
+            let socket = first + Int32((lastFanOut + step) % nodes)
             send(request, over: socket, traffic: traffic, due: due, fanOut: lastFanOut)
         }
     }

@@ -12,7 +12,7 @@ import Remoting
 /// Sends one plan's requests to one server, or to the nodes of a cluster, and counts what comes back.
 ///
 /// Each lane has a connection to every node. A broker's request goes to all of them, and counts when the last one has answered.
-/// Any other request goes to one node.
+/// Any other request goes to the next node in turn.
 public struct Generator: ~Copyable {
     /// Preparing stops when no answer has come for so long.
     static let preparationLimit: Int64 = 20_000_000_000
@@ -72,6 +72,8 @@ public struct Generator: ~Copyable {
     /// By `InFlight.Request.fanOut`: the nodes that have yet to answer.
     var unanswered: [Int: Int] = [:]
     var lastFanOut = 0
+    /// The node that got the last request for a single node.
+    var lastNode = 0
     /// What the last registration said of when it was sent, in milliseconds since 1970: never twice the same.
     var moment = Int64(time(nil)) * 1_000
 
@@ -197,6 +199,7 @@ public struct Generator: ~Copyable {
         measuring = (start + phases.warmUp.wholeNanoseconds, phases.length.wholeNanoseconds, phases.repetitions)
         outcome.intervals = .init(
             repeating: .init(repeating: Interval(), count: phases.repetitions), count: courses.count)
+        if endpoints.count > 1 { outcome.nodeResponses = endpoints.map { _ in (0, 0) } }
         unfinishedLanes = courses.reduce(0) { $0 + ($1.repeats ? 0 : $1.lanes.count) }
         let endsWhenDone = unfinishedLanes > 0
         for index in courses.indices { courses[index].issued = 0 }
@@ -260,7 +263,21 @@ public struct Generator: ~Copyable {
             guard let repetition = repetition(at: request.intended) else { continue }
             outcome.intervals[Int(request.traffic)][repetition].unanswered += 1
             record(now - request.intended, Int(request.traffic), repetition)
+            recordForNode(request, now)
         }
+    }
+
+    /// Adds the latency of a measured request to that of its node in a cluster.
+    mutating func recordForNode(_ request: InFlight.Request, _ now: Int64) {
+        guard endpoints.count > 1, request.traffic >= 0, repetition(at: request.intended) != nil else { return }
+        let node = Int(request.socket) % endpoints.count
+        outcome.nodeResponses[node].count += 1
+        outcome.nodeResponses[node].nanoseconds += Double(now - request.intended)
+    }
+
+    /// The words of a complaint about a connection; in a cluster, with its node.
+    func located(_ words: String, socket: Int) -> String {
+        endpoints.count == 1 ? words : "\(words) (\(endpoints[socket % endpoints.count].address))"
     }
 
     /// The repetition that an instant lies in; nil during the warm-up and afterwards.

@@ -30,6 +30,14 @@ public struct RunOutcome {
     var generatorTimes: [Int64] = []
     /// How long the generator waited for a core in all repetitions, in nanoseconds.
     var generatorWait: Int64 = 0
+    /// How long the generator busy-waited for a request to become due, in nanoseconds.
+    var generatorSpin: Int64 = 0
+    /// The number of threads whose times are summed up here.
+    var generators = 1
+    /// For each node of a cluster, its responses and the sum of their latencies; empty for one server.
+    var nodeResponses: [(count: Int, nanoseconds: Double)] = []
+    /// Whether the server answered SYSTEM_BUSY, or closed a connection.
+    var hasRefusals = false
     /// The CPU time of each node of a cluster in nanoseconds, for a run of one repetition.
     var nodeTimes: [Int64] = []
     /// Connections that the server closed.
@@ -41,8 +49,9 @@ public struct RunOutcome {
     /// Whether so many requests waited that no further ones could be sent.
     public var isOverloaded = false
 
-    /// The server's CPU time in a repetition, in nanoseconds.
+    /// The server's CPU time in a repetition, in nanoseconds; in a cluster, that of the busiest node.
     public func cpu(_ repetition: Int) -> Double? {
+        if let busiest = nodeTimes.max() { return Double(busiest) }
         guard let before = usages[repetition], let after = usages[repetition + 1] else { return nil }
         return Double(after.cpuNanoseconds - before.cpuNanoseconds)
     }
@@ -72,6 +81,12 @@ public struct RunOutcome {
             generatorTimes[repetition] += other.generatorTimes[repetition]
         }
         generatorWait += other.generatorWait
+        generatorSpin += other.generatorSpin
+        generators += other.generators
+        nodeResponses = zip(nodeResponses, other.nodeResponses).map {
+            ($0.count + $1.count, $0.nanoseconds + $1.nanoseconds)
+        }
+        hasRefusals = hasRefusals || other.hasRefusals
         closedConnections += other.closedConnections
         complaints += other.complaints
         isOverloaded = isOverloaded || other.isOverloaded

@@ -42,6 +42,8 @@ public struct Plan {
     public var traffics: [Traffic]
     /// Unregisters the plan's brokers, and deletes its topics; see `ServerUnderTest.unregisterBrokers(of:)`.
     var cleanup: [RequestBook.RequestID] = []
+    /// What the figures count, where the name does not show it.
+    var notes: [String] = []
     /// False for a server that answers everything alike: to find all of that wrong would take the generator longer than its real work.
     var checksAnswers = true
     /// Whether the generator busy-waits for a request that is due soon. That makes short latencies more exact, and costs a whole core.

@@ -68,6 +68,9 @@ extension LimitFigure {
         "\(count) WRONG: " + reasons.distinct.joined(separator: "; ")
     }
 
+    /// Whether `detail` has that text. Files of all releases record wrong responses in this way.
+    var hasWrongAnswers: Bool { detail.contains(" WRONG") }
+
     /// For people: verdict, value with its spread, goal, and what else one wants to know on a line of its own.
     public var line: String {
         let verdict = isReached.map { $0 ? "reached " : "MISSED  " } ?? "        "

@@ -27,7 +27,6 @@ extension Limits {
         defer { for arm in arms { arm.server.stop() } }
         for other in others {
             var settings = WorkloadSettings(fleet: fleet)
-            settings.registersChangesAlone = false
             settings.bystanders = other
             arms.append(Arm(count(other).grouped, try startNode(), workload.plan(settings)))
         }
@@ -43,8 +42,7 @@ extension Limits {
         var arms: [Arm] = []
         defer { for arm in arms { arm.server.stop() } }
         for size in sizes {
-            var settings = WorkloadSettings(fleet: Fleet(brokers: 2, topics: size))
-            settings.registersChangesAlone = false
+            let settings = WorkloadSettings(fleet: Fleet(brokers: 2, topics: size))
             arms.append(Arm(size.grouped, try startNode(), Workload.changed.plan(settings)))
         }
         let readings = try alternation.run(arms).map(\.measurement)

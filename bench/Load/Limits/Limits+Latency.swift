@@ -30,12 +30,14 @@ extension Limits {
         let registrations = (0..<2).map { broker in
             [2, 3].map { writing.registration(of: broker, state: $0, changed: changed) }
         }
-        return Plan(
+        var plan = Plan(
             "lookups beside registrations", book: asked.book, preparation: asked.preparation,
             traffics: [
                 Traffic(
                     "lookups", lanes: asked.rotated(asked.lookups(4), over: 4), pacing: .open(perSecond: lookupRate)),
                 Traffic("registrations", lanes: registrations, pacing: .closed(depth: 1)),
             ])
+        plan.cleanup = asked.unregistrations() + writing.unregistrations() + asked.deletions()
+        return plan
     }
 }

@@ -8,7 +8,7 @@ extension Limits {
     /// Heartbeats beside a C server that computes the CRC-32 and answers.
     func heartbeats() throws(LoadError) -> [LimitFigure] {
         var figures: [LimitFigure] = []
-        for (topics, goal) in [(1_000, 0.7), (100, 0.95)] {
+        for (topics, goal) in [(1_000, 0.9), (100, 0.95)] {
             let server = try startNode()
             defer { server.stop() }
             let limit = try ServerUnderTest.limit(limitServer, canned: nil, pinning: pinning)
@@ -48,13 +48,12 @@ extension Limits {
             defer { server.stop() }
             var settings = WorkloadSettings(
                 fleet: Fleet(brokers: topics > 1_000 ? 4 : Self.connections, topics: topics))
-            settings.registersChangesAlone = false
             let heartbeat = Workload.heartbeat.plan(settings)
-            settings.changedTopics = max(1, topics / 100)
+            settings.changed = .count(max(1, topics / 100))
             let changed = Workload.changed.plan(settings)
-            settings.changedTopics = topics
+            settings.changed = .count(topics)
             let all = Workload.changed.plan(settings)
-            settings.changedTopics = 0
+            settings.changed = .count(0)
             let readings = try alternation.run([
                 Arm("heartbeat", server, heartbeat), Arm("changed", server, changed), Arm("all changed", server, all),
                 Arm("new version", server, Workload.changed.plan(settings)),
@@ -87,6 +86,7 @@ extension Limits {
     ) -> [LimitFigure] {
         let (node, limit) = (readings[0].measurement, readings[1].measurement)
         let wrong = wrongText([node, limit])
+        let isLimited = node.isGeneratorLimited || limit.isGeneratorLimited
         return [
             LimitFigure(
                 "\(name): CPU of plain C to ours", .ratios(limit.cpuMicroseconds, to: node.cpuMicroseconds), "ratio",
@@ -95,7 +95,8 @@ extension Limits {
             ).atLeast(goal),
             LimitFigure(
                 "\(name): rate of ours to plain C", .ratios(node.perSecond, to: limit.perSecond), "ratio",
-                detail: "node \(node.perSecond.median.short)/s, C \(limit.perSecond.median.short)/s"),
+                detail: "node \(node.perSecond.median.short)/s, C \(limit.perSecond.median.short)/s"
+                    + (isLimited ? "; \(GeneratorLoad.warning)" : "")),
         ]
     }
 

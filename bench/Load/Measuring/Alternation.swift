@@ -34,15 +34,15 @@ public struct Alternation {
     /// One measurement per arm, each with one repetition per round.
     public func run(_ arms: [Arm]) throws(LoadError) -> [Measured] {
         var results = arms.map { Measured($0.plan) }
-        let phases = Phases(warmUp: length / 4, repetitions: 1, length: length)
         for round in 0..<rounds {
             for index in round % 2 == 0 ? Array(arms.indices) : arms.indices.reversed() {
-                var generator = try Generator(arms[index].plan, to: arms[index].server.address)
-                results[index].add(try generator.run(phases, usage: arms[index].server.usage))
-                arms[index].server.unregisterBrokers(of: arms[index].plan)
-                _ = consume generator
+                let arm = arms[index]
+                let crew = try Crew(arm.plan, to: arm.server, size: 1, pinning: nil)
+                defer { crew.finish() }
+                results[index].add(try crew.run(arm.plan.traffics[0].pacing, warmUp: length / 4, length: length))
             }
         }
+        for index in results.indices { results[index].finish() }
         return results
     }
 }

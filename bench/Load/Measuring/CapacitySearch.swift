@@ -1,3 +1,10 @@
+/// The result of a `CapacitySearch`.
+struct Throughput {
+    var perSecond = 0.0
+    /// Whether the load generator may have limited the best run.
+    var isGeneratorLimited = false
+}
+
 /// Looks for the most that a server answers in a second, by keeping ever more requests on their way; knows nothing of how that is tried.
 ///
 /// No one depth will do: small requests share reads and writes, up to hundreds at once, and large ones only wait for each other.

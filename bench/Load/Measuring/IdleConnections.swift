@@ -42,20 +42,22 @@ public struct IdleConnections {
         guard count <= Self.limit else {
             throw LoadError(.usage, "\(count) idle connections: at most \(Self.limit) descriptors are allowed here")
         }
-        var first = try Generator(plan(count / 2), to: server.address)
-        let before = try first.run(
-            Phases(warmUp: .zero, repetitions: 1, length: .milliseconds(200)), usage: server.usage)
-        var second = try Generator(plan(count - count / 2), to: server.address)
-        let after = try second.run(Phases(warmUp: .zero, repetitions: 1, length: length), usage: server.usage)
-        withExtendedLifetime(first) {}
+        let first = try Crew(plan(count / 2), to: server, size: 1, pinning: nil)
+        let second = try Crew(plan(count - count / 2), to: server, size: 1, pinning: nil)
+        // Both register the same brokers.
+        defer { withExtendedLifetime(second) { first.finish() } }
+        let before = try first.run(.open(perSecond: lookupsPerSecond), warmUp: .zero, length: .milliseconds(200))
+        let after = try second.run(.open(perSecond: lookupsPerSecond), warmUp: .zero, length: length)
+        let wrong = [before, after].map {
+            $0.intervals[0][0].wrong + $0.intervals[0][0].unanswered + $0.closedConnections
+        }
         var bytes: Double?
         if let early = before.usages[1], let late = after.usages[1] {
             bytes = Double(late.residentBytes - early.residentBytes) / Double(max(1, count - count / 2))
         }
         return Reading(
             count: count, bytesPerConnection: bytes, lookups: after.intervals[0][0].latencies,
-            wrong: after.intervals[0][0].wrong + after.intervals[0][0].unanswered + after.closedConnections,
-            reasons: after.reasons)
+            wrong: wrong.reduce(0, +), reasons: before.reasons + after.reasons)
     }
 
     private func plan(_ idle: Int) -> Plan {
@@ -64,10 +66,12 @@ public struct IdleConnections {
         builder.registerFleet()
         let miss = builder.missingLookup()
         let lookups = builder.rotated(builder.lookups(4), over: 4)
-        return Plan(
+        var plan = Plan(
             "idle connections", book: builder.book,
             preparation: builder.preparation + .init(repeating: [miss], count: idle),
             traffics: [Traffic("lookups", lanes: lookups, pacing: .open(perSecond: lookupsPerSecond))])
+        plan.cleanup = builder.unregistrations() + builder.deletions()
+        return plan
     }
 }
 

@@ -10,6 +10,8 @@ public struct Measured {
     public private(set) var measurement: Measurement
     /// Of the plan's first traffic, all runs together.
     public private(set) var latencies = Histogram()
+    /// The runs in which the generator was at its limit.
+    private var limitedRuns = 0
 
     /// Nothing measured yet.
     init(_ plan: Plan) {
@@ -21,17 +23,18 @@ public struct Measured {
             }
         measurement = Measurement(
             name: plan.name, loop: loop, pace: pace, connections: traffic.lanes.count,
-            bodyBytes: plan.book.bodySize(of: traffic.lanes[0][0]))
+            bodyBytes: plan.book.bodySize(of: traffic.lanes[0][0]), notes: plan.notes)
     }
 
     /// Adds all repetitions of a run.
     mutating func add(_ outcome: RunOutcome) {
         for (index, interval) in outcome.intervals[0].enumerated() {
-            let answered = outcome.answered(index)
+            let answered = interval.answered
             measurement.repetitions.append(
                 Measurement.Repetition(
                     seconds: Double(outcome.lengths[index]) / 1e9, due: interval.due, answered: interval.answered,
-                    wrong: outcome.intervals.reduce(0) { $0 + $1[index].wrong }, unanswered: interval.unanswered,
+                    wrong: outcome.intervals.reduce(0) { $0 + $1[index].wrong },
+                    unanswered: outcome.intervals.reduce(0) { $0 + $1[index].unanswered },
                     cpuMicroseconds: answered > 0 ? outcome.cpu(index).map { $0 / 1_000 / Double(answered) } : nil,
                     residentBytes: outcome.usages[index + 1]?.residentBytes,
                     lateness: Double(interval.lateness) / 1_000,
@@ -42,6 +45,7 @@ public struct Measured {
                         ? outcome.nodeTimes.map { Double($0) / 1_000 / Double(answered) } : nil))
             latencies.add(interval.latencies)
         }
+        if outcome.generatorLoad.isLimit { limitedRuns += 1 }
         measurement.latencies = Self.percentiles(of: latencies)
         measurement.distribution = PercentileDistribution(latencies).steps.map {
             Measurement.Point(percentile: $0.percentile, value: Double($0.value) / 1_000)
@@ -60,17 +64,28 @@ public struct Measured {
     }
 
     /// Adds what was found out beside the runs.
-    mutating func finish(capacity: Double?, ceiling: Double?) {
-        measurement.capacityPerSecond = capacity
+    mutating func finish(capacity: Throughput? = nil, ceiling: Double? = nil) {
+        measurement.capacityPerSecond = capacity?.perSecond
         measurement.ceilingPerSecond = ceiling
         if measurement.isSaturated {
             note(
                 "saturated: \(measurement.perSecond.median.short) of \(measurement.pace.short) requests per "
                     + "second were answered; latency then only reflects the length of the run")
         }
-        if let ceiling, measurement.isNearCeiling {
-            note("near the generator's own ceiling of \(ceiling.short)/s: try more --generators")
-        }
+        // An open loop that keeps its rate is limited by nothing.
+        let isAtFullSpeed = measurement.loop == "closed" || measurement.isSaturated
+        let isLimited = isAtFullSpeed && 2 * limitedRuns >= measurement.repetitions.count
+        measurement.generatorLimited = isLimited || measurement.isNearCeiling || capacity?.isGeneratorLimited == true
+        guard measurement.isGeneratorLimited else { return }
+        let own = ceiling.map { " (its own ceiling is \($0.short)/s)" } ?? ""
+        note("\(GeneratorLoad.warning)\(own): try more --generators, idle cores or another host")
+    }
+
+    /// Counts the wrong responses of the searches for the first repetition, because they have no figures of their own.
+    mutating func add(_ wrong: WrongAnswers) {
+        guard wrong.count > 0 else { return }
+        measurement.repetitions[0].wrong += wrong.count
+        note("in the search for the rate, \(wrong.text)")
     }
 
     /// Adds a remark for the reader.

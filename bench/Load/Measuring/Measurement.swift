@@ -12,9 +12,9 @@ public struct Measurement: Codable, Sendable {
         public var wrong: Int
         /// See `Interval.unanswered`.
         public var unanswered: Int
-        /// The server's CPU time, in microseconds for each answer.
+        /// The CPU time of the server or of the busiest node, in microseconds for each answer.
         public var cpuMicroseconds: Double?
-        /// The server's, at the end.
+        /// Of the server or of the largest node, at the end.
         public var residentBytes: Int?
         /// How late the generator itself sent at worst, in microseconds.
         public var lateness: Double
@@ -62,6 +62,8 @@ public struct Measurement: Codable, Sendable {
     public var capacityPerSecond: Double?
     /// The same from a server that does nothing: the generator's own ceiling.
     public var ceilingPerSecond: Double?
+    /// Whether the load generator may have limited the rate or the capacity. Older files do not have it; use `isGeneratorLimited`.
+    var generatorLimited: Bool?
     /// What a reader must know: wrong answers in words, overload.
     public var notes: [String] = []
 
@@ -74,6 +76,13 @@ public struct Measurement: Codable, Sendable {
     public var isNearCeiling: Bool {
         ceilingPerSecond.map { max(perSecond.median, capacityPerSecond ?? 0) > $0 * Self.ceilingShare } ?? false
     }
+    /// Whether the load generator may have limited the rate or the capacity.
+    package var isGeneratorLimited: Bool {
+        let load = GeneratorLoad(costRatio: generatorMicroseconds.median / cpuMicroseconds.median)
+        return isNearCeiling || generatorLimited ?? (loop == "closed" && load.isLimit)
+    }
+    /// Whether a response was wrong, or was missing below saturation.
+    var hasWrongAnswers: Bool { isSaturated ? repetitions.contains { $0.wrong > 0 } : wrong > 0 }
     /// Answers per second.
     public var perSecond: Spread { Spread(repetitions.map(\.perSecond)) }
     /// Microseconds of the server's CPU time for each answer; empty when unknown.
@@ -88,7 +97,7 @@ public struct Measurement: Codable, Sendable {
     /// The kind of loop and its pace, for people.
     public var pacing: String { loop == "open" ? "open loop, \(pace.short)/s" : "closed loop, depth \(Int(pace))" }
     /// The notes that explain wrong or missing responses; empty if there were none.
-    public var reasons: [String] { wrong > 0 ? notes : [] }
+    public var reasons: [String] { wrong > 0 ? notes.filter { !$0.hasPrefix(GeneratorLoad.warning) } : [] }
     /// Resident bytes of the server at the end; nil when unknown.
     public var residentBytes: Int? { repetitions.last?.residentBytes }
     /// Wrong answers and requests without one.

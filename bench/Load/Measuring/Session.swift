@@ -43,32 +43,33 @@ public struct Session {
 
     /// Measures one plan at one pace after the other; shares are of one and the same capacity.
     public func measure(_ plan: Plan, at paces: [Pace], take: (Measured) throws(LoadError) -> Void) throws(LoadError) {
-        let crew = try Crew(plan, to: server, size: generators, pinning: pinning)
-        var known: Double?
+        var crew = try Crew(plan, to: server, size: generators, pinning: pinning)
+        defer { crew.finish() }
+        var known: Throughput?
         var ceiling: Double?
         // It comes before whatever is first: the capacity of a JVM that is still compiling is not its capacity.
         var warmUp = phases.warmUp
         func capacity() throws(LoadError) -> Double {
-            if let known { return known }
-            let found = try self.capacity(plan, crew, warmUp: warmUp)
+            if let known { return known.perSecond }
+            let found = try self.capacity(plan, &crew, warmUp: warmUp)
             (known, warmUp) = (found, runUp)
-            return found
+            return found.perSecond
         }
-        for pace in paces {
+        for (index, pace) in paces.enumerated() {
             var result =
                 switch pace {
                 case .rate(let rate): try measured(plan, .open(perSecond: rate), crew, warmUp: warmUp)
                 case .closed(let depth): try measured(plan, .closed(depth: depth), crew, warmUp: warmUp)
                 case .share(let share):
                     try measured(plan, .open(perSecond: max(1, capacity() * share)), crew, warmUp: runUp)
-                case .knee(let bound): try knee(plan, crew, below: capacity(), bound)
+                case .knee(let bound): try knee(plan, below: capacity(), bound, &crew)
                 }
             warmUp = runUp
             if ceiling == nil { ceiling = try self.ceiling(plan) }
+            if index == 0 { result.add(crew.wrongAnswers) }
             result.finish(capacity: known, ceiling: ceiling)
             try take(result)
         }
-        withExtendedLifetime(crew) { server.unregisterBrokers(of: plan) }
     }
 
     /// Sent and not counted before a repetition of a server that is warm.
@@ -84,16 +85,20 @@ public struct Session {
     }
 
     /// The most right answers in a second.
-    private func capacity(_ plan: Plan, _ crew: Crew, warmUp: Duration) throws(LoadError) -> Double {
+    private func capacity(_ plan: Plan, _ crew: inout Crew, warmUp: Duration) throws(LoadError) -> Throughput {
         let lanes = plan.traffics[0].lanes
         var search = CapacitySearch(connections: lanes.count, requestBytes: lanes[0].map(plan.book.size).max() ?? 1)
+        var best = Throughput()
         while let depth = search.next {
-            let outcome = try crew.run(
+            let outcome = try crew.overload(
                 .closed(depth: depth), warmUp: depth == 1 ? warmUp : runUp, length: phases.length / 3)
             let interval = outcome.intervals[0][0]
             search.tried(rate: Double(interval.answered - interval.wrong) / (Double(outcome.lengths[0]) / 1e9))
+            if search.best > best.perSecond {
+                best = Throughput(perSecond: search.best, isGeneratorLimited: outcome.generatorLoad.isLimit)
+            }
         }
-        return search.best
+        return best
     }
 
     /// The same requests to a C server that answers the same bytes without looking at them.
@@ -108,11 +113,12 @@ public struct Session {
         defer { limit.stop() }
         var idle = Plan(plan.name, book: plan.book, traffics: [plan.traffics[0]])
         idle.checksAnswers = false
-        return try capacity(idle, Crew(idle, to: limit, size: generators, pinning: pinning), warmUp: runUp)
+        var crew = try Crew(idle, to: limit, size: generators, pinning: pinning)
+        return try capacity(idle, &crew, warmUp: runUp).perSecond
     }
 
     /// What is shown is itself within the bound, not only the tries that led to it.
-    private func knee(_ plan: Plan, _ crew: Crew, below capacity: Double, _ bound: Duration) throws(LoadError)
+    private func knee(_ plan: Plan, below capacity: Double, _ bound: Duration, _ crew: inout Crew) throws(LoadError)
         -> Measured
     {
         func isGood(_ result: Measured) -> Bool {
@@ -123,7 +129,7 @@ public struct Session {
         var search = KneeSearch(ceiling: capacity)
         while let rate = search.next {
             var trial = Measured(plan.paced(.open(perSecond: rate)))
-            trial.add(try crew.run(.open(perSecond: rate), warmUp: runUp, length: phases.length))
+            trial.add(try crew.overload(.open(perSecond: rate), warmUp: runUp, length: phases.length))
             search.tried(isGood: isGood(trial))
         }
         var rate = search.good
@@ -132,8 +138,11 @@ public struct Session {
             result.note(
                 "knee: \(rate.short)/s is the highest rate found with p99 within \((bound / .milliseconds(1)).short) ms"
             )
-            if isGood(result) { return result }
+            if isGood(result) || result.measurement.hasWrongAnswers { return result }
             rate *= Self.retreat.factor
+        }
+        guard crew.wrongAnswers.count == 0 else {
+            throw LoadError(.wrongAnswer, "\(server.label): '\(plan.name)': \(crew.wrongAnswers.text)")
         }
         throw LoadError(.noAnswer, "\(server.label): no rate keeps p99 of '\(plan.name)' within \(bound)")
     }

@@ -22,6 +22,8 @@ public struct Storm {
         public var wrong: Int
         /// Why they were wrong or missing.
         var reasons: [String]
+        /// Whether the load generator may have limited the rate of the registrations.
+        var isGeneratorLimited = false
     }
 
     /// The brokers that register; nothing else is known but what the lookups ask for.
@@ -52,13 +54,17 @@ public struct Storm {
             "lookups", lanes: asked.rotated(asked.lookups(4), over: 4), pacing: .open(perSecond: lookupsPerSecond))
         var storm = PlanBuilder(WorkloadSettings(fleet: fleet), book: asked.book)
         let registrations = (0..<fleet.brokers).map { storm.firstRegistrations(of: $0) }
-        let plan = Plan(
+        var plan = Plan(
             "storm", book: asked.book, preparation: asked.preparation,
             traffics: [lookups, Traffic("storm", lanes: registrations, pacing: .closed(depth: 1), repeats: false)])
+        for set in 0..<fleet.sets { plan.book.askedTopics.insert(fleet.topic(fleet.topics - 1, of: set)) }
+        plan.cleanup = asked.unregistrations() + storm.unregistrations() + storm.deletions()
         let bodyBytes = registrations.joined().reduce(0) { $0 + asked.book.bodySize(of: $1) }
 
         // The brokers live as long as this generator.
         var generator = try Generator(plan, to: server.address)
+        // A node that was started for the storm ends with it.
+        defer { withExtendedLifetime(generator) { if !server.isStartedHere { server.unregisterBrokers(of: plan) } } }
         let outcome = try generator.run(.once(limit: limit), usage: server.usage)
         guard outcome.isComplete else {
             throw LoadError(.noAnswer, "\(server.label): the registration storm did not finish within \(limit)")
@@ -67,7 +73,6 @@ public struct Storm {
         let wrong = try sweep(server)
         let routable = Double(monotonicTime() - begin) / 1e9
         let after = server.usage()
-        withExtendedLifetime(generator) {}
         let before = outcome.usages[0]
         return Reading(
             registeredSeconds: Double(outcome.lengths[0]) / 1e9, routableSeconds: routable,
@@ -76,7 +81,8 @@ public struct Storm {
             lateness: outcome.intervals[0][0].lateness,
             addedBytes: zip(before, after) { $1.residentBytes - $0.residentBytes },
             wrong: wrong + outcome.intervals.reduce(0) { $0 + $1[0].wrong + $1[0].unanswered },
-            reasons: outcome.reasons + (wrong > 0 ? ["\(wrong) routes were still incomplete after the storm"] : []))
+            reasons: outcome.reasons + (wrong > 0 ? ["\(wrong) routes were still incomplete after the storm"] : []),
+            isGeneratorLimited: outcome.generatorLoad.isLimit)
     }
 
     /// Looks up the last topic of every set until all routes are whole; says how many never were.
@@ -124,6 +130,7 @@ extension Storm {
                 "storm, \(what): all routable", spread(\.routableSeconds), "s",
                 detail:
                     "registered after \(spread(\.registeredSeconds).median.short) s; \(speed.median.short) MB of bodies per CPU second"
+                    + (readings.contains(where: \.isGeneratorLimited) ? "; \(GeneratorLoad.warning)" : "")
                     + (wrong == 0 ? "" : "; " + LimitFigure.wrongText(wrong, reasons: readings.flatMap(\.reasons)))),
             LimitFigure(
                 "storm, \(what): slowest lookup meanwhile", Percentile(100, of: lookups),

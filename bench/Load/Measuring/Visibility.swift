@@ -15,7 +15,7 @@ public struct Visibility {
     public init(_ settings: WorkloadSettings) {
         var fleet = settings.fleet
         // A first registration of one topic is refused (protocol.md 2.5).
-        (fleet.label, fleet.topics) = ("visible", max(2, fleet.topics))
+        (fleet.label, fleet.brokers, fleet.topics) = ("visible", 1, max(2, fleet.topics))
         self.fleet = fleet
         changed = max(1, settings.changedTopics)
     }
@@ -24,6 +24,7 @@ public struct Visibility {
     public func figures(_ server: ServerUnderTest, _ phases: Phases) throws(LoadError) -> [LimitFigure] {
         let endpoint = try Endpoint(server.address)
         let (broker, client) = (try Exchange(endpoint), try Exchange(endpoint))
+        defer { withExtendedLifetime(broker) { server.unregisterBrokers(of: cleanup) } }
         let tables = [0, 1].map {
             fleet.registrationFrame(of: 0, body: fleet.body(ofSet: 0, state: $0 + 1, changed: $0 * changed))
         }
@@ -45,7 +46,9 @@ public struct Visibility {
                     shown = Self.queues(in: try client.answer()) ?? before
                 }
                 times.record(monotonicTime() - start)
-                _ = try broker.answer()
+                guard Self.code(of: try broker.answer()) == 0 else {
+                    throw LoadError(.wrongAnswer, "\(server.label): a registration was refused")
+                }
                 state += 1
             } while monotonicTime() < end
             repetitions.append(times)
@@ -56,6 +59,21 @@ public struct Visibility {
                 "until a client sees \(changed.grouped) of \(fleet.topics.grouped) topics changed, \(name)",
                 Percentile(percentile, of: repetitions),
                 detail: "\(repetitions.reduce(0) { $0 + $1.count }.grouped) changes")
+        }
+    }
+
+    private var cleanup: Plan {
+        var builder = PlanBuilder(WorkloadSettings(fleet: fleet))
+        builder.book.askedTopics = [fleet.topic(changed - 1, of: 0)]
+        var plan = Plan("visible", book: builder.book)
+        plan.cleanup = builder.unregistrations() + builder.deletions()
+        return plan
+    }
+
+    private static func code(of answer: [UInt8]) -> Int32? {
+        answer.withUnsafeBytes { bytes in
+            guard case .frame(let frame)? = try? Frame.first(in: bytes) else { return nil }
+            return try? RemotingCommand(decoding: frame).code
         }
     }
 

@@ -160,10 +160,8 @@ public enum MicroBenchmark: String, CaseIterable, Sendable {
         let fleet = Self.fleet(size, isCompressed: isCompressed)
         let node = CoreUnderTest(hasImages: hasImages)
         node.register(fleet, broker: 0)
-        let frames = TableState.allCases.compactMap { state in
-            fleet.body(ofSet: 0, state, changed: changed, isAlone: false).map {
-                fleet.registrationFrame(of: 0, body: $0)
-            }
+        let frames = TableState.allCases.map {
+            fleet.registrationFrame(of: 0, body: fleet.body(ofSet: 0, $0, changed: changed))
         }
         let times = timed(rounds) { round in node.send(frames[round % frames.count]) }
         let form = isCompressed ? ", compressed" : ""

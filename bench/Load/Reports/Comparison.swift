@@ -2,9 +2,13 @@
 public struct Comparison {
     private let first: Measurement
     private let second: Measurement
+    private let isPaired: Bool
 
     /// A and B.
-    public init(_ first: Measurement, _ second: Measurement) {
+    ///
+    /// - Parameter isPaired: whether their repetitions alternated, so that each of A belongs to one of B.
+    public init(_ first: Measurement, _ second: Measurement, isPaired: Bool = false) {
+        self.isPaired = isPaired
         self.first = first
         self.second = second
     }
@@ -16,11 +20,19 @@ public struct Comparison {
         lines.append(line("server CPU µs", first.cpuMicroseconds, second.cpuMicroseconds))
         for percentile in [50.0, 99, 99.9] {
             let name = percentile == 99.9 ? "p99.9 µs" : "p\(Int(percentile)) µs"
-            lines.append(Self.line(name, first.latency(percentile), second.latency(percentile)))
+            lines.append(Self.line(name, first.latency(percentile), second.latency(percentile), isPaired: isPaired))
         }
         if let before = first.residentBytes, let after = second.residentBytes {
             lines.append(
                 line("resident MiB", Spread([Double(before) / 1_048_576]), Spread([Double(after) / 1_048_576])))
+        }
+        for (label, side) in [("A", first), ("B", second)] {
+            if side.isGeneratorLimited {
+                lines.append("  \(label): \(GeneratorLoad.warning), so the true ratio may differ")
+            }
+            if side.isSaturated {
+                lines.append("  \(label): saturated, so its latency only reflects the length of the run")
+            }
         }
         if first.wrong + second.wrong > 0 { lines.append("  WRONG answers: A \(first.wrong), B \(second.wrong)") }
         lines += first.reasons.map { "    A: \($0)" } + second.reasons.map { "    B: \($0)" }
@@ -28,30 +40,29 @@ public struct Comparison {
     }
 
     private func line(_ name: String, _ left: Spread, _ right: Spread) -> String {
-        Comparison.line(name, left, right)
+        Comparison.line(name, left, right, shown: (left.median, right.median), isPaired: isPaired)
     }
 
-    /// `name: A 1.0, B 2.0, B/A 2.00 (1.95 to 2.05)`; whether the spreads overlap.
-    private static func line(_ name: String, _ left: Spread, _ right: Spread) -> String {
-        line(name, left, right, shown: (left.median, right.median, Spread.ratios(right, to: left).median))
+    /// Shows the percentiles of all requests. The range is still that of the repetitions.
+    private static func line(_ name: String, _ left: Percentile, _ right: Percentile, isPaired: Bool) -> String {
+        line(name, left.repetitions, right.repetitions, shown: (left.overall, right.overall), isPaired: isPaired)
     }
 
-    /// The same with the percentiles of all requests, and their ratio. The range is still that of the repetitions' ratios.
-    private static func line(_ name: String, _ left: Percentile, _ right: Percentile) -> String {
-        line(
-            name, left.repetitions, right.repetitions,
-            shown: (left.overall, right.overall, right.overall / left.overall))
-    }
-
+    /// `name: A 1.0, B 2.0, B/A 2.00 (1.95 to 2.05)`, and whether the spreads overlap.
+    ///
+    /// The range is that of the pairs' ratios. Without pairs, it covers any repetition of B against any of A.
     private static func line(
-        _ name: String, _ left: Spread, _ right: Spread, shown: (a: Double, b: Double, ratio: Double)
+        _ name: String, _ left: Spread, _ right: Spread, shown: (a: Double, b: Double), isPaired: Bool
     ) -> String {
         guard !left.values.isEmpty, !right.values.isEmpty else { return "  \(name): not in both" }
-        let ratio = Spread.ratios(right, to: left)
+        let text = "  \(name): A \(shown.a.short), B \(shown.b.short), B/A \((shown.b / shown.a).decimals(2))"
+        guard left.values.count > 1 || right.values.count > 1 else { return text }
+        let range =
+            isPaired
+            ? Spread.ratios(right, to: left) : Spread([right.lowest / left.highest, right.highest / left.lowest])
         let isSure = left.highest < right.lowest || right.highest < left.lowest
-        let spread = ratio.values.count > 1 ? " (\(ratio.lowest.decimals(2)) to \(ratio.highest.decimals(2)))" : ""
-        let doubt = isSure || ratio.values.count < 2 ? "" : ", spreads overlap"
-        return "  \(name): A \(shown.a.short), B \(shown.b.short), B/A \(shown.ratio.decimals(2))\(spread)\(doubt)"
+        return
+            "\(text) (\(range.lowest.decimals(2)) to \(range.highest.decimals(2)))\(isSure ? "" : ", spreads overlap")"
     }
 
     /// The values of one figure in A and B, and their details.
@@ -65,11 +76,8 @@ public struct Comparison {
             }
             return ["  \(first.unit): A \(values[0]), B \(values[1])"] + details
         }
-        guard first.overall != nil || second.overall != nil else {
-            return [line(first.unit, first.value, second.value)] + details
-        }
-        let percentiles = [first, second].map { Percentile(overall: $0.result, repetitions: $0.value) }
-        return [line(first.unit, percentiles[0], percentiles[1])] + details
+        let shown = (first.result, second.result)
+        return [line(first.unit, first.value, second.value, shown: shown, isPaired: false)] + details
     }
 
     private static func notes(of figure: LimitFigure) -> [String] {
@@ -92,6 +100,8 @@ extension Report {
                 lines += Comparison(measurement, second).lines
                 if measurement.loop == "open", measurement.pace != second.pace {
                     lines.append("  at DIFFERENT rates: B at \(second.pace.short)/s")
+                } else if measurement.pace != second.pace {
+                    lines.append("  at DIFFERENT depths: B in a \(second.pacing)")
                 }
             } else {
                 lines.append("\(measurement.name): only in A")

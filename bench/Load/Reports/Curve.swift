@@ -26,7 +26,7 @@ public struct Curve {
     /// The columns that begin with `all` have the percentiles of all requests of the point.
     public var csv: String {
         var text = "\(axis.rawValue),repetition,capacity,due,answered,wrong,saturated,cpu,p50,p90,p99,p999,max,"
-        text += "allP50,allP90,allP99,allP999,allMax\n"
+        text += "allP50,allP90,allP99,allP999,allMax,generatorLimited\n"
         for (value, found) in points {
             let overall = Measurement.percentiles.map { found.latency($0).overall }
             for (number, one) in found.repetitions.enumerated() {
@@ -37,7 +37,7 @@ public struct Curve {
                 let times = [one.cpuMicroseconds] + (one.latencies + overall).map { found.isSaturated ? nil : $0 }
                 text +=
                     (counts.map { $0?.decimals(0) ?? "" } + times.map { $0?.decimals(2) ?? "" }).joined(separator: ",")
-                    + "\n"
+                    + (found.isGeneratorLimited ? ",1\n" : ",0\n")
             }
         }
         return text
@@ -71,8 +71,13 @@ public struct Curve {
             width: CurvePanel.width, height: 90 + Double(panels.count) * CurvePanel.height, title: title,
             subtitle: "Latency of all requests, otherwise medians; band: lowest to highest repetition; logarithmic axes"
         )
+        let limited = points.filter(\.measurement.isGeneratorLimited).map(\.value)
+        if !limited.isEmpty {
+            canvas.text(20, canvas.height - 4, "* \(GeneratorLoad.warning)", size: 11, color: "#444")
+        }
         for (number, panel) in panels.enumerated() {
-            panel.draw(over: points.map(\.value), top: 70 + Double(number) * CurvePanel.height, &canvas)
+            panel.draw(
+                over: points.map(\.value), marked: limited, top: 70 + Double(number) * CurvePanel.height, &canvas)
         }
         canvas.text(canvas.width / 2, canvas.height - 16, axis.title, anchor: "middle")
         return canvas.svg

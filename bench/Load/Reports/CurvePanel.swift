@@ -15,7 +15,8 @@ struct CurvePanel {
     /// Where the server was saturated.
     var gaps: [Double] = []
 
-    func draw(over values: [Double], top: Double, _ canvas: inout Canvas) {
+    /// - Parameter marked: the values that get a `*` above the panel.
+    func draw(over values: [Double], marked: [Double], top: Double, _ canvas: inout Canvas) {
         guard let first = values.first, let last = values.last else { return }
         let all = lines.flatMap(\.points).flatMap(\.band.values)
         let low = Glibc.floor(log10(all.min() ?? 1))
@@ -39,6 +40,7 @@ struct CurvePanel {
             canvas.text(labelled, bottom + 18, Int(value).grouped, anchor: "middle")
         }
         canvas.text(24, (top + bottom) / 2, title, anchor: "middle", turned: true)
+        for value in marked { canvas.text(x(value), top, "*", size: 16, anchor: "middle") }
         for gap in gaps { canvas.text(x(gap) + 4, bottom - 6, "saturated", color: "#444", turned: true) }
         for (number, line) in lines.enumerated() {
             let style = SeriesStyle.of(number)

@@ -92,7 +92,8 @@ struct LatencyPlot {
             : "closed loop, depth \(Int(measurement.pace))"
         canvas.text(
             Self.left + 50, place,
-            "\(entry.name): \(pace), p99 \(Self.time(measurement.latency(99).overall)), \(measurement.wrong) wrong")
+            "\(entry.name): \(pace), p99 \(Self.time(measurement.latency(99).overall)), \(measurement.wrong) wrong"
+                + (measurement.isGeneratorLimited ? ", generator near its limit" : ""))
     }
 
     /// How many nines of the distribution were sampled.

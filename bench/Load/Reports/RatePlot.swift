@@ -14,20 +14,20 @@ struct RatePlot {
     var svg: String {
         let group = Double(reports.count) * Self.barHeight + 16
         let height = 70 + Double(workloads.count) * group + Double(reports.count) * 18 + 20
+        let isLimited = reports.contains { $0.report.measurements.contains(where: \.isGeneratorLimited) }
         var canvas = Canvas(
             width: 960, height: height, title: "Answers per second",
-            subtitle: "Bar: median; line: lowest to highest repetition; each workload has its own scale")
+            subtitle: "Bar: median; line: lowest to highest repetition; each workload has its own scale"
+                + (isLimited ? "; * \(GeneratorLoad.warning)" : ""))
         for (row, workload) in workloads.enumerated() {
             let place = 70 + Double(row) * group
             canvas.text(
                 Self.left - 10, place + group / 2 - 4,
                 workload.count > 52 ? String(workload.prefix(51)) + "…" : workload,
                 anchor: "end")
-            let values = reports.map { _, report in
-                report.measurements.first { $0.name == workload }?.perSecond ?? Spread([])
-            }
-            let largest = values.map { $0.values.isEmpty ? 0 : $0.highest }.max() ?? 0
-            for (index, value) in values.enumerated() where !value.values.isEmpty && largest > 0 {
+            let found = reports.map { $0.report.measurements.first { $0.name == workload && !$0.repetitions.isEmpty } }
+            let largest = found.compactMap { $0?.perSecond.highest }.max() ?? 0
+            for case (let index, let value?) in found.enumerated() where largest > 0 {
                 bar(value, largest, SeriesStyle.of(index), place + Double(index) * Self.barHeight, &canvas)
             }
         }
@@ -41,8 +41,10 @@ struct RatePlot {
         return canvas.svg
     }
 
-    private func bar(_ value: Spread, _ largest: Double, _ style: SeriesStyle, _ place: Double, _ canvas: inout Canvas)
-    {
+    private func bar(
+        _ found: Measurement, _ largest: Double, _ style: SeriesStyle, _ place: Double, _ canvas: inout Canvas
+    ) {
+        let value = found.perSecond
         let scale = (960 - Self.left - Self.right) / largest
         let middle = place + (Self.barHeight - 4) / 2
         canvas.add(
@@ -52,6 +54,6 @@ struct RatePlot {
         canvas.line(from, middle, to, middle, color: "#000", width: 1.5)
         for end in [from, to] { canvas.line(end, middle - 4, end, middle + 4, color: "#000", width: 1.5) }
         canvas.add(style.marked(Self.left + value.median * scale, middle))
-        canvas.text(to + 8, middle + 4, "\(value.median.short)/s")
+        canvas.text(to + 8, middle + 4, "\(value.median.short)/s\(found.isGeneratorLimited ? "*" : "")")
     }
 }

@@ -38,6 +38,11 @@ public struct Report: Codable, Sendable {
         return serverVersion == version ? version : "\(serverVersion), measured with \(version)"
     }
 
+    /// Whether a response was wrong, or was missing below saturation. Every command then exits with 1.
+    package var hasWrongAnswers: Bool {
+        measurements.contains(where: \.hasWrongAnswers) || figures.contains(where: \.hasWrongAnswers)
+    }
+
     /// Files of other programs are not read to their end.
     private static let sizeLimit = 64 << 20
 

@@ -100,23 +100,18 @@ struct PlanBuilder {
         if settings.changedTopics >= fleet.topics {
             return [2, 3].map { registration(of: broker, state: $0, changed: fleet.topics) }
         }
-        return TableState.allCases.flatMap { state in
-            [true, false].compactMap { isAlone in
-                isAlone && !settings.registersChangesAlone ? nil : change(of: broker, to: state, isAlone: isAlone)
-            }
-        }
+        return TableState.allCases.map { change(of: broker, to: $0) }
     }
 
-    private mutating func change(of broker: Int, to state: TableState, isAlone: Bool) -> RequestBook.RequestID? {
-        let set = broker / fleet.spread
-        let key = State(set: set, state: state.rawValue, changed: isAlone ? -2 : -1)
-        if bodies[key] == nil {
-            guard let bytes = fleet.body(ofSet: set, state, changed: settings.changedTopics, isAlone: isAlone) else {
-                return nil
-            }
-            bodies[key] = book.keep(registration: bytes, version: fleet.style.version)
-        }
-        return bodies[key].map { add(fleet.registration(of: broker, bodyCRC32: $0.crc32), .code(0), body: $0) }
+    private mutating func change(of broker: Int, to state: TableState) -> RequestBook.RequestID {
+        let key = State(set: broker / fleet.spread, state: state.rawValue, changed: -1)
+        let body =
+            bodies[key]
+            ?? book.keep(
+                registration: fleet.body(ofSet: key.set, state, changed: settings.changedTopics),
+                version: fleet.style.version)
+        bodies[key] = body
+        return add(fleet.registration(of: broker, bodyCRC32: body.crc32), .code(0), body: body)
     }
 
     mutating func unregistration(of broker: Int) -> RequestBook.RequestID {
@@ -131,11 +126,10 @@ struct PlanBuilder {
             body: book.keep(output.array()))
     }
 
-    /// Lookups of up to so many topics, spread over all sets.
+    /// Lookups of up to so many topics, spread over the sets. A smaller last set is left out, so that all routes have one size.
     mutating func lookups(_ count: Int) -> [RequestBook.RequestID] {
-        (0..<min(count, fleet.sets * fleet.topics)).map { number in
-            lookup(number / fleet.sets, of: number % fleet.sets)
-        }
+        let sets = max(1, fleet.brokers / fleet.spread)
+        return (0..<min(count, sets * fleet.topics)).map { lookup($0 / sets, of: $0 % sets) }
     }
 
     mutating func lookup(_ topic: Int, of set: Int) -> RequestBook.RequestID {

@@ -17,7 +17,7 @@ public final class RequestBook {
         /// What is new in each request; nil for nothing.
         let moment: RegistrationMoment?
         let expectation: Expectation
-        /// Whether it is a broker's request, which goes to every node of a cluster.
+        /// Whether it is a broker's request or a deletion, which goes to every node of a cluster.
         var goesToAll = false
         var count: Int { head.count + body.count }
     }
@@ -48,9 +48,9 @@ public final class RequestBook {
     /// The opaque that templates are encoded with: ten digits, as every opaque of `InFlight` has.
     private static let placeholder: Int32 = 1_000_000_000
 
-    private static let brokerCodes = [
+    private static let codesForAll = [
         RequestCode.registerBroker, RequestCode.unregisterBroker, RequestCode.brokerHeartbeat,
-        RequestCode.queryDataVersion,
+        RequestCode.queryDataVersion, RequestCode.deleteTopicInNameServer,
     ]
 
     /// An empty book whose requests have headers of this form.
@@ -119,7 +119,7 @@ public final class RequestBook {
             Entry(
                 head: copy(frame[...]), opaqueOffset: opaqueOffset, isBinary: header == .binary,
                 body: UnsafeRawBufferPointer(rebasing: body.bytes[headBody...]), bodySize: body.count, moment: moment,
-                expectation: expectation, goesToAll: Self.brokerCodes.contains(command.code)))
+                expectation: expectation, goesToAll: Self.codesForAll.contains(command.code)))
         return RequestID(entries.count - 1)
     }
 

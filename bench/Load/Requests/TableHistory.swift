@@ -1,5 +1,5 @@
-// What becomes of brokers' tables while `changed` runs, as registrations of real brokers show it: topics are set anew, added and
-// deleted; what was set or added is registered alone at once, the whole table under the same DataVersion at the next heartbeat.
+// The tables that brokers register while `changed` runs. Each has the fleet's number of topics, so that a rate counts registrations of
+// that size.
 
 import Basics
 import Remoting
@@ -8,36 +8,24 @@ import Remoting
 enum TableState: Int, CaseIterable {
     /// Some topics have other queue counts than in the beginning.
     case set = 2
-    /// And there are as many new ones.
-    case added
-    /// The new ones are gone again.
-    case deleted
-    /// The others are as in the beginning.
+    /// Those topics are deleted, and as many new ones are added.
+    case replaced
+    /// The same as `set`.
+    case restored
+    /// All topics are as in the beginning.
     case setBack
-
-    fileprivate var hasOtherQueues: Bool { self != .setBack }
 }
 
 extension Fleet {
-    /// A registration body of a set's brokers in a state that `changed` topics make.
-    ///
-    /// - Parameter isAlone: only what became different with this state; nil when brokers register nothing alone then.
-    func body(ofSet set: Int, _ state: TableState, changed: Int, isAlone: Bool) -> [UInt8]? {
-        if isAlone, changed == 0 || state == .deleted { return nil }
+    /// A registration body of a set's brokers, in which `changed` topics differ from the previous state.
+    func body(ofSet set: Int, _ state: TableState, changed: Int) -> [UInt8] {
         // They stand all over the table.
         let places = Set((0..<changed).map { $0 * topics / changed + topics / changed / 2 })
-        var configs: [TopicConfig] = []
-        for index in 0..<topics {
+        let configs = (0..<topics).map { index in
             let isChanged = places.contains(index)
-            if isChanged || !isAlone, !isAlone || state != .added {
-                let queues: Int32 = isChanged && state.hasOtherQueues ? 9 : 8
-                configs.append(
-                    TopicConfig(topicName: topic(index, of: set), readQueueNums: queues, writeQueueNums: queues))
-            }
-            if isChanged, state == .added {
-                configs.append(
-                    TopicConfig(topicName: topic(index, of: set) + "-new", readQueueNums: 8, writeQueueNums: 8))
-            }
+            let name = topic(index, of: set) + (isChanged && state == .replaced ? "-new" : "")
+            let queues: Int32 = isChanged && state != .setBack ? 9 : 8
+            return TopicConfig(topicName: name, readQueueNums: queues, writeQueueNums: queues)
         }
         return RegistrationBody.encode(
             topics: configs, dataVersion: dataVersion(state.rawValue), compressed: isCompressed, version: style.version,

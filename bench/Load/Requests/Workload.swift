@@ -30,9 +30,9 @@ public struct WorkloadSettings: Hashable, Codable, Sendable {
     /// The brokers that send or are known.
     public var fleet: Fleet
     /// Topics that differ from one changed registration to the next; 0 changes only the DataVersion.
-    public var changedTopics = 1
-    /// Whether a topic that was set or added is registered alone before the table, as brokers do.
-    public var registersChangesAlone = true
+    package var changed = ChangedTopics.count(1)
+    /// The same as a number.
+    var changedTopics: Int { changed.among(fleet.topics) }
     /// Connections of clients that look up; brokers have one each.
     public var clients = 8
     /// Other brokers that the server knows meanwhile.
@@ -101,6 +101,11 @@ extension Workload {
                     pacing: .open(perSecond: other.perSecond)))
         }
         plan.cleanup += builder.deletions()
+        if self == .churn {
+            let empty = settings.fleet.topics == 1 ? ", as does the empty registration before a single topic" : ""
+            plan.notes.append("each registration and each unregistration counts as one answer\(empty)")
+        }
+        if !beside.isEmpty { plan.notes.append("the requests beside these are not counted, but their CPU time is") }
         return plan
     }
 

@@ -8,7 +8,7 @@ public struct WorkloadFile {
     public var settings: WorkloadSettings
 
     private enum Key: String, SectionKey {
-        case send, brokers, topics, spread, changed, clients, compressed, binary, style, beside
+        case send, brokers, topics, spread, changed, clients, bystanders, compressed, binary, style, beside
         static let section = "the file"
     }
 
@@ -21,13 +21,19 @@ public struct WorkloadFile {
     private static let besideLimit = 16
 
     /// Reads a YAML file; throws all its faults, each with its line.
-    public static func read(_ path: String) throws(LoadError) -> WorkloadFile {
+    ///
+    /// - Parameter topics: the option `--topics`, which replaces the file's number.
+    public static func read(_ path: String, topics: Int? = nil) throws(LoadError) -> WorkloadFile {
         do throws(ConfigurationErrors) {
-            let document = try ConfigurationFile.document(in: ConfigurationFile.read(path), name: path)
-            let log = FaultLog(file: path)
-            let file = WorkloadFile(MappingReader(document, line: document?.line ?? 1, log: log))
-            try log.check()
-            return file
+            let bytes = try ConfigurationFile.read(path)
+            return try ConfigurationFile.namingStrayCharacters(in: bytes, name: path) {
+                () throws(ConfigurationErrors) in
+                let document = try ConfigurationFile.document(in: bytes, name: path)
+                let log = FaultLog(file: path)
+                let file = WorkloadFile(MappingReader(document, line: document?.line ?? 1, log: log), topics: topics)
+                try log.check()
+                return file
+            }
         } catch {
             throw LoadError(.usage, "\(error)")
         }
@@ -38,7 +44,7 @@ public struct WorkloadFile {
         return reader.choice(key, default: .hit)
     }
 
-    private init(_ root: MappingReader<Key>) {
+    private init(_ root: MappingReader<Key>, topics: Int?) {
         workload = Self.workload(root, .send)
         var fleet = workload.usualFleet
         fleet.brokers = root.integer(.brokers, in: 1...Fleet.brokerLimit, default: fleet.brokers)
@@ -48,11 +54,27 @@ public struct WorkloadFile {
         fleet.header = root.boolean(.binary, default: false) ? .binary : .json
         fleet.style = root.choice(.style, default: fleet.style)
         settings = WorkloadSettings(fleet: fleet)
-        settings.changedTopics = root.integer(.changed, in: 0...fleet.topics, default: settings.changedTopics)
-        settings.clients = root.integer(.clients, in: 1...100_000, default: settings.clients)
-        settings.beside = root.list(.beside, of: BesideKey.self, limit: Self.besideLimit).compactMap { entry in
-            guard let rate = entry.requiredInteger(.rate, in: 1...10_000_000) else { return nil }
-            return .init(workload: Self.workload(entry, .send), perSecond: Double(rate.value))
+        if let text = root.text(.changed) {
+            let topics = max(fleet.topics, topics ?? 0)
+            if let changed = ChangedTopics(text, topics: topics) {
+                settings.changed = changed
+            } else {
+                root.report(.changed, "\(quoted(text)) \(ChangedTopics.requirement(topics: topics))")
+            }
         }
+        settings.clients = root.integer(.clients, in: WorkloadSettings.clientRange, default: settings.clients)
+        settings.setBystanders(root.integer(.bystanders, in: 0...Fleet.brokerLimit, default: 0))
+        settings.beside = root.list(.beside, of: BesideKey.self, limit: Self.besideLimit).compactMap(Self.background)
+    }
+
+    private static func background(_ entry: MappingReader<BesideKey>) -> WorkloadSettings.Background? {
+        let workload = workload(entry, .send)
+        if !entry.keys.contains(.rate) { entry.report(.rate, "is missing; write the requests per second") }
+        guard let text = entry.text(.rate) else { return nil }
+        guard let rate = Double(text), Rate.isValid(rate) else {
+            entry.report(.rate, "\(quoted(text)) \(Rate.requirement)")
+            return nil
+        }
+        return .init(workload: workload, perSecond: rate)
     }
 }

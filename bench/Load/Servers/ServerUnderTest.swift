@@ -23,6 +23,9 @@ public final class ServerUnderTest {
     /// Whether it is one server without TLS.
     public var isPlain: Bool { others.isEmpty && !usesTLS }
 
+    /// Whether this program started it.
+    var isStartedHere: Bool { folder != nil }
+
     /// Sends the load over TLS, and says so in the label.
     public func useTLS() { (usesTLS, label) = (true, label + ", TLS") }
 
@@ -185,11 +188,18 @@ public final class ServerUnderTest {
     /// What the server has used so far.
     public func usage() -> ServerUsage? { process.flatMap(ServerUsage.read) }
 
-    /// Unregisters the plan's brokers from a server that keeps running after the benchmark. Call it before their connections
+    /// The resident bytes of the server, or of the largest node of a cluster.
+    var residentBytes: Int? {
+        processes.compactMap { ServerUsage.read($0)?.residentBytes }.max() ?? usage()?.residentBytes
+    }
+
+    /// Unregisters the plan's brokers, and deletes the topics that it has looked up. Call it before their connections
     /// close: otherwise a Hearsay node reports them as crashed for an hour, and gossip keeps them into the next workload.
     func unregisterBrokers(of plan: Plan) {
-        guard children.isEmpty || !others.isEmpty, !plan.cleanup.isEmpty else { return }
-        let cleanup = Plan(plan.name, book: plan.book, preparation: [plan.cleanup])
+        guard !plan.cleanup.isEmpty else { return }
+        var cleanup = Plan(plan.name, book: plan.book, preparation: [plan.cleanup])
+        // One refusal must not stop the other requests.
+        cleanup.checksAnswers = false
         // The measurement is valid even if this fails.
         guard var generator = try? generator(cleanup) else { return }
         try? generator.getReady()

@@ -1,0 +1,68 @@
+import Arguments
+import Load
+
+/// The nodes that a command starts, and whether the load uses TLS.
+struct ClusterOptions: ParsableArguments {
+    @Option(help: "Start a cluster of so many nodes. Brokers register with all of them.") var nodes: Int?
+    @Flag(help: "Send the load over TLS. Any certificate is accepted, and none is presented.") var tls = false
+    @OptionGroup var gossip: GossipOption
+
+    /// The entries of a list in the form of namesrvAddr.
+    static func entries(of list: String) -> [String] {
+        list.filter { !$0.isWhitespace }.split(separator: ";").map(String.init)
+    }
+
+    /// Starts the servers that are given as `hearsay` or as a path, and opens those given as a list of host:port or host:port,pid.
+    ///
+    /// - Parameter pids: the option `--pid`, for the nodes of the only running server.
+    func open(_ servers: [String], pids: [Int32] = [], _ programs: Programs) throws(LoadError) -> [ServerUnderTest] {
+        let running = servers.count { !Self.isProgram($0) }
+        if running == servers.count, let option = nodes != nil ? "--nodes" : try gossip.mode.map({ _ in "--gossip" }) {
+            throw LoadError(.usage, "\(option) applies only to nodes that are started here, not to a running --server")
+        }
+        guard pids.isEmpty || running == 1 else {
+            throw LoadError(.usage, "--pid needs --server with one running server or cluster; or write host:port,pid")
+        }
+        return try servers.map { text throws(LoadError) in
+            let server =
+                Self.isProgram(text)
+                ? try start(text == "hearsay" ? programs.node : Program(text), programs.pinning)
+                : try Self.running(text, pids, programs.pinning)
+            if tls { server.useTLS() }
+            return server
+        }
+    }
+
+    private static func isProgram(_ text: String) -> Bool {
+        text == "hearsay" || (text.contains("/") && !text.contains("://"))
+    }
+
+    private func start(_ program: Program, _ pinning: Pinning?) throws(LoadError) -> ServerUnderTest {
+        guard let nodes else { return try .node(program, gossip: gossip.mode, pinning: pinning) }
+        guard (1...9).contains(nodes) else { throw LoadError(.usage, "--nodes \(nodes): must be 1 to 9") }
+        return try .cluster(program, nodes: nodes, gossip: try gossip.mode ?? "off", pinning: pinning)
+    }
+
+    private static func running(_ list: String, _ pids: [Int32], _ pinning: Pinning?) throws(LoadError)
+        -> ServerUnderTest
+    {
+        var (addresses, pids) = ([String](), pids)
+        for entry in entries(of: list) {
+            let parts = entry.split(separator: ",")
+            guard let address = parts.first, parts.count <= 2, parts.count == 1 || Int32(parts[1]) != nil else {
+                throw LoadError(
+                    .usage,
+                    "'\(entry)': expected host:port, host:port,pid or the path of a program; separate nodes with ;")
+            }
+            addresses.append(String(address))
+            pids += parts.dropFirst().compactMap { Int32($0) }
+        }
+        guard !addresses.isEmpty, Set(addresses).count == addresses.count else {
+            throw LoadError(.usage, "--server must name each node once, as host:port")
+        }
+        guard pids.isEmpty || pids.count == addresses.count else {
+            throw LoadError(.usage, "give one --pid for each of the \(addresses.count) servers, or none")
+        }
+        return try .running(at: addresses, processes: pids, pinning: pinning)
+    }
+}
