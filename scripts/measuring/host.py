@@ -18,10 +18,12 @@ def origin(hearsay: Path) -> dict[str, Any]:
     """The commit is the program's own, because the checkout may have changed since the build."""
     version = subprocess.run([hearsay, "version"], capture_output=True, text=True).stdout
     commit = re.search(r"^commit (\S+)", version, re.MULTILINE)
+    release = re.match(r"hearsay (\S+)", version)
     processors = Path("/proc/cpuinfo").read_text()
     model = re.search(r"^model name\s*: (.+)", processors, re.MULTILINE)
     processor = (model[1] if model else platform.machine()) + (" (virtual)" if " hypervisor" in processors else "")
     return {
+        "release": release[1] if release else None,
         "commit": commit[1] if commit else "unknown",
         "date": time.strftime("%Y-%m-%d"),
         "machine": f"{processor}, Linux {'.'.join(platform.release().split('.')[:2])}",

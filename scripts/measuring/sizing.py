@@ -19,7 +19,7 @@ SITES = {"small": (4, 100, 2, 100), "medium": (50, 1_000, 5, 2_000), "large": (3
 # For each step, the command, and the options that each of its runs adds.
 STEPS = {
     "registrations": (
-        "run heartbeat --closed 4 --seconds 0.3 --warm-up 0.3 --no-ceiling",
+        "run heartbeat --closed 4 --seconds 2 --repetitions 3 --no-ceiling",
         {f"{topics} topics, {name}": f"--topics {topics} {more}" for topics in TOPICS for name, more in SETUPS.items()},
     ),
     "sites": (
@@ -44,11 +44,14 @@ def rounded(values: list[float]) -> str:
     return f"{float(f'{median(values):.2g}'):,.0f}"
 
 
-def registrations_table(runs: Runs) -> str:
-    def cell(repetitions: list[dict[str, Any]]) -> str:
-        return f"{rounded([per_core(one) for one in repetitions])} ({rounded([rate(one) for one in repetitions])})"
+def registrations_table(runs: Runs, limited: list[str]) -> str:
+    """Marks the rates of the runs that the load generator may have limited."""
 
-    rows = [[name, *(cell(runs[f"{topics} topics, {name}"]) for topics in TOPICS)] for name in SETUPS]
+    def cell(name: str) -> str:
+        reached = rounded([rate(one) for one in runs[name]]) + (r"\*" if name in limited else "")
+        return f"{rounded([per_core(one) for one in runs[name]])} ({reached})"
+
+    rows = [[name, *(cell(f"{topics} topics, {name}") for topics in TOPICS)] for name in SETUPS]
     return pages.table(["", *(f"{topics:,} topics" for topics in TOPICS)], rows)
 
 
@@ -71,5 +74,5 @@ def sites_table(runs: Runs) -> str:
     return pages.table(head, rows)
 
 
-def table(step: str, runs: Runs) -> str:
-    return registrations_table(runs) if step == "registrations" else sites_table(runs)
+def table(step: str, runs: Runs, limited: list[str]) -> str:
+    return registrations_table(runs, limited) if step == "registrations" else sites_table(runs)
