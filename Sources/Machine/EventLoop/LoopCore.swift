@@ -18,8 +18,8 @@ struct LoopCore: ~Copyable {
     /// What a stream without a large frame may read at a time once the turn's share is used up.
     static let smallReadBytes = 4 << 10
 
-    /// What may become `spare`: a block of its own mapping (`EventLoop.mappedBytes`), but no memory to speak of.
-    static let spareBytes = (1 << 20)...(4 << 20)
+    /// What may become `spare`: the block of a frame that takes several reads, but no memory to speak of.
+    static let spareBytes = readBufferBytes...(4 << 20)
 
     /// Where every read of every stream lands.
     let readBuffer = UnsafeMutableRawPointer.allocate(byteCount: readBufferBytes, alignment: 64)

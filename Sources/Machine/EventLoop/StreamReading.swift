@@ -83,25 +83,38 @@ extension TCPStream {
         {
             return UnsafeMutableRawBufferPointer(start: nil, count: 0)
         }
-        if held >= TCPStream.directReadBytes {
+        if held >= LoopCore.smallReadBytes { moveIntoSpare() }
+        if readsDirectly {
             let needed = state.pointee.needed
-            let room = changeHeld { held in
-                if held.capacity == held.count, let spare = takeSpare(atLeast: held.count + 1) {
-                    held.move(into: spare)
-                }
-                return held.room(needed: needed)
-            }
-            return UnsafeMutableRawBufferPointer(rebasing: room.prefix(LoopCore.bulkReadBytes))
+            let room = changeHeld { $0.room(needed: needed) }
+            // Bytes of the next frame would have to be moved, and would keep the block from becoming the spare.
+            let wanted = needed > held ? needed - held : room.count
+            return UnsafeMutableRawBufferPointer(rebasing: room.prefix(min(wanted, LoopCore.bulkReadBytes)))
         }
         let room = isShareUsed ? LoopCore.smallReadBytes : LoopCore.readBufferBytes - held
         return UnsafeMutableRawBufferPointer(start: core.pointee.readBuffer + held, count: room)
+    }
+
+    /// Whether reads go to the stream's own block, because it holds much or was the spare.
+    private var readsDirectly: Bool {
+        state.pointee.held.count >= TCPStream.directReadBytes
+            || state.pointee.held.capacity >= LoopCore.spareBytes.lowerBound
+    }
+
+    /// Gives a frame of several reads the block of an earlier one. A block that grows with the frame is copied at each step.
+    private func moveIntoSpare() {
+        let capacity = state.pointee.held.capacity
+        guard state.pointee.needed > max(capacity, LoopCore.readBufferBytes),
+            let spare = takeSpare(atLeast: capacity + 1)
+        else { return }
+        changeHeld { $0.move(into: spare) }
     }
 
     /// `count` bytes were read into the room.
     private func received(_ count: Int) {
         let held = state.pointee.held.count
         loop.core.pointee.bulkBytesLeft -= count
-        if held >= TCPStream.directReadBytes {
+        if readsDirectly {
             state.pointee.held.filled(count)
             if held + count >= state.pointee.needed { return deliver(state.pointee.held.bytes) }
             return ownsTooMuch() ? giveUp() : ()
@@ -142,7 +155,7 @@ extension TCPStream {
         core.pointee.afterOutput.shrink(to: LoopCore.outputBytesKept)
     }
 
-    /// Holds what the handler left, in a block of exactly that size; usually there is nothing.
+    /// Holds what the handler left, in a block of exactly that size or in the spare; usually there is nothing.
     private func keep(_ rest: UnsafeRawBufferPointer, needed: Int) {
         state.pointee.needed = needed
         let held = state.pointee.held.count
@@ -155,7 +168,8 @@ extension TCPStream {
         }
         if rest.baseAddress != state.pointee.held.bytes.baseAddress {
             if held == 0 { loop.core.pointee.liveBlocks += 1 }
-            changeHeld { $0.keep(rest) }
+            if held == 0, rest.count >= TCPStream.directReadBytes { moveIntoSpare() }
+            changeHeld { $0.count == 0 && $0.capacity > 0 ? $0.append(rest, needed: needed) : $0.keep(rest) }
         } else if state.pointee.isPaused {
             // A complete frame that waits for its turn does not grow.
             return
@@ -216,7 +230,8 @@ extension TCPStream: LargeFrameStream {
     }
 
     func recycle(_ block: UnsafeMutableRawBufferPointer) {
-        if loop.core.pointee.spare == nil, LoopCore.spareBytes.contains(block.count) {
+        if LoopCore.spareBytes.contains(block.count), block.count > loop.core.pointee.spare?.count ?? 0 {
+            free(loop.core.pointee.spare?.baseAddress)
             loop.core.pointee.spare = block
         } else {
             free(block.baseAddress)

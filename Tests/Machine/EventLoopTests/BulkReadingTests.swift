@@ -66,6 +66,33 @@ import Testing
         }
     }
 
+    /// The frames are sent at once. A registration of 1,000 topics has about 180,000 bytes.
+    @Test(arguments: [[180_000, 180_000, 180_000], [70_000, 1_500_000, 180_000]])
+    func framesReuseOneBlock(sizes: [Int]) throws {
+        let frames = sizes.map { size in repeatElement(pattern(1_000), count: size / 1_000).flatMap { $0 } }
+        try withLoop { loop in
+            var blocks: [UnsafeRawPointer?] = []
+            let listener = try loop.listen { _ in
+                let handler = TestHandler()
+                handler.onBytes = { _, bytes, _ in
+                    let frame = frames[blocks.count]
+                    guard bytes.count >= frame.count else { return Consumption(consumed: 0, needed: frame.count) }
+                    let isIntact = Array(bytes) == frame
+                    #expect(isIntact)
+                    blocks.append(bytes.baseAddress)
+                    if blocks.count == frames.count { loop.stop() }
+                    return Consumption(consumed: frame.count)
+                }
+                return handler
+            }
+            let sender = TestHandler()
+            sender.onOpen = { $0.write(frames.flatMap { $0 }) }
+            loop.connect(to: listener.address, sender)
+            loop.run()
+            #expect(blocks[1] == blocks[2] && loop.core.pointee.spare?.count == sizes.max())
+        }
+    }
+
     /// A small request is answered though large frames keep arriving: it waits for no share.
     @Test func smallReadsGoOn() throws {
         try withLoop { loop in

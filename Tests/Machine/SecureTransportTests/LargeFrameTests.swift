@@ -20,9 +20,10 @@ import Testing
                     guard bytes.count >= frameBytes else { return Consumption(consumed: 0, needed: frameBytes) }
                     let isIntact = memcmp(bytes.baseAddress!, frame, frameBytes) == 0
                     #expect(isIntact)
-                    spares.append(loop.core.pointee.spare != nil)
+                    let whole = bytes.count / frameBytes
+                    spares += repeatElement(loop.core.pointee.spare != nil, count: whole)
                     if spares.count == 3 { stream.closeAfterWriting() }
-                    return Consumption(consumed: frameBytes)
+                    return Consumption(consumed: whole * frameBytes)
                 }
                 handler.onClose = { _, _ in
                     spares.append(loop.core.pointee.spare != nil)
@@ -37,11 +38,11 @@ import Testing
         return spares
     }
 
-    @Test func theFramesUseOneBlock() throws {
-        #expect(try spares(frameBytes: 1_200_000) == [false, false, false, true])
+    @Test(arguments: [200_000, 1_200_000]) func theFramesUseOneBlock(frameBytes: Int) throws {
+        #expect(try spares(frameBytes: frameBytes) == [false, false, false, true])
     }
 
-    @Test(arguments: [200_000, 4_300_000]) func smallAndHugeBlocksAreFreed(frameBytes: Int) throws {
+    @Test(arguments: [10_000, 4_300_000]) func smallAndHugeBlocksAreFreed(frameBytes: Int) throws {
         #expect(try spares(frameBytes: frameBytes) == [false, false, false, false])
     }
 
