@@ -216,7 +216,7 @@ let package = Package(
             "hearsay-lab",
             [
                 "Basics", "Platform", "Remoting", "GossipCore", "ClusterConfiguration", "TerminalText", "Simulator",
-                "Experiments", "Arguments", "Commands",
+                "Experiments", "Arguments", "Commands", "CCommandLine",
             ]),
         .executableTarget(
             name: "hearsay-bench",
@@ -340,7 +340,7 @@ let package = Package(
                 "Basics", "Platform", "Remoting", "RemotingTransport", "EventLoop", "BrokerAgent", "RouteClient",
                 "ClusterConfiguration", "ClusterView", "LocalCluster", "Simulator", "Experiments", "TestSupport",
                 "FailureDetector", "GossipCore", "NameServerNode", "hearsay", "hearsay-lab", "NodeReport",
-                "ProblemCatalogue",
+                "ProblemCatalogue", "Demo",
             ], exclude: ["RocketMQ"]),
         tests("Node/AccessControlTests", ["Basics", "Remoting", "AccessControl", "TestSupport"]),
         tests("Tools/ClusterConfigurationTests", ["Basics", "AccessControl", "ClusterConfiguration", "TestSupport"]),

@@ -4,7 +4,8 @@ import Platform
 import Remoting
 import RouteClient
 
-/// A producer that asks the second node, and a consumer group whose nth member asks the nth node.
+/// A producer that asks the second node, and a consumer group whose nth member asks the nth node. Each lists all nodes, and moves
+/// on when its node fails.
 ///
 /// Their periods are divided by the demo's speed. Their timeouts are not, so that a busy host makes no send fail.
 final class DemoClients {
@@ -16,16 +17,21 @@ final class DemoClients {
     private static let rate = Double(6 * DemoCluster.speed)
     private static let pollInterval = Duration.seconds(30) / DemoCluster.speed
 
+    private static let producersNode = 1
+
+    private let producersRoute: JavaRoute
     private var members: [(route: JavaRoute, consumer: JavaConsumer, queues: [MessageQueue])] = []
 
     init(platform: any Platform, nodes: [Address]) {
-        func route(asking node: Address) -> JavaRoute {
+        func route(asking node: Int) -> JavaRoute {
             let route = JavaRoute(
-                platform: platform, topic: DemoCluster.topic, nameServers: [node], pollInterval: Self.pollInterval)
+                platform: platform, topic: DemoCluster.topic, nameServers: nodes, pollInterval: Self.pollInterval)
+            route.nextNode = node
             route.start(phase: 0.5)
             return route
         }
-        let producer = JavaProducer(platform: platform, route: route(asking: nodes[1]), avoidsFaults: false, seed: 0)
+        producersRoute = route(asking: Self.producersNode)
+        let producer = JavaProducer(platform: platform, route: producersRoute, avoidsFaults: false, seed: 0)
         sends = OpenLoop(platform: platform, rate: Self.rate, phase: 0, seed: 0) {
             producer.send(OutgoingMessage(topic: DemoCluster.topic, body: Array("\($0)".utf8)), completion: $1)
         }
@@ -33,7 +39,7 @@ final class DemoClients {
             tally?.sent(message, isAccepted: (try? result.get()) != nil, now: platform.now)
         }
         sends.start()
-        for (index, route) in nodes.map(route).enumerated() {
+        for (index, route) in nodes.indices.map(route).enumerated() {
             let consumer = JavaConsumer(
                 platform: platform, route: route, group: DemoCluster.consumerGroup, readsFromSlaves: false,
                 clientID: "member-\(index + 1)", clockRate: 1, seed: UInt64(index), scaled: { $0 / DemoCluster.speed })
@@ -46,6 +52,12 @@ final class DemoClients {
             members.append((route, consumer, []))
             consumer.start(firstPoll: Self.pollInterval / 2)
         }
+    }
+
+    /// Makes each client ask its own node at its next poll.
+    func returnToOwnNodes() {
+        producersRoute.nextNode = Self.producersNode
+        for (index, member) in members.enumerated() { member.route.nextNode = index }
     }
 
     /// See `DemoReport.owners`.

@@ -21,6 +21,8 @@ package final class Story: PageSwitches {
     private let cluster: SwitchedCluster
     private var clients: DemoClients?
     private var cutEnd = Instant.distantFuture
+    /// Whether the nodes gossiped when the clients last went to their own nodes.
+    private var clientsMetGossip = false
 
     /// - Parameter cluster: a `DemoCluster` that has not been started.
     package init(platform: any Platform, cluster: SwitchedCluster) {
@@ -36,6 +38,12 @@ package final class Story: PageSwitches {
         let isWhole = received == 9 && model.nodes.allSatisfy { ($0.gossip?.state == .ready) == report.gossips }
         if isWhole, clients == nil { clients = DemoClients(platform: platform, nodes: model.nodes.map(\.address)) }
         guard let clients else { return }
+        // A change of the mode restarts all nodes, which moves the clients. Both rules must meet them at the same nodes.
+        let hasMode = model.nodes.allSatisfy { $0.error == nil && ($0.gossip?.isOn == true) == report.gossips }
+        if hasMode, clientsMetGossip != report.gossips {
+            clientsMetGossip = report.gossips
+            clients.returnToOwnNodes()
+        }
         clients.tally?.review(now: platform.now)
         if let tally = clients.tally { report.counts[report.counts.count - 1] = tally.counts }
         report.owners = clients.owners

@@ -11,6 +11,8 @@ package final class JavaRoute {
 
     /// Called with the result of each lookup of the topic, and the node that answered it.
     package var onAnswer: ((Answer, Address?) -> Void)?
+    /// The index of the node that the next lookup asks, in place of the client's own choice. That lookup resets it.
+    package var nextNode: Int?
     let topic: String
     /// The route last received.
     package private(set) var data: TopicRouteData?
@@ -78,7 +80,8 @@ package final class JavaRoute {
     }
 
     private func lookUp(_ topic: String, completion: @escaping (Answer, Address?) -> Void) {
-        if !nodes[current].isOpen { current = (current + 1) % nodes.count }
+        current = nextNode ?? (nodes[current].isOpen ? current : (current + 1) % nodes.count)
+        nextNode = nil
         let address = nodes[current].address
         var request = RemotingCommand(request: RequestCode.getRouteInfoByTopic, fields: ["topic": topic])
         request.version = RemotingVersion.v5_3_3

@@ -19,6 +19,8 @@ export const show = (demo) => {
   find("switches").disabled = Boolean(demo) && demo.step !== "ended";
   if (!demo) return;
   const { step, gossips, counts, owners } = demo;
+  // Once the switches work, they stand beside the counts that they change.
+  if (step === "ended" && !find("demo").contains(find("switches"))) find("demo-panels").append(find("switches"));
   const mode = t(gossips ? "demo.withGossip" : "demo.apache");
   say(find("demo-step"), t(step === "ended" ? "demo.next" : `demo.${step}`, { mode }));
   say(find("gossip"), t(gossips ? "demo.turnOff" : "demo.turnOn"));
