@@ -1,5 +1,7 @@
 import Arguments
+import CCommandLine
 import Commands
+import Experiments
 
 /// `hearsay` with the simulator and the experiments. `hearsay` executes it for `simulate` and `experiment`.
 ///
@@ -9,5 +11,10 @@ import Commands
 struct HearsayLab: ParsableCommand {
     static let configuration = commandList(simulate: SimulateCommand.self, experiment: ExperimentCommand.self)
 
-    static func main() { main(wrongUsage: .wrongUsage) }
+    static func main() {
+        if programWords.count > 3, programWords[1] == BoundChild.option, let parent = Int32(programWords[2]) {
+            execute_as_child_of(parent, 3)
+        }
+        main(wrongUsage: .wrongUsage)
+    }
 }

@@ -26,7 +26,7 @@ struct NamespaceGroundTests {
                 to: places.nodes[0], timeout: .seconds(5), options: StreamOptions(), handler: near)
             /// What the broker's kernel knows of connections, a line each.
             func connections() throws -> [String] {
-                let (program, arguments) = ground.command(broker, "/usr/bin/ss", ["-tanH"])
+                let (program, arguments) = ground.command(broker, systemProgram("ss"), ["-tanH"])
                 let ss = try NodeProcess(program, arguments: arguments)
                 #expect(try ss.waitForExit() == .exit(0))
                 return ss.outputLines

@@ -70,6 +70,18 @@ import Testing
         }
     }
 
+    @Test func theSeedDrawsFirstNodesAndSpreadsTheBrokers() {
+        var (scenario, firsts) = (scenario, Set<[Int]>())
+        (scenario.clients[0].nodes, scenario.clients[1].nodes) = (nil, [1, 2])
+        for seed in 1...UInt64(50) {
+            scenario.seed = seed
+            firsts.insert([0, 1].map(scenario.firstNode))
+            let phases = scenario.brokerPhases(seed: seed).map(\.inSeconds)
+            #expect(abs(phases[0] - phases[1]) == 15 && phases[2] == phases[1] + 7.5, "two masters and a slave")
+        }
+        #expect(firsts == [[0, 1], [0, 2], [1, 1], [1, 2], [2, 1], [2, 2]])
+    }
+
     @Test func linesAreReadWhenTheyAreComplete() throws {
         let sample = try #require(contents(of: "\(SubstituteRocketMQ.jdk)/sample.jsonl"))
         let directory = TemporaryDirectory()

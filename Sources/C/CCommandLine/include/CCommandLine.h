@@ -39,3 +39,6 @@ void crash_report_request(const int32_t *code, const uint64_t *connection);
 
 /// Ends the program with status 0 after so many seconds, if it still runs then: a disk that hangs is not waited for.
 void end_at_the_latest_in(unsigned seconds);
+
+/// Replaces this process by the program that the command line names from `first_word` on. The kernel kills it when `parent` ends.
+void execute_as_child_of(int parent, int first_word);

@@ -33,10 +33,10 @@ final class NamespaceGround: LiveGround {
     private var ruleset = ""
 
     private static let mark = "hx"
-    private static let ip = "/usr/sbin/ip"
-    private static let nft = "/usr/sbin/nft"
+    private static let ip = systemProgram("ip")
+    private static let nft = systemProgram("nft")
     /// Of iproute2, as ip.
-    private static let ss = "/usr/bin/ss"
+    private static let ss = systemProgram("ss")
     /// Of addresses that share their third number.
     private static let block = 250
     /// The kernel's number of the first party's interface at the bridge.
@@ -60,8 +60,9 @@ final class NamespaceGround: LiveGround {
             found.append(
                 "network namespaces need CAP_SYS_ADMIN and CAP_NET_ADMIN; a container gets them with --privileged")
         }
-        if access(ip, X_OK) != 0 { found.append("ip is missing: apt-get install iproute2") }
-        if access(nft, X_OK) != 0 { found.append("nft is missing: apt-get install nftables") }
+        if ip.isEmpty { found.append("ip is missing: apt-get install iproute2") }
+        if ss.isEmpty { found.append("ss is missing: apt-get install iproute2") }
+        if nft.isEmpty { found.append("nft is missing: apt-get install nftables") }
         return found
     }
 

@@ -36,7 +36,7 @@ enum FakeTime {
 /// A disk that takes no byte more, for one process: RLIMIT_FSIZE is zero, so that every write to a file fails (EFBIG), the
 /// node's log included. Needs no privileges.
 enum DiskLimit {
-    static let program = "/usr/bin/prlimit"
+    static let program = systemProgram("prlimit")
 
     /// A process that wants to survive it ignores the signal that comes with the error.
     static let environmentOption = "--ignore-signal=XFSZ"

@@ -7,6 +7,8 @@ import Basics
 struct RocketMQCommands {
     let installation: RocketMQInstallation
     let cluster: LiveCluster
+    /// The path of hearsay-lab, which starts each JVM as a `BoundChild`.
+    let launcher: String
 
     private var scenario: Scenario { cluster.scenario }
     /// Java expands the star itself.
@@ -88,6 +90,7 @@ struct RocketMQCommands {
             "LabClient", "role=\(plan.isProducer ? "producer" : "consumer")", "name=\(plan.name)",
             "topic=\(plan.topic)", "nodes=\(nodes.joined(separator: ","))",
             "pollMillis=\(scenario.timings.routePoll.wholeMilliseconds)", "events=\(events(client))",
+            "first=\(cluster.nodes[scenario.firstNode(ofClient: client)])",
         ]
         if case .producer(let rate, let avoidsFaults) = plan.role {
             let number = Int(exactly: rate).map(String.init) ?? "\(rate)"
@@ -111,9 +114,8 @@ struct RocketMQCommands {
             "--add-opens=java.base/jdk.internal.ref=ALL-UNNAMED", "-Xmx\(heap)", "-Duser.home=\(home(of: party))",
             "-Drocketmq.home.dir=\(home(of: party))", "-cp", classPath,
         ]
-        let setpriv = RocketMQInstallation.setpriv
         return Launch(
-            executable: setpriv.program, arguments: setpriv.arguments + options + main, readiness: readiness,
+            executable: launcher, arguments: BoundChild.arguments(options + main), readiness: readiness,
             isEssential: true)
     }
 }

@@ -12,15 +12,11 @@ package struct RocketMQInstallation: Sendable {
     /// What is missing, each with its fix.
     private(set) var problems: [String] = []
 
-    /// Starts a program so that the kernel kills it when this process ends, also by SIGKILL.
-    static let setpriv = (program: "/usr/bin/setpriv", arguments: ["--pdeathsig", "KILL"])
-
     /// Finds the jars and the JDK of `JAVA_HOME` or else of `PATH`, and runs `java -version`.
     package init(directory: String, environment: (String) -> String? = { getenv($0).map { String(cString: $0) } }) {
         self.directory = WorkDirectory.absolute("\(directory.hasSuffix("/") ? directory.dropLast() : directory[...])")
         findJars()
         findJDK(home: environment("JAVA_HOME") ?? "", path: environment("PATH") ?? "")
-        if access(Self.setpriv.program, X_OK) != 0 { problems.append("setpriv is missing: apt-get install util-linux") }
     }
 
     private mutating func findJars() {

@@ -20,7 +20,9 @@ final class RocketMQPrograms: LivePrograms {
     private static let interval = Duration.milliseconds(20)
 
     /// A broker that moves changes the cluster.
-    private var commands: RocketMQCommands { RocketMQCommands(installation: installation, cluster: run.cluster) }
+    private var commands: RocketMQCommands {
+        RocketMQCommands(installation: installation, cluster: run.cluster, launcher: run.setting.executable)
+    }
 
     init(_ installation: RocketMQInstallation, in run: LiveRun) {
         (self.installation, self.run, warmUp) = (installation, run, ClientWarmUp(run.scenario))
@@ -30,8 +32,8 @@ final class RocketMQPrograms: LivePrograms {
         if run.scenario.clients.isEmpty { return }
         try WorkDirectory.make(commands.classes)
         try WorkDirectory.write(String(cString: hearsay_lab_client()), to: commands.clientSource)
-        let (setpriv, log) = (RocketMQInstallation.setpriv, "\(run.cluster.directory)/javac.log")
-        guard try WorkDirectory.run(setpriv.program, setpriv.arguments + commands.compilation, output: log) else {
+        let (arguments, log) = (BoundChild.arguments(commands.compilation), "\(run.cluster.directory)/javac.log")
+        guard try WorkDirectory.run(commands.launcher, arguments, output: log) else {
             throw ExperimentError(
                 "javac cannot compile the client with RocketMQ \(installation.versions.rocketMQ); "
                     + "it needs all jars of a release from 4.9 on. \(WorkDirectory.lastLines(of: log))")

@@ -13,6 +13,12 @@ extension Scenario {
     /// The client id by which a consumer group sorts this member.
     func memberID(ofClient client: Int) -> String { "member-\(100 + place(ofClient: client))" }
 
+    /// The node that a real client asks first. RocketMQ would choose another one in each arm.
+    func firstNode(ofClient client: Int) -> Int {
+        var random = SeededGenerator(seed: seed ^ 0x46_4952_5354)
+        return clients.map { ($0.nodes ?? Array(nodes.indices)).randomElement(using: &random) ?? 0 }[client]
+    }
+
     /// The clients in the order of their start, with their times within one poll interval. A Java client polls from its start on.
     /// Producers are spread evenly, as their models are.
     func clientPhases(seed: UInt64) -> [(client: Int, phase: Duration)] {
@@ -27,9 +33,20 @@ extension Scenario {
     }
 
     /// For each replica, when it starts within its own period of registrations.
+    ///
+    /// Real brokers are spread evenly, and so are the masters among them. They often run only once, and brokers that happen to
+    /// register together hide the faults in which a node removes them one by one.
     func brokerPhases(seed: UInt64) -> [Duration] {
         var random = SeededGenerator(seed: seed ^ 0x5048_4153_4553)
-        return replicas.map { ($0.heartbeat ?? timings.heartbeat) * Double.random(in: 0..<1, using: &random) }
+        guard realPrograms != nil else {
+            return replicas.map { ($0.heartbeat ?? timings.heartbeat) * Double.random(in: 0..<1, using: &random) }
+        }
+        let groups = replicas.filter { $0.id == 0 }.map(\.group).shuffled(using: &random)
+        let size = Double(1 + (replicas.map(\.id).max() ?? 0))
+        return replicas.map { replica in
+            let place = Double(groups.firstIndex(of: replica.group) ?? 0) + Double(replica.id) / size
+            return (replica.heartbeat ?? timings.heartbeat) * place / groups.count
+        }
     }
 
     var longestHeartbeat: Duration { replicas.compactMap(\.heartbeat).reduce(timings.heartbeat, max) }

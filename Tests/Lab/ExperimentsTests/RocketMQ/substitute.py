@@ -84,7 +84,8 @@ class Client:
 
     def __init__(self, home):
         self.settings = dict(word.split("=", 1) for word in ARGUMENTS[ARGUMENTS.index("LabClient") + 1 :])
-        self.node, self.address = self.settings["nodes"].split(",")[0].split("=")
+        nodes = (node.split("=") for node in self.settings["nodes"].split(","))
+        self.node, self.address = next(node for node in nodes if node[1] == self.settings["first"])
         self.sends = home.parent / "producer-1/events.jsonl"
         self.masters, self.next_poll = {}, 0
         self.record("asks", node=self.node)
