@@ -3,7 +3,7 @@ name: consumer-group-cut
 title: One member of a consumer group asks a node that has lost a broker
 question: >
   For five minutes broker-a cannot reach ns-1, while all clients reach all brokers. One of three members of a consumer
-  group asks ns-1. How many messages are consumed twice, and how long does a message wait?
+  group asks ns-1. Each client knows only one node. How many messages are consumed twice, and how long does a message wait?
 answer: [consumedTwice, longestWait]
 duration: 390s
 

@@ -2,7 +2,8 @@ name: minority-node
 title: A broker loses power while one node is cut off from its peers
 question: >
   ns-1 reaches no other node, so it keeps the dead broker-a readable while ns-2 and ns-3 exclude it. One of three members
-  of a consumer group asks ns-1. How many messages are consumed twice, and how many sends fail?
+  of a consumer group asks ns-1. Each member knows only one node. How many messages are consumed twice, and
+  how many sends fail?
 answer: [consumedTwice, sendsFailed]
 duration: 200s
 

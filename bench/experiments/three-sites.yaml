@@ -2,7 +2,8 @@ name: three-sites
 title: One link between three sites fails
 question: >
   Each of three sites has a node, a broker, a producer and a member of one consumer group. The link between dc1 and dc2
-  fails for five minutes, and dc3 reaches both. How many sends fail, and how many messages are consumed twice?
+  fails for five minutes, and dc3 reaches both. Each client knows only one node, that of its site.
+  How many sends fail, and how many messages are consumed twice?
 answer: [sendsFailed, consumedTwice]
 duration: 7m
 

@@ -12,6 +12,7 @@ struct ExperimentCommand: ParsableCommand {
             A scenario file describes a cluster, its faults and the checks that must pass; see docs/experiments.md. Shipped \
             scenarios can be run by name, from the repository or from an installed package.
 
+              hearsay experiment survey
               hearsay experiment list
               hearsay experiment run one-way-cut
               hearsay experiment run one-way-cut --driver simulated --seed 7
@@ -19,7 +20,8 @@ struct ExperimentCommand: ParsableCommand {
               hearsay experiment compare results/before results/after
             """,
         subcommands: [
-            ExperimentRunCommand.self, ExperimentSweepCommand.self, ExperimentAgreeCommand.self,
+            ExperimentRunCommand.self, ExperimentSurveyCommand.self, ExperimentSweepCommand.self,
+            ExperimentAgreeCommand.self,
             ExperimentDetectionCommand.self, ExperimentCompareCommand.self,
             ExperimentListCommand.self, ExperimentNewCommand.self,
         ])

@@ -27,6 +27,12 @@ struct ScenarioChanges: ParsableArguments {
         return scenario
     }
 
+    /// All changes as values of a file.
+    var settings: [Scenario.Setting] {
+        let list = arms.map { "arms=[\(namesListed(in: $0).joined(separator: ", "))]" }
+        return self.set + [seed.map { "seed=\($0)" }, list].compactMap { $0.flatMap { Scenario.Setting($0) } }
+    }
+
     /// The same for another command line.
     var words: [String] { option("--seed", seed) + option("--arms", arms) + self.set.flatMap { ["--set", $0.text] } }
 }
@@ -63,6 +69,8 @@ struct ExperimentParts {
     var rocketMQ: RocketMQInstallation?
     /// Whether real processes report their progress on standard error.
     var showsProgress = false
+    /// See `SimulatedDriver.watchesNodes`.
+    var watchesNodes = true
 
     func driver(seed: UInt64) -> any ExperimentDriver {
         switch kind {
@@ -73,7 +81,10 @@ struct ExperimentParts {
             driver.rocketMQ = rocketMQ
             if showsProgress { driver.onStatus = { printError($0) } }
             return driver
-        case .simulated: return SimulatedDriver(seed: seed)
+        case .simulated:
+            let driver = SimulatedDriver(seed: seed)
+            driver.watchesNodes = watchesNodes
+            return driver
         }
     }
 
@@ -116,8 +127,12 @@ struct ExperimentParts {
 
     /// What runs it again from the copy of the scenario beside the results.
     func command(_ name: String, _ options: [String]) -> String {
-        let words = ["hearsay", "experiment", name, ResultFiles.scenarioName, "--driver", kind.rawValue]
         let programs = option("--apache-command", apacheCommand) + option("--rocketmq", rocketMQ?.directory)
-        return (words + options + programs).map(shellWord).joined(separator: " ")
+        return experimentCommand(name, ["--driver", kind.rawValue] + options + programs)
     }
+}
+
+/// A command line for the copy of the scenario beside the results.
+func experimentCommand(_ name: String, _ options: [String]) -> String {
+    (["hearsay", "experiment", name, ResultFiles.scenarioName] + options).map(shellWord).joined(separator: " ")
 }

@@ -2,7 +2,6 @@ import Arguments
 import ClusterConfiguration
 import Commands
 import Experiments
-import Remoting
 import TerminalText
 
 /// `hearsay experiment sweep`: one scenario over a grid of values.
@@ -32,6 +31,7 @@ struct ExperimentSweepCommand: ParsableCommand {
     @Option(help: "Simulated runs in parallel. Default: one per CPU.") var jobs: Int?
     @Option(help: ArgumentHelp("The directory for results.", valueName: "dir"), completion: .directory) var output =
         "experiment-results"
+    @Flag(help: "Print every figure, not only the answer and what clients got.") var allFigures = false
     @Flag(help: "Print no progress lines.") var quiet = false
 
     func validate() throws {
@@ -51,33 +51,11 @@ struct ExperimentSweepCommand: ParsableCommand {
             let grid = try sweep.points.map { (point: $0, scenario: try changes.load(path, at: $0)) }
             let parts = ExperimentParts(kind: driver, folder: "\(output)/\(written.name)-sweep")
             try makeDirectories(parts.folder)
-            try fill(&sweep, grid, parts)
+            try SweepRunner(parts: parts, logName: "sweep.jsonl", changes: changes.words, jobs: jobs, isQuiet: quiet)
+                .fill(&sweep, grid)
             try report(sweep, of: written, parts)
         } catch {
             throw failUsage("\(error)")
-        }
-    }
-
-    /// Runs what the folder does not have yet.
-    private func fill(
-        _ sweep: inout Sweep, _ grid: [(point: [Scenario.Setting], scenario: Scenario)], _ parts: ExperimentParts
-    ) throws {
-        let causes = [grid[0].scenario.yaml ?? "", driver.rawValue, programDescription] + changes.words
-        let study = String(Array(causes.joined(separator: "\n").utf8).withUnsafeBytes { Checksum.crc32($0) }, radix: 16)
-        let log = try RunLog<Sweep.Record>("\(parts.folder)/sweep.jsonl")
-        for record in log.records where record.study == study { sweep.add(record) }
-        let due = grid.flatMap { place in sweep.missingRuns(at: place.point).map { (place, $0) } }
-        let run = { @Sendable (number: Int) in
-            Result { () throws(ExperimentError) in
-                let ((point, scenario), run) = due[number]
-                let result = try parts.experiment(ExperimentRun(run, of: scenario).scenario(of: scenario)).run { _ in }
-                return Sweep.Record(study: study, point: point, run: run, arms: result.arms)
-            }
-        }
-        try inOrder(due.count, threads: parts.threads(jobs), work: run) { number, result in
-            try log.add(result.get())
-            try sweep.add(result.get())
-            if !quiet { printError("\(number + 1) of \(due.count) runs") }
         }
     }
 
@@ -94,13 +72,19 @@ struct ExperimentSweepCommand: ParsableCommand {
             try writeFile("\(parts.folder)/\(name)", text)
         }
         var table = TextTable([.left("MEDIANS")] + sweep.header.map { .right($0) } + [.left("")])
-        for figure in sweep.changingFigures {
+        let main = sweep.mainFigures(of: written)
+        let others = sweep.measuredFigures.filter { !main.contains($0) }
+        for figure in main + (allFigures ? others : []) {
             let note = written.distortion(of: figure, driver: driver, environment: parts.environment(written))
             for (number, row) in sweep.rows(of: figure).enumerated() {
                 table.add(number == 0 ? [figure.title] + row + [note ?? ""] : [""] + row + [""])
             }
         }
-        for line in table.lines + ["", "report: \(parts.folder)/sweep.html"] { printLine(line) }
+        for line in table.lines + [""] { printLine(line) }
+        if !allFigures { printLine("\(others.count) other figures are in sweep.csv; --all-figures prints them.") }
+        printLine(written.realism(of: written.arms, driver: driver))
+        for sentence in written.shortcomings { printLine("note: \(sentence)") }
+        printLine("report: \(parts.folder)/sweep.html")
     }
 }
 

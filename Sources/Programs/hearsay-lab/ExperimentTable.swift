@@ -11,7 +11,7 @@ struct ExperimentTable {
         let table = result.runs.isEmpty ? Self.values : Self.distributions
         let folded = "\(selection.others.count) other figures are in the report; --all-figures prints them."
         let paragraphs = [
-            [result.scenario.title], answer.sentences + answer.evidence,
+            [result.scenario.title], answer.sentences + answer.evidence, result.scenario.partitions,
             (selection.clients.isEmpty ? [] : table("WHAT CLIENTS GOT", selection.clients, result).lines)
                 + selection.gaps,
             showsAll ? table("OTHER FIGURES", selection.others, result).lines : [folded], [result.realism],

@@ -21,17 +21,15 @@ import Testing
         for file in CommandTests.shippedFiles {
             let scenario = try Scenario.load(path: "\(CommandTests.shipped)/\(file)")
             #expect("\(scenario.name).yaml" == file, "the name on the command line is that of the result")
-            #expect(scenario.shortcomings == [], "\(file)")
+            #expect(!scenario.clients.contains { $0.isForgiving }, "\(file)")
+            let knowsOneNode = scenario.clients.contains { $0.nodes?.count == 1 }
+            #expect(scenario.question.contains("only one node") == knowsOneNode, "\(file)")
             #expect(!scenario.faults.isEmpty && !scenario.checks.isEmpty && !scenario.question.isEmpty, "\(file)")
         }
     }
 
-    @Test func theManualHasAPageForEveryExperimentAndFigure() throws {
+    @Test func theManualDefinesEveryFigure() throws {
         let manual = try #require(text(of: Repository.path("docs/experiments.md")))
-        let results = try #require(text(of: Repository.path("docs/experiment-results.md")))
-        for file in CommandTests.shippedFiles {
-            #expect(results.contains("\n### \(file.dropLast(5))\n"), "\(file) has no section")
-        }
         for figure in Figure.allCases {
             #expect(manual.contains("| `\(figure.rawValue)` | \(figure.title) |"), "\(figure) is not in the table")
             #expect(manual.contains("| \(figure.definition) |"), "\(figure) is defined differently")

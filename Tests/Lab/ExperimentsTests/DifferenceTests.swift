@@ -69,6 +69,19 @@ import Testing
         #expect(HTMLReport.page(result).contains("<p id=\"findings\">The time until a node"))
     }
 
+    @Test(arguments: [3.0, 8]) func withoutAnAnswerTheReportOpensWithWhatClientsGot(failed: Double) throws {
+        let faults = "\nfaults: [{at: 1s, partition: bridge, of: nodes}]\nchecks: [{brokerMissing: 0}]"
+        let result = ExperimentResult(
+            scenario: try ScenarioText.read(ScenarioText.minimal + faults), driver: .simulated, seed: 1, startedAt: "",
+            environment: [],
+            arms: [
+                ArmResult(arm: .stock, history: [], figures: [.brokerMissing: 9, .sendsFailed: 8]),
+                ArmResult(arm: .protect, history: [], figures: [.brokerMissing: 20, .sendsFailed: failed]),
+            ], verdicts: [])
+        #expect(ExperimentAnswer(result).figures == [.sendsFailed, .brokerMissing])
+        #expect(HTMLReport.page(result).contains("Fault 1 is the partition bridge of nodes: ns-1 | ns-2 | ns-3."))
+    }
+
     @Test func oneDirectoryComparesItsArms() throws {
         let directory = TemporaryDirectory()
         let sample = ReportSample.standard

@@ -228,7 +228,8 @@ import Testing
         }
         #expect(
             texts == [
-                "partition halves", "partition ring of nodes", "partition ns-1, broker-a:0, broker-a:1 | ns-3",
+                "partition halves: ns-1, broker-a:0, broker-a:1, producer-1 | ns-2, ns-3, broker-b:0, producer-2, consumer-1",
+                "partition ring of nodes: ns-1 | ns-2 | ns-3", "partition ns-1, broker-a:0, broker-a:1 | ns-3",
                 "isolate ns-2, one way",
             ])
     }

@@ -52,6 +52,33 @@ func experiment(_ arguments: [String]) throws -> (ending: NodeProcess.Ending, pr
 
     @Test(arguments: ["", "a", "a=", "=1", "a=,"]) func noAxis(text: String) { #expect(Variation(text) == nil) }
 
+    @Test func everyFormOfPartitionCanBeVaried() throws {
+        let shapes = ["halves", "{isolate: 'ns-1, broker-a'}", "[[ns-1, 'broker-a:0'], [ns-2]]"]
+        let list = shapes.joined(separator: ", ")
+        let file = shortScenario("short", "partition: one") + "vary: {faults.1.partition: [\(list)]}"
+        let written = try shapes.map { try ScenarioText.read(shortScenario("short", "partition: \($0)")).faults }
+        for axis in try [ScenarioText.read(file).variations[0], #require(Variation("faults.1.partition=\(list)"))] {
+            let varied = try Sweep([axis], arms: [.off], runs: 1).points.map {
+                try Scenario.parse(bytes: Array(file.utf8), fileName: "f", with: $0).faults
+            }
+            #expect(varied == written)
+        }
+        #expect(try changed("title=[draft]").title == "[draft]")
+    }
+
+    @Test func onlyTheAnswerAndWhatClientsGotArePrinted() throws {
+        let directory = TemporaryDirectory()
+        let file = try directory.write(yaml + "answer: [zombies]\nclients: {producers: {asks: ns-1}}", to: "s.yaml")
+        for more in [[], ["--all-figures"]] {
+            let words = ["sweep", file, "--vary", "nodes=2", "--runs", "1", "--output", directory.path] + more
+            let lines = try experiment(words).process.outputLines
+            try #require(lines.count > 4)
+            #expect(
+                lines[1].hasPrefix("Zombies") && lines[2].hasPrefix("Sends failed") && lines[3].isEmpty == more.isEmpty)
+            #expect(lines.joined().contains("Models: brokers") && lines.joined().contains("only one node"))
+        }
+    }
+
     @Test func aSweepGoesOnAndDraws() throws {
         let directory = TemporaryDirectory()
         let (file, folder) = (directory.path + "/s.yaml", directory.path + "/short-sweep/")

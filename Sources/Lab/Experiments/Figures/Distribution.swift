@@ -23,6 +23,9 @@ public struct Distribution: Hashable, Sendable {
     /// The middle value, or the mean of the two middle ones.
     public var median: Double? { quantile(0.5) }
 
+    /// Nil if a run has no value.
+    var mean: Double? { count > 0 && values.count == count ? values.reduce(0, +) / Double(count) : nil }
+
     /// The largest.
     public var worst: Double? { quantile(1) }
 }

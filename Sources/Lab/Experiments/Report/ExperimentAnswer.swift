@@ -5,13 +5,18 @@ public struct ExperimentAnswer {
     private let result: ExperimentResult
 
     /// Takes the figures that the scenario names under `answer`, then those in which the arms differ, checked ones first.
+    /// Without `answer`, the first is what clients got: a figure in which the arms differ, or else one that shows harm.
     public init(_ result: ExperimentResult) {
         self.result = result
-        let candidates = result.scenario.checks.map(\.figure) + [.brokerMissing, .deadServed, .sendsRetried, .routeGap]
-        let differing = candidates.filter { Self.groups(of: $0, in: result).count > 1 }
+        func differs(_ figure: Figure) -> Bool { Self.groups(of: figure, in: result).count > 1 }
+        let clients = result.scenario.answer.isEmpty ? FigureSelection(result).clients : []
+        let harmed = clients.filter { result.distribution(of: $0, in: result.arms[0].arm).median ?? 0 >= 1 }
+        let opening = result.scenario.answer + (clients.filter(differs) + harmed + clients).prefix(1)
+        let usual: [Figure] = [.brokerMissing, .deadServed, .sendsRetried, .routeGap]
+        let candidates = result.scenario.checks.map(\.figure) + clients.filter(differs) + usual
         var seen: Set<Figure> = []
         figures = Array(
-            (result.scenario.answer + differing + candidates)
+            (opening + candidates.filter(differs) + candidates)
                 .filter { !Self.groups(of: $0, in: result).isEmpty && seen.insert($0).inserted }.prefix(2))
     }
 

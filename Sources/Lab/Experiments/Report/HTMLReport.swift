@@ -7,6 +7,7 @@ public enum HTMLReport {
         let table = FigureTable(result: result)
         let warnings = result.warnings.map { text -> HTML in "\n<p class=\"unused\">Warning: \(text).</p>" }
         let notes = result.scenario.shortcomings.map { text -> HTML in "\n<p class=\"note\">Note: \(text).</p>" }
+        let partitions = result.scenario.partitions.map { text -> HTML in "\n<p class=\"note\">\(text)</p>" }
         return document(
             title: result.scenario.title,
             """
@@ -14,7 +15,7 @@ public enum HTMLReport {
             <p class="eyebrow">Hearsay experiment · <code>\(result.scenario.name)</code></p>
             <h1>\(result.scenario.title)</h1>
             <p class="question">\(result.scenario.question)</p>
-            \(ExperimentAnswer(result).html)
+            \(ExperimentAnswer(result).html)\(partitions)
             \(table.clients)
             <p id="realism">\(result.realism)</p>
             <p class="facts">\(SettingSection.facts(result))</p>\(warnings)\(notes)

@@ -2,18 +2,27 @@
 
 extension ExperimentResult {
     /// One line on what was real and what was a model.
-    package var realism: String {
-        let ran = arms.map(\.arm)
+    package var realism: String { scenario.realism(of: arms.map(\.arm), driver: driver) }
+
+    /// How a model or the time scale distorts the figure, as a phrase that stands beside its value. Nil if none is known to.
+    package func distortion(of figure: Figure) -> String? {
+        scenario.distortion(of: figure, driver: driver, environment: environment)
+    }
+}
+
+extension Scenario {
+    /// As `ExperimentResult.realism`.
+    package func realism(of ran: [Arm], driver: DriverKind) -> String {
         var real: [String] = []
         var models: [String] = []
         if ran.contains(where: { $0 != .apache }) {
             real.append(driver == .simulated ? "the code of Hearsay's nodes" : "Hearsay's nodes")
         }
         if ran.contains(.apache) { real.append("Apache's NameServer") }
-        if let programs = scenario.realPrograms {
+        if let programs = realPrograms {
             real.append("the brokers and clients of RocketMQ \(programs.rocketMQ) on Java \(programs.java)")
         } else {
-            models += ["brokers"] + (scenario.clients.isEmpty ? [] : ["clients"])
+            models += ["brokers"] + (clients.isEmpty ? [] : ["clients"])
         }
         switch driver {
         case .simulated: models += ["network", "time"]
@@ -25,13 +34,6 @@ extension ExperimentResult {
             + (models.isEmpty ? "Nothing was a model." : "Models: \(models.joined(separator: ", ")).")
     }
 
-    /// How a model or the time scale distorts the figure, as a phrase that stands beside its value. Nil if none is known to.
-    package func distortion(of figure: Figure) -> String? {
-        scenario.distortion(of: figure, driver: driver, environment: environment)
-    }
-}
-
-extension Scenario {
     /// As `ExperimentResult.distortion`.
     ///
     /// - Parameter environment: includes the driver's shortcomings, which name the figures that `timeScale` distorts.

@@ -132,7 +132,7 @@ struct FaultContent {
             entry.report(.partition, "cuts no link")
             return []
         }
-        return [Part(fault: .cut(links), text: clipped(shape.text))]
+        return [Part(fault: .cut(links), text: shape.text)]
     }
 
     // MARK: - Parties

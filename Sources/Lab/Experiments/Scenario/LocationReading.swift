@@ -8,7 +8,7 @@ struct LocationReading {
 
     /// Adds the names of the machines, then those of the sites, which may contain machines.
     func read(into words: inout PartyWords) {
-        _ = read(.machines, into: &words)
+        words.machines = read(.machines, into: &words)
         words.sites = read(.sites, into: &words)
     }
 

@@ -65,7 +65,6 @@ struct PartitionShape {
             let scope: Scope = entry.choice(.of, default: .everybody)
             let count = scenario.nodes.count
             let isNodesOnly = scope == .nodes
-            text = "partition \(shape.rawValue)\(isNodesOnly ? " of nodes" : "")\(way)"
             if shape == .one {
                 let last = Party.node(count - 1)
                 let others = words.everybody.filter { $0 != last && (!isNodesOnly || $0.node != nil) }
@@ -76,6 +75,20 @@ struct PartitionShape {
                 let heard = PartitionShape.rule(shape, count)
                 hears = { heard($0, $1) || isOneWay && $0 > $1 }
             }
+            let sides = PartitionShape.sides(of: shape, places).map { side in
+                words.everybody.filter(side.contains).map(scenario.name).joined(separator: ", ")
+            }.joined(separator: isOneWay ? " → " : " | ")
+            text = "partition \(shape.rawValue)\(isNodesOnly ? " of nodes" : "")\(way): \(sides)"
+        }
+    }
+
+    /// Joins the places that have the same links. A bridge is the second of three sides.
+    private static func sides(of shape: ShapeWord, _ places: [[Party]]) -> [[Party]] {
+        let half = places.count / 2
+        switch shape {
+        case .one, .ring: return places
+        case .halves: return [Array(places[..<half].joined()), Array(places[half...].joined())]
+        case .bridge: return [Array(places[..<half].joined()), places[half], Array(places[(half + 1)...].joined())]
         }
     }
 

@@ -13,6 +13,8 @@ struct PartyWords {
     private(set) var known: [String]
     /// The parties of each site, in the order of the file.
     var sites: [(name: String, parties: [Party])] = []
+    /// The same for machines.
+    var machines: [(name: String, parties: [Party])] = []
     private var locations: Set<String> = []
 
     init(_ scenario: Scenario) {

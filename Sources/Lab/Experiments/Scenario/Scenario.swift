@@ -142,13 +142,28 @@ public struct Scenario: Hashable, Sendable {
     /// What the file probably does not mean, a sentence each.
     package var warnings: [String] = []
 
-    /// How its clients differ from RocketMQ's with every driver, a sentence each.
+    /// How its clients differ from those of a usual deployment with every driver, a sentence each.
     package var shortcomings: [String] {
-        guard realPrograms == nil, clients.contains(where: \.isForgiving) else { return [] }
-        return [
-            "producers without client: java are more forgiving than RocketMQ's Java producer, so fewer sends fail. "
-                + "Set client: java under clients.producers to predict real failures"
-        ]
+        var found: [String] = []
+        if realPrograms == nil, clients.contains(where: \.isForgiving) {
+            found.append(
+                "producers without client: java are more forgiving than RocketMQ's Java producer, so fewer sends fail. "
+                    + "Set client: java under clients.producers to predict real failures")
+        }
+        let bound = clients.count { $0.nodes?.count == 1 }
+        if bound > 0, nodes.count > 1 {
+            found.append(
+                "\(bound) of \(clients.count) clients \(bound == 1 ? "knows" : "know") only one node (asks), and cannot "
+                    + "move to another. Clients that list all nodes can get other results")
+        }
+        return found
+    }
+
+    /// A sentence with the sides of each partition.
+    package var partitions: [String] {
+        var seen: Set<Int> = []
+        return faults.filter { $0.text.hasPrefix("partition ") && seen.insert($0.number).inserted }
+            .map { "Fault \($0.number) is the \($0.text)." }
     }
 
     /// Whether the figures cover this node or client.

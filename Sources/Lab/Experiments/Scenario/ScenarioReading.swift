@@ -48,6 +48,13 @@ extension Scenario {
         -> Scenario
     {
         var document = try ConfigurationFile.document(in: bytes, name: fileName)
+        return try read(&document, fileName: fileName, with: changes).scenario
+    }
+
+    /// Writes the changes into the document, and validates it.
+    static func read(_ document: inout YAMLNode?, fileName: String, with changes: [Setting]) throws(ConfigurationErrors)
+        -> (scenario: Scenario, words: PartyWords)
+    {
         let log = FaultLog(
             file: fileName + (changes.isEmpty ? "" : " (with \(changes.map(\.text).joined(separator: ", ")))"))
         for change in changes {
@@ -57,9 +64,9 @@ extension Scenario {
                 log.report(document?.line ?? 1, "\(change.key): \(error.message)")
             }
         }
-        let scenario = ScenarioReader(document, log).read()
+        let result = ScenarioReader(document, log).read()
         try log.check()
-        return scenario
+        return result
     }
 }
 
@@ -120,7 +127,7 @@ private struct ScenarioReader {
         self.log = log
     }
 
-    func read() -> Scenario {
+    func read() -> (scenario: Scenario, words: PartyWords) {
         let timings = Timings(root.mapping(.timings))
         let nodes = (1...root.integer(.nodes, in: 1...Scenario.Limits.nodes, default: 3)).map { "ns-\($0)" }
         let replicas = replicas(expiry: timings.expiry)
@@ -168,7 +175,7 @@ private struct ScenarioReader {
             root.list(.faults, limit: Scenario.Limits.faults))
         scenario.warnings = locations.warnings(scenario.faults, words)
         scenario.checks = CheckReading(scenario: scenario).read(root.list(.checks, limit: Scenario.Limits.checks))
-        return scenario
+        return (scenario, words)
     }
 
     /// A text for people; line breaks become blanks.

@@ -15,6 +15,9 @@ public final class SimulatedDriver: ExperimentDriver {
     private let routeInterval: Duration?
     /// `SimulatedTestbed.controlBytes` of the last run, from time 0 to its end.
     private(set) var controlBytes = 0
+    /// Whether the nodes are asked for their state after time 0, which takes most of a run's CPU time. Without that, only
+    /// `Scenario.clientFigures` are valid.
+    package var watchesNodes = true
 
     /// - Parameters:
     ///   - seed: decides everything that chance decides; all arms get the same.
@@ -51,12 +54,14 @@ public final class SimulatedDriver: ExperimentDriver {
         _ arm: Arm, of scenario: Scenario, onEvent: @escaping (HistoryEvent) -> Void
     ) throws(ExperimentError) {
         let history = ShiftedHistory(onEvent)
-        let testbed = try SimulatedTestbed(scenario, arm: arm, seed: seed, looksSeldom: routeInterval != nil) {
+        let looksSeldom = routeInterval != nil || !watchesNodes
+        let testbed = try SimulatedTestbed(scenario, arm: arm, seed: seed, looksSeldom: looksSeldom) {
             history.add($0)
         }
         defer { testbed.tearDown() }
         let zero = try settle(testbed, scenario)
         history.begin(at: zero)
+        if !watchesNodes { testbed.experimenter.observer.stop() }
         if let routeInterval { testbed.experimenter.watchRoutes(every: routeInterval) }
         let faults = SimulatedFaults(testbed)
         faults.plan(from: zero)

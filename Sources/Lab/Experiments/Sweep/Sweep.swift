@@ -76,6 +76,11 @@ public struct Sweep: Sendable {
         records(at: point).map { (UInt64($0.run), $0.figures[arm.rawValue]?[figure.rawValue]) }
     }
 
+    /// By how much an arm exceeds the first one at a point.
+    func difference(of figure: Figure, in arm: Arm, at point: [Scenario.Setting]) -> Difference? {
+        Difference(figure, sample(of: figure, in: arm, at: point), from: sample(of: figure, in: arms[0], at: point))
+    }
+
     /// The titles of the columns of `rows`.
     package var header: [String] {
         axes.map(\.place) + arms.map(\.rawValue) + arms.dropFirst().map { "\($0.rawValue) - \(arms[0].rawValue)" }
@@ -84,11 +89,23 @@ public struct Sweep: Sendable {
     /// A row for each point: its values, the median of each arm, and each arm's difference from the first.
     package func rows(of figure: Figure) -> [[String]] {
         points.map { point in
-            let samples = arms.map { sample(of: figure, in: $0, at: point) }
-            let medians = samples.map { figure.text(Distribution($0.map(\.value)).median) }
-            let differences = samples.dropFirst().map { Difference(figure, $0, from: samples[0])?.text ?? "–" }
+            let medians = arms.map { figure.text(distribution(of: figure, in: $0, at: point).median) }
+            let differences = arms.dropFirst().map { difference(of: figure, in: $0, at: point)?.text ?? "–" }
             return point.map(\.value) + medians + differences
         }
+    }
+
+    /// The figures that have a value in some run.
+    package var measuredFigures: [Figure] {
+        let names = Set(points.flatMap(records).flatMap(\.figures.values).flatMap(\.keys))
+        return Figure.allCases.filter { names.contains($0.rawValue) }
+    }
+
+    /// The scenario's answer, and what clients got. If there is neither, whether nodes lacked live brokers or served dead ones.
+    package func mainFigures(of scenario: Scenario) -> [Figure] {
+        let measured = measuredFigures
+        let main = scenario.answer + Figure.ofClients.filter { measured.contains($0) && !scenario.answer.contains($0) }
+        return main.isEmpty ? [.brokerMissing, .deadServed].filter(measured.contains) : main
     }
 
     /// Figures whose median is not the same everywhere, as it is shown.
@@ -103,12 +120,14 @@ public struct Sweep: Sendable {
     }
 
     /// A line for each point, run and arm; a column for each axis and each figure.
-    public var csv: String {
-        var lines = [axes.map { csvCell($0.place) } + ["run", "arm"] + Figure.allCases.map(\.rawValue)]
+    public var csv: String { csv(of: Figure.allCases) }
+
+    package func csv(of figures: [Figure]) -> String {
+        var lines = [axes.map { csvCell($0.place) } + ["run", "arm"] + figures.map(\.rawValue)]
         for point in points {
             for record in records(at: point) {
                 for arm in arms.map(\.rawValue) {
-                    let values = Figure.allCases.map { record.figures[arm]?[$0.rawValue]?.description ?? "" }
+                    let values = figures.map { record.figures[arm]?[$0.rawValue]?.description ?? "" }
                     lines.append(point.map { csvCell($0.value) } + ["\(record.run)", arm] + values)
                 }
             }

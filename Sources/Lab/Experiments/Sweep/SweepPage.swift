@@ -19,7 +19,8 @@ public struct SweepPage {
         let page = SweepPage(sweep: sweep, rows: Sweep.points(of: sweep.axes.dropFirst())) {
             scenario.distortion(of: $0, driver: driver, environment: facts)
         }
-        let changing = scenario.answer + sweep.changingFigures.filter { !scenario.answer.contains($0) }
+        let main = sweep.mainFigures(of: scenario)
+        let changing = main + sweep.changingFigures.filter { !main.contains($0) }
         let others = Figure.allCases.filter { !changing.contains($0) }.map(\.title).joined(separator: "; ")
         let evidence = EvidenceSection(
             command: command, yaml: scenario.yaml,
@@ -44,10 +45,11 @@ public struct SweepPage {
             <p>\(sweep.points.count) points with \(sweep.runs) runs each, each with its own seed and fault \
             time. Lines and cells are medians; bands reach from the 5th to the 95th percentile. Differences between arms are means \
             of runs with the same seed, with their 95 % interval from \(Difference.minimumRuns) runs on.</p>
+            <p id="realism">\(scenario.realism(of: sweep.arms, driver: driver))</p>
             <p class="facts">\(facts.joined(separator: " · "))</p>
             </header>
             <main>
-            \(changing.prefix(scenario.answer.count).map(page.section))\(page.tradeOff)\(changing.dropFirst(scenario.answer.count).map(page.section))<p class="note">Figures that have the same median at every point, or no value: \(others).</p>
+            \(main.map(page.section))\(page.tradeOff)\(changing.dropFirst(main.count).map(page.section))<p class="note">Figures that have the same median at every point, or no value: \(others).</p>
             \(evidence.html)</main>
             """
         ).text
@@ -130,11 +132,11 @@ public struct SweepPage {
     }
 
     private func heatMap(_ figure: Figure, _ arm: Arm) -> HTML {
-        let top = max(highest(figure, 0.5) ?? 0, 1e-9)
+        let top = highest(figure, 0.5) ?? 0
         let heads = axis.values.map { value -> HTML in "<th scope=\"col\">\(value)</th>" }
         let lines = rows.map { row -> HTML in
             let cells = line(figure, arm, row).map { runs -> HTML in
-                "<td style=\"background:rgb(213 94 0/\((runs.median ?? 0) / top * 0.7))\">\(FigureTable.cell(figure, runs.median))</td>"
+                "<td \(HTML.heat(runs.median ?? 0, of: top))>\(FigureTable.cell(figure, runs.median))</td>"
             }
             return "<tr><th scope=\"row\">\(name(row))</th>\(cells)</tr>"
         }
@@ -145,7 +147,14 @@ public struct SweepPage {
     }
 }
 
+extension HTML {
+    /// The attribute that colours a cell of a heat map.
+    static func heat(_ value: Double, of top: Double) -> HTML {
+        "style=\"background:rgb(213 94 0/\(value / max(top, 1e-9) * 0.7))\""
+    }
+}
+
 extension Figure {
     /// `False evictions, broker·s`.
-    fileprivate var heading: String { unit == .count ? title : "\(title),\(unit.suffix)" }
+    var heading: String { unit == .count ? title : "\(title),\(unit.suffix)" }
 }

@@ -10,12 +10,21 @@ public struct Variation: Hashable, Sendable {
     /// More than a picture shows.
     static let valueLimit = 100
 
-    /// Reads `timings.expiry=10s,30s`; nil for anything else.
+    init(place: String, values: [String]) { (self.place, self.values) = (place, values) }
+
+    /// Reads `timings.expiry=10s,30s`; nil for anything else. A comma inside brackets or braces belongs to its value.
     public init?(_ text: String) {
         guard let setting = Scenario.Setting(text) else { return nil }
         var seen: Set<String> = []
         place = setting.key
-        values = setting.value.split(separator: ",").map(tidied).filter { !$0.isEmpty && seen.insert($0).inserted }
+        var depth = 0
+        let parts = setting.value.split { letter in
+            if "[{".contains(letter) { depth += 1 } else if "]}".contains(letter) { depth -= 1 }
+            return letter == "," && depth <= 0
+        }
+        values = (depth == 0 ? parts : setting.value.split(separator: ",")).map(tidied).filter {
+            !$0.isEmpty && seen.insert($0).inserted
+        }
         guard (1...Self.valueLimit).contains(values.count) else { return nil }
     }
 
@@ -29,10 +38,10 @@ public struct Variation: Hashable, Sendable {
         }
         return entries.compactMap { entry in
             let items = if case .sequence(let items) = entry.value.content { items } else { [entry.value] }
-            let words = items.compactMap { item -> String? in
-                if case .scalar(let text, _) = item.content { text } else { nil }
+            let words = items.map { item -> String in
+                if case .scalar(let text, _) = item.content { text } else { item.text }
             }
-            if words.count == items.count, let read = Variation("\(entry.key)=\(words.joined(separator: ","))") {
+            if let read = Variation("\(entry.key)=\(words.joined(separator: ","))") {
                 return read
             }
             log.report(entry.line, advice)
@@ -56,23 +65,39 @@ extension Scenario.Setting {
 }
 
 extension YAMLNode {
+    /// The keys of free text, in which a bracket begins no list.
+    private static let textKeys: Set<Substring> = ["title", "question", "value"]
+
     /// Writes a value at a place. Keys that are missing are added: whether they may stand there is for the reader of the file to say.
+    ///
+    /// A value in brackets or braces is a list or a mapping.
     mutating func set(_ place: ArraySlice<Substring>, to value: String) throws(ValueFault) {
+        let isText = place.last.map(Self.textKeys.contains) == true || place.dropLast() == ["nameserver"]
+        guard !isText, value.hasPrefix("[") || value.hasPrefix("{") else {
+            return try set(place, content: .scalar(value, quoted: false))
+        }
+        guard let node = try? ConfigurationFile.document(in: Array(value.utf8), name: "") else {
+            throw ValueFault("\(quoted(value)) is not a YAML list or mapping")
+        }
+        try set(place, content: node.content)
+    }
+
+    private mutating func set(_ place: ArraySlice<Substring>, content new: Content) throws(ValueFault) {
         guard let step = place.first else {
-            content = .scalar(value, quoted: false)
+            content = new
             return
         }
         switch isNull ? .mapping([]) : content {
         case .mapping(var entries):
             let index = entries.firstIndex { $0.key == step } ?? entries.count
             if index == entries.count { entries.append(YAMLEntry(key: String(step), line: line)) }
-            try entries[index].value.set(place.dropFirst(), to: value)
+            try entries[index].value.set(place.dropFirst(), content: new)
             content = .mapping(entries)
         case .sequence(var items):
             guard let number = Int(step), number >= 1, number <= items.count else {
                 throw ValueFault("\(quoted(String(step))) is not an entry of that list; use 1 to \(items.count)")
             }
-            try items[number - 1].set(place.dropFirst(), to: value)
+            try items[number - 1].set(place.dropFirst(), content: new)
             content = .sequence(items)
         case .scalar: throw ValueFault("\(kind) has no \(quoted(String(step))) in it")
         }

@@ -97,7 +97,9 @@ struct TimelineSection {
             let windows = planned.windows.filter { result.scenario.faults[$0.fault].number == number }
             guard let first = windows.first else { continue }
             let times = Self.times(of: windows)
-            let text = result.scenario.faults[first.fault].text
+            // The sides of a partition can be longer than the lane. The header and the cursor have them all.
+            let whole = result.scenario.faults[first.fault].text
+            let text = whole.count > 70 ? whole.prefix(69) + "…" : whole
             let place = span.percent(first.from)
             let isRight = place > 60
             var marks: HTML = ""
