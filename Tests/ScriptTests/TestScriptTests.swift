@@ -35,7 +35,8 @@ import Testing
 
     @Test func everyEndingIsReportedWithTheNameOfItsTest() throws {
         let checkout = try Checkout(Self.package)
-        let all = try checkout.run("SWIFT_BACKTRACE=enable=no scripts/test --filter Sample --limit 15")
+        let all = try checkout.run(
+            "HEARSAY_PROGRESS=1 SWIFT_BACKTRACE=enable=no scripts/test --filter Sample --limit 15")
         #expect(all.ending == .exit(1))
         #expect(all.text.hasSuffix("\n2 passed, 4 failed, 2 skipped"), "\(all.text)")
         for expected in [
@@ -48,6 +49,10 @@ import Testing
         ] {
             #expect(all.text.contains(expected), "\(all.text)")
         }
+
+        // Into a pipe too, and while a test hangs.
+        #expect(all.text.contains(/\nbuilding the tests .*\d+ s\n/), "\(all.text)")
+        #expect(all.text.matches(of: /\d of 8 tests, \d+ s\n/).count > 1, "\(all.text)")
 
         let some = try checkout.run("scripts/test --filter Endings/passes --skip After")
         #expect(some.ending == .exit(0) && some.text.hasSuffix("\n1 passed, 0 failed"), "\(some.text)")

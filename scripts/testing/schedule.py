@@ -6,6 +6,7 @@ would leave the cores idle while they all wait, and delay the tests' real timers
 
 import os
 import sys
+import time
 from collections.abc import Iterator, Sequence
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 from pathlib import Path
@@ -20,6 +21,8 @@ QUICK_SUITES_PER_PROCESS = 6
 LEAST_PER_CORE, MOST_PER_CORE = 1.5, 4
 # The load is sampled at this interval in seconds, and each sample has this weight in its moving average.
 SAMPLE_INTERVAL, SAMPLE_WEIGHT = 0.1, 0.1
+# Seconds between two lines of progress in a file or a pipe.
+PROGRESS_INTERVAL = float(os.environ.get("HEARSAY_PROGRESS") or 30)
 
 
 def batches(tests: Sequence[str]) -> Iterator[list[str]]:
@@ -40,6 +43,7 @@ def runnable_threads() -> int:
 
 
 def finished_batches(program: TestProgram, tests: Sequence[str]) -> Iterator[list[Result]]:
+    """Yields the new results after each sample of the load, also if there are none."""
     cores = len(os.sched_getaffinity(0))
     waiting = list(batches(tests))
     running: set[Future[list[Result]]] = set()
@@ -54,23 +58,26 @@ def finished_batches(program: TestProgram, tests: Sequence[str]) -> Iterator[lis
                 # The average would notice the new process too late.
                 load += 1
             done, running = wait(running, SAMPLE_INTERVAL, FIRST_COMPLETED)
-            yield from (job.result() for job in done)
+            yield [result for job in done for result in job.result()]
     finally:
         # After Ctrl-C the processes end, and no further one starts.
         program.is_stopped = True
 
 
 def run_all(program: TestProgram, tests: Sequence[str]) -> list[Result]:
-    """Returns one result for each test. Names failed tests as they end, and shows the progress on a terminal."""
+    """Returns one result for each test. Names failed tests as they end, and shows the progress."""
     clear_line = "\r\033[K" if sys.stdout.isatty() else ""
     results: list[Result] = []
     print(f"running {len(tests)} tests", flush=True)
+    started = shown = time.monotonic()
     for batch in finished_batches(program, tests):
         results += batch
         for result in batch:
             if result.outcome == "failed":
                 print(f"{clear_line}failed: {result.name}", flush=True)
-        if clear_line:
-            print(f"{clear_line}{len(results)} of {len(tests)}", end="", flush=True)
+        if time.monotonic() - shown >= (1 if clear_line else PROGRESS_INTERVAL):
+            shown = time.monotonic()
+            progress = f"{len(results)} of {len(tests)} tests, {shown - started:.0f} s"
+            print(clear_line + progress, end="" if clear_line else "\n", flush=True)
     print(clear_line, end="")
     return results
