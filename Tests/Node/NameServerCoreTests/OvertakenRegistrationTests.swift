@@ -20,6 +20,16 @@ import Testing
         #expect((node.route("A").text != before) == isApplied)
     }
 
+    @Test func theUnregistrationBehindAnIgnoredOneIsIgnoredToo() {
+        let node = CoreNode()
+        node.register(Registration().with { $0.version.counter = 5 }, from: 2)
+        node.register(Registration().with { $0.version.counter = 4 }, from: 1)
+        node.unregister(from: 1)
+        #expect(node.group() == [0: "10.0.0.1:10911"])
+        node.unregister(from: 2)
+        #expect(node.group() == [:])
+    }
+
     /// The learned entry has the counter 1.
     @Test(arguments: [(2, 0, false), (2, 1, true), (3, 0, true)] as [(UInt64, Int64, Bool)])
     func anOlderOneDoesNotReplaceTheLearnedEntry(connection: UInt64, counter: Int64, isApplied: Bool) {

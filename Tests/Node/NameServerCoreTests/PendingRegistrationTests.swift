@@ -70,6 +70,17 @@ import Testing
         #expect(node.topicList() == interruption.topics, "\(interruption.what)")
     }
 
+    @Test(arguments: [false, true])
+    func anOldConnectionsUnregistrationDoesNotCancelIt(isOldEntryGone: Bool) throws {
+        let node = node()
+        node.register(from: 1)
+        if isOldEntryGone { node.unregister(from: 3) }
+        let pending = try begin(node, from: 2)
+        node.unregister(from: 1)
+        #expect(finish(node, pending)?.code == 0)
+        #expect(node.routeData("topic-49") != nil)
+    }
+
     @Test("What another broker at the same address does is nothing newer") func standsBesideOthers() throws {
         let node = node()
         let pending = try begin(node)

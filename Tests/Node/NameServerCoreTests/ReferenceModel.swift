@@ -90,7 +90,10 @@ struct ReferenceModel {
         let (cluster, name, address) = (request.cluster!, request.name!, request.address!)
         let id = Int64(request.id!)!
         let key = LiveKey(cluster: cluster, name: name, address: address)
-        if isOvertaken(request, from: connection) { return Answer() }
+        if isOvertaken(request, from: connection) {
+            registered[connection, default: []].insert(key)
+            return Answer()
+        }
         // 7, first here: a refused registration changes nothing (2.24).
         let remaining = (groups[name]?.slots ?? [:]).filter { $0.value.address != address || $0.key == id }
         if remaining[id] == nil, request.topics.count == 1, !isLapsed { return Answer(code: 1) }
@@ -109,6 +112,7 @@ struct ReferenceModel {
             let rival = live[LiveKey(cluster: cluster, name: name, address: holder)],
             rival.version.stateVersion > request.version.stateVersion
         {
+            registered[connection, default: []].insert(key)
             removeReplica(key)
             return Answer()
         }

@@ -36,6 +36,16 @@ import Testing
         (0..<Self.count).filter { node.routeData("topic-\($0)") != nil }.count
     }
 
+    @Test func anOldConnectionsUnregistrationDoesNotEndTheSteps() {
+        let node = node()
+        node.register(from: 1)
+        let (_, handled) = node.handle(Self.large(counter: 2).command, from: 2)
+        guard case .decode(let pending) = handled else { return #expect(Bool(false), "decoded at once") }
+        node.betweenSteps = { [unowned node] in node.unregister(from: 1) }
+        _ = node.finish(pending)
+        #expect(visible(node) == Self.count)
+    }
+
     @Test("No step puts more topics than it may, and lookups are answered between") func boundsSteps() {
         let node = node()
         var seen: [Int] = []

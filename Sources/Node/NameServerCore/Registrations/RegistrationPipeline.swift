@@ -120,7 +120,9 @@ struct RegistrationPipeline: ~Copyable {
         switch registry.admit(
             request, body, fingerprint, arrival, number: lastTicket, topicsToCome: topicsToCome, &directives)
         {
-        case .ignored: return .done(nil)
+        case .ignored:
+            registry.formerConnections.add(arrival.connection, of: request.identity)
+            return .done(nil)
         case .refused(let remark):
             return refuse(request, RequestError(remark, hasFields: true), arrival, &registry, &directives)
         case .started(var step):
@@ -199,8 +201,13 @@ struct RegistrationPipeline: ~Copyable {
         } catch {
             throw RequestError(error.remark)
         }
-        supersede(broker, &registry)
-        registry.unregister(broker, arrival, &directives)
+        let decoding = pending.filter { $0.isOf(broker) }.map(\.connection)
+        if registry.isOfFormerProcess(arrival.connection, broker, decoding: decoding) {
+            registry.ignoreUnregistration(of: broker, arrival, &directives)
+        } else {
+            supersede(broker, &registry)
+            registry.unregister(broker, arrival, &directives)
+        }
         output.answer(arrival)
         return broker
     }
@@ -248,7 +255,7 @@ struct RegistrationPipeline: ~Copyable {
     /// Cancels the replica's registrations that are still being decoded or applied, because a newer request has arrived.
     private mutating func supersede(_ broker: ReplicaIdentity, _ registry: inout BrokerRegistry) {
         let (cluster, name, address) = (broker.cluster, broker.name, broker.address)
-        cancelTickets { $0.address == address && $0.name == name && $0.cluster == cluster }
+        cancelTickets { $0.isOf(broker) }
         endSteps(&registry) {
             $0.request.address == address && $0.request.name == name && $0.request.cluster == cluster
         }

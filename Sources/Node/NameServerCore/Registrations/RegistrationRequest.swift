@@ -87,6 +87,11 @@ public struct PendingRegistration: Sendable {
         var address: String
         /// What its body counts for in `NameServerLimits.pendingBytes`.
         var weight: Int
+
+        /// Whether the broker has sent it, under any id.
+        func isOf(_ broker: ReplicaIdentity) -> Bool {
+            address == broker.address && name == broker.name && cluster == broker.cluster
+        }
     }
 
     var ticket: Ticket

@@ -17,12 +17,6 @@ extension BrokerRegistry {
 
     mutating func unregister(_ broker: ReplicaIdentity, _ arrival: Arrival, _ directives: inout [Directive]) {
         counters.unregistrations += 1
-        if isOfFormerProcess(arrival.connection, broker) {
-            return events.note(
-                .lateUnregister, broker, .lateUnregister,
-                "\(broker.name):\(broker.id) at \(broker.address) not unregistered: the request came over an old "
-                    + "connection, and the broker has registered again since", arrival, &directives)
-        }
         if firstHand != nil, token(of: broker) == nil, learned(broker) == nil {
             directives.append(.firstHand(.saidGoodbye(broker)))
         }
@@ -33,14 +27,25 @@ extension BrokerRegistry {
     }
 
     /// Whether the broker once registered over this connection, and has registered over a newer one since, here or at a peer.
-    private func isOfFormerProcess(_ connection: UInt64, _ broker: ReplicaIdentity) -> Bool {
-        let wasRemoved = formerConnections.contains(connection, of: broker)
-        if let id = tables.live(of: broker) {
-            let open = tables.connections(of: id)
-            return (wasRemoved || open.contains(connection)) && open.contains { $0 > connection }
-        }
-        guard wasRemoved, let id = learnedTable.entry(name: broker.name, address: broker.address) else { return false }
+    ///
+    /// - Parameter decoding: the connections of the broker's registrations that are still being decoded.
+    func isOfFormerProcess(_ connection: UInt64, _ broker: ReplicaIdentity, decoding: [UInt64]) -> Bool {
+        let live = tables.live(of: broker)
+        let open = live.map { tables.connections(of: $0) } ?? []
+        guard open.contains(connection) || formerConnections.contains(connection, of: broker) else { return false }
+        if (open + decoding).contains(where: { $0 > connection }) { return true }
+        guard live == nil, let id = learnedTable.entry(name: broker.name, address: broker.address) else { return false }
         return learnedTable.connections[id] != connection
+    }
+
+    /// Counts and logs the unregistration of a former process, which changes nothing.
+    mutating func ignoreUnregistration(of broker: ReplicaIdentity, _ arrival: Arrival, _ directives: inout [Directive])
+    {
+        counters.unregistrations += 1
+        events.note(
+            .lateUnregister, broker, .lateUnregister,
+            "\(broker.name):\(broker.id) at \(broker.address) not unregistered: the request came over an old "
+                + "connection, and the broker has registered again since", arrival, &directives)
     }
 
     private mutating func unregisterFirstHand(

@@ -1,6 +1,7 @@
 import Basics
 
-/// The open connections over which removed brokers had registered. The old process's unregistration may still wait in one.
+/// The open connections that have carried a registration which no entry records: the broker was removed, or the registration was
+/// ignored. The old process's unregistration may still wait in one.
 struct FormerConnections {
     /// Pairs of a connection and a broker. Further ones are not remembered; only a load test has so many.
     private static let limit = 10_000
@@ -10,7 +11,7 @@ struct FormerConnections {
     private var count = 0
 
     mutating func add(_ connection: UInt64, of broker: ReplicaIdentity) {
-        guard count < Self.limit else { return }
+        guard connection != 0, count < Self.limit else { return }
         if brokers[connection, default: []].insert(Self.key(broker)).inserted { count += 1 }
     }
 
