@@ -10,6 +10,7 @@ extension NameServerModel {
         _ request: RemotingCommand, _ answer: RemotingCommand?, on connection: UInt64
     ) throws(Complaint) {
         if waitingRegistrations.removeValue(forKey: connection)?.isVoid == true {
+            note(.mayHaveRegistered, by: request.sender, on: connection)
             guard let answer else { return }
             try expect(answer, to: request)
             return try checkOrder(request, answer)
@@ -69,6 +70,9 @@ extension NameServerModel {
         if let one = possible.first {
             throw Complaint("103 \(describe(request)): answered \(said.map { "\($0)" } ?? ""), must be \(one)")
         }
+        if answer == nil || answer?.code == ResponseCode.success {
+            note(answer == nil ? .mayHaveRegistered : .registered, by: request.sender, on: connection)
+        }
         if isNew.contains(true) {
             note(registration.name, isNewAt: registration.place.address, isCertain: isNew.count == 1)
         }
@@ -108,28 +112,34 @@ extension NameServerModel {
             request["brokerId"].flatMap({ Int64($0) }) != nil
         else { return }
         if let answer { try expect(answer, to: request) }
-        overtake(by: request)
-        if let hearsay = rules?.hearsay { hearsay.goodbyes[name, default: [:]][place] = hearsay.time }
+        // 2.24: it is late if the broker has registered over this connection, and over a newer one since.
+        let use = senders[connection]?[request.sender]
+        let isFollowed = waitingRegistrations.contains { $0 > connection && $1.sender == request.sender && !$1.isVoid }
         var owed: Set<Notice?> = []
-        let hasRegistered = namesByConnection[connection]?.contains(name) == true
+        var isApplied = false
         withGroup(name) { groups in
             if groups.isUnknown { owed.insert(nil) }
+            isApplied = groups.isLost
             groups.branch { group in
-                // 2.24: it came over the connection of a registration that one over a younger connection has followed.
                 let all = group.live[place].map { $0.formerConnections + [$0.connection] } ?? []
-                let isOlder = all.contains { $0 > connection }
-                var without = group
-                without.forgetExpired(at: place.address)
-                without.remove(place)
-                // That includes a registration whose entry is gone, but the model does not remember its address.
-                let next =
-                    isOlder && all.contains(connection)
-                    ? [group] : isOlder && hasRegistered ? [group, without] : [without]
+                let isOlder = isFollowed || all.contains { $0 > connection }
+                var next = isOlder && use != nil ? [group] : []
+                if !isOlder || use != .registered && !all.contains(connection) {
+                    var without = group
+                    without.forgetExpired(at: place.address)
+                    without.remove(place)
+                    next.append(without)
+                    isApplied = true
+                }
                 for state in next {
                     owed.insert(state.notice(ofLeaving: place.address, smallestBefore: group.smallestID))
                 }
                 return next
             }
+        }
+        if isApplied {
+            overtake(by: request)
+            if let hearsay = rules?.hearsay { hearsay.goodbyes[name, default: [:]][place] = hearsay.time }
         }
         if answer != nil, settings.notifyMinBrokerIdChanged { try expectNotice(owed, after: request) }
     }

@@ -59,7 +59,16 @@ public struct NameServerModel {
     /// What each sender last registered.
     private var notedTables: [String: RegisteredTable] = [:]
     /// Names whose brokers registered over a connection.
-    private(set) var namesByConnection: [UInt64: Set<String>] = [:]
+    private var namesByConnection: [UInt64: Set<String>] = [:]
+    /// By open connection, then by `RemotingCommand.sender`. It outlasts the brokers' entries.
+    private(set) var senders: [UInt64: [[String?]: ConnectionUse]] = [:]
+
+    /// Whether a connection counts as one that a broker has registered over.
+    enum ConnectionUse {
+        case registered
+        /// It has carried only light heartbeats, which count if the entry had no connection, or registrations of unknown effect.
+        case mayHaveRegistered
+    }
 
     /// A NameServer that has just started, with the key-values that its disk holds.
     public init(
@@ -274,6 +283,7 @@ public struct NameServerModel {
         for name in names {
             rules?.hearsay.noteLife(of: name, at: place.address)
             namesByConnection[connection, default: []].insert(name)
+            note(.mayHaveRegistered, by: [place.cluster, name, place.address], on: connection)
             withGroup(name) { $0.change { $0.live[place]?.hear(at: now, on: connection) } }
         }
     }
@@ -297,6 +307,10 @@ public struct NameServerModel {
         }
     }
 
+    mutating func note(_ use: ConnectionUse, by sender: [String?], on connection: UInt64) {
+        if senders[connection]?[sender] != .registered { senders[connection, default: [:]][sender] = use }
+    }
+
     mutating func note(_ registration: Registration) {
         rules?.hearsay.note(registration)
         namesByConnection[registration.connection, default: []].insert(registration.name)
@@ -311,6 +325,7 @@ public struct NameServerModel {
     /// - Parameter grace: how long they may stay because they are probed; nil = they leave at once.
     public mutating func closed(_ connection: UInt64, at now: Instant, grace: Duration? = nil) {
         self.now = now
+        senders[connection] = nil
         for name in (namesByConnection.removeValue(forKey: connection) ?? []).sorted() {
             withGroup(name) { groups in
                 groups.change { $0.closed(connection, at: now, grace: grace) }

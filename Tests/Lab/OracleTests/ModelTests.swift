@@ -146,6 +146,16 @@ import Testing
         #expect(talk.noRoute(isRight: true) && talk.route(.master, isRight: false))
     }
 
+    @Test("Only the broker that has registered over an old connection is safe from it", arguments: ["m:1", "n:1"])
+    func lateUnregistrationAfterRemoval(first: String) {
+        var talk = Talk()
+        #expect(talk.register(first, on: 1, timeout: 1) == nil)
+        talk.now = 10
+        #expect(talk.register(on: 2) == nil)
+        talk = talk.after(104)
+        #expect(talk.route(.master, isRight: first == "m:1") && talk.noRoute(isRight: first != "m:1"))
+    }
+
     @Test("All pieces of a table count") func pieces() {
         var talk = Talk()
         #expect(talk.register() == nil)
