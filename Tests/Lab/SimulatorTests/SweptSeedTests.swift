@@ -88,6 +88,21 @@ import Testing
         #expect(Simulation(options).run().violation == nil)
     }
 
+    /// The same for runs with firewalls, ACL or a second cluster.
+    @Test(
+        arguments: [
+            // A firewall resets the connection on which a node asks an unprobed broker for a peer.
+            (10_420_131, .protect, [91, 168], 850)
+        ] as [(UInt64, GossipMode, Set<Int>, Int)])
+    func holdsInItsSurroundings(seed: UInt64, mode: GossipMode, faults: Set<Int>, until end: Int) {
+        var cluster = ClusterOptions(seed: seed)
+        (cluster.nodes, cluster.clients, cluster.mode) = (3, 2, mode)
+        cluster.drawWorld()
+        var options = SimulationOptions(cluster: cluster)
+        (options.only, options.stopAt) = (faults, .seconds(end))
+        #expect(Simulation(options).run().violation == nil)
+    }
+
     /// A node restarts while a wiped broker has no power. The broker then expires at the peers, and returns unchanged.
     @Test func aReplicatedWipeDoesNotOutliveItsBroker() {
         var cluster = ClusterOptions(seed: 71_310_058)

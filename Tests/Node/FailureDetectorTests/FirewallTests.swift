@@ -29,6 +29,23 @@ import Testing
         #expect(!bench.effects.contains { if case .consultPeers(_, _?) = $0 { true } else { false } })
     }
 
+    /// The firewall resets the connection on which the node asks for a peer. Apache's NameServer would still list the broker.
+    @Test(arguments: [true, false]) func onlyACloseThatTheNodeDidNotCauseTakesTheWriteBit(isAsked: Bool) {
+        var timeouts = DetectorTimeouts()
+        timeouts.drainsUnlisted = true
+        let bench = Bench(.protect, timeouts: timeouts)
+        bench.send(.target(nil))
+        bench.wait(.seconds(20))
+        if isAsked { bench.send(.peer(.doubt(.closed))) }
+        bench.send(.disconnected)
+        bench.send(.peer(.sign(bench.now, portAnswer: nil)))
+        bench.wait(.seconds(99))
+        #expect(bench.detector.isDrained(Bench.id) != isAsked)
+        bench.send(.peer(.heartbeat(bench.now)))
+        bench.wait(.seconds(2))
+        #expect(bench.detector.isDrained(Bench.id) == true)
+    }
+
     /// In a one-way cut, one more heartbeat of each broker arrives.
     @Test func theOutageGuardCountsSilentPorts() {
         let bench = Bench(.protect, otherHosts: 0)
