@@ -218,6 +218,17 @@ struct MutantTests {
         #expect(isRouted(at: 82, with: .doubtsUnreported, WrittenRuns.brokerIsKilledDuringCut) == true)
     }
 
+    /// The run of `hearsay simulate --seed 11 --mode protect`.
+    @Test(.slow) func aDrawnFirewallCatchesARefusalThatRemovesABroker() {
+        var cluster = ClusterOptions(seed: 11)
+        (cluster.nodes, cluster.clients, cluster.mode) = (3, 2, .protect)
+        cluster.drawWorld()
+        var options = SimulationOptions(cluster: cluster)
+        options.stopAt = .seconds(315)
+        #expect(PlantedBug.$active.withValue(.refusalIsDeath) { Simulation(options).run().violation }?.number == 39)
+        #expect(Simulation(options).run().violation == nil)
+    }
+
     @Test(.slow, arguments: catches)
     func isCaught(_ row: Catch) {
         let caught = PlantedBug.$active.withValue(row.bug) { Simulation(row.options).run().violation }
