@@ -19,7 +19,7 @@ extension SimulatedStream {
 
     func write(_ bytes: UnsafeRawBufferPointer) {
         guard bytes.count > 0 else { return }
-        if listener != nil, bytes.elementsEqual(Self.probe) { askedAt = world.time }
+        if listener != nil, bytes.elementsEqual(Self.probe) { askedAt = platform.host.now }
         switch phase {
         case .connecting:
             if unsent.count + bytes.count > options.unsentLimit { return finish(.slowPeer) }

@@ -34,8 +34,8 @@ final class SimulatedStream: EventTarget, ByteStream {
     var incoming: Pipe?
     /// Gets the same bytes; see `SimulatedPlatform.shadow`.
     var mirror: SimulatedStream?
-    /// True time when a node sent a probe over this accepted connection, until any bytes arrive.
-    var askedAt: Int64?
+    /// When a node sent a probe over this accepted connection, by its own clock, until any bytes arrive.
+    var askedAt: Instant?
     var comparison: MirrorComparison?
 
     var phase = Phase.connecting

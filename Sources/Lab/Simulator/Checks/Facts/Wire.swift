@@ -112,7 +112,9 @@ final class Wire {
         if contacts[node][broker]?.connection === stream { contacts[node][broker]?.closedAt = time }
         guard contacts[node][broker]?.registration === stream else { return }
         contacts[node][broker]?.registrationClosedAt = time
-        contacts[node][broker]?.isClosedByQuestion = stream.askedAt.map { time - $0 < 1_000_000_000 } ?? false
+        // The node cannot measure a pause in which its clock has stopped too.
+        let sinceQuestion = stream.askedAt.map { stream.platform.host.now - $0 }
+        contacts[node][broker]?.isClosedByQuestion = sinceQuestion.map { $0 < .seconds(1) } ?? false
     }
 
     private func noteRequests(in bytes: UnsafeRawBufferPointer, on stream: SimulatedStream, at node: SimulatedNode) {
