@@ -92,7 +92,13 @@ import Testing
     @Test(
         arguments: [
             // A firewall resets the connection on which a node asks an unprobed broker for a peer.
-            (10_420_131, .protect, [91, 168], 850)
+            (10_420_131, .protect, [91, 168], 850),
+            // A cut becomes a rejection, which resets the connection long after the node's question.
+            (10_430_155, .protect, [76, 77, 85, 150], 860),
+            // The node's clock pauses just after its question, and the broker stops meanwhile.
+            (10_430_181, .protect, [29, 31, 36], 600),
+            // A firewall rejects a node that has learned a hung broker, whose host accepts the other nodes' connections.
+            (10_431_014, .replicate, [142, 148, 150, 186], 1_130),
         ] as [(UInt64, GossipMode, Set<Int>, Int)])
     func holdsInItsSurroundings(seed: UInt64, mode: GossipMode, faults: Set<Int>, until end: Int) {
         var cluster = ClusterOptions(seed: seed)

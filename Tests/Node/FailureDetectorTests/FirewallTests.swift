@@ -46,6 +46,15 @@ import Testing
         #expect(bench.detector.isDrained(Bench.id) == true)
     }
 
+    /// The port has never answered, and the broker is too busy to answer on its registration connection.
+    @Test(arguments: [true, false]) func aNodeThatReachesTheHostOutweighsAPeersRefusal(isAccepted: Bool) {
+        let bench = Bench(.protect)
+        bench.send(.peer(.doubt(.refused)))
+        if isAccepted { bench.accept() }
+        bench.wait(.seconds(1))
+        #expect(bench.state == (isAccepted ? .alive : .dead))
+    }
+
     /// In a one-way cut, one more heartbeat of each broker arrives.
     @Test func theOutageGuardCountsSilentPorts() {
         let bench = Bench(.protect, otherHosts: 0)
