@@ -195,11 +195,11 @@ public struct HearsayRules {
     /// Call it after every change of `mayLearn`.
     public mutating func noteWhatMayBeInherited() { if mayLearn { inherited.formUnion(hearsay.administered) } }
 
-    /// Whether the broker may be excluded or dead: 34 s after its last heartbeat at the earliest, after a close, or after
-    /// another name has taken its address.
+    /// Whether the broker may be excluded or dead: 34 s after its last heartbeat at the earliest, after a close, after a
+    /// peer's refusal, or after another name has taken its address.
     func isQuiet(_ entry: LiveBroker, at now: Instant) -> Bool {
         now - entry.sentAt(pauses) >= min(.seconds(34), entry.timeout) || entry.leavesBy != nil
-            || entry.mayHaveLostAddress(by: now)
+            || entry.mayBeExcludedEarly(by: now)
     }
 
     /// Whether gossip may have a say about a group at all: not where the node hears all its living replicas well.

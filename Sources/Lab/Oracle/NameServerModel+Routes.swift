@@ -209,7 +209,7 @@ extension NameServerModel {
         if hasLostPort(name, drainAfter) { return true }
         return withGroup(name) { groups in
             groups.all.contains { group in
-                group.live.values.contains { now - $0.sentAt(pauses) >= drainAfter || $0.mayHaveLostAddress(by: now) }
+                group.live.values.contains { now - $0.sentAt(pauses) >= drainAfter || $0.mayBeExcludedEarly(by: now) }
                     || rules.map { $0.mayLearn && $0.hearsay.hasOthers(than: group, named: name, at: now) } == true
             }
         }

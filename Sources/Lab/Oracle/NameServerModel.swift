@@ -299,7 +299,8 @@ public struct NameServerModel {
             withGroup(other) { groups in
                 groups.change { group in
                     for (place, entry) in group.live where place.address == address {
-                        group.live[place]?.addressTakenAt = entry.addressTakenAt ?? now
+                        // `closeGrace`, less the time that a large registration takes.
+                        group.live[place]?.excludableAt = entry.excludableAt ?? now + .milliseconds(900)
                         if mustLeave { group.live[place]?.leavesBy = entry.leavesBy.map { min($0, now) } }
                     }
                 }
@@ -383,11 +384,10 @@ public struct NameServerModel {
         }
     }
 
-    /// A broker's process has ended, and the node may have found that out by a probe.
-    public mutating func mayHaveEnded(_ broker: ReplicaIdentity, at now: Instant) {
+    /// A peer without a registration connection has reported that the broker's port refuses. The node may exclude it, but not remove it.
+    package mutating func peerWasRefused(by broker: ReplicaIdentity, at now: Instant) {
         self.now = now
-        withGroup(broker.name) {
-            $0.mayChange { $0.remove(BrokerPlace(cluster: broker.cluster, address: broker.address)) }
-        }
+        let place = BrokerPlace(cluster: broker.cluster, address: broker.address)
+        withGroup(broker.name) { $0.change { $0.live[place]?.excludableAt = now } }
     }
 }

@@ -42,7 +42,9 @@ public final class NodeOracle {
     public func sent(_ bytes: UnsafeRawBufferPointer, on connection: UInt64, at now: Instant, _ wallTime: WallTime) {
         let conversation = conversation(on: connection)
         conversation.leaving = forEachFrame(bytes, after: conversation.leaving) { command in
-            guard command.isResponse else { return }
+            guard command.isResponse else {
+                return complain(Complaint("a request on a connection that the node has accepted: code \(command.code)"))
+            }
             if conversation.requests.first?.isOneway == true { serveOneway(on: connection, at: now, wallTime) }
             if conversation.requests.isEmpty {
                 return complain(Complaint("an answer that nobody asked for: code \(command.code)"))

@@ -6,9 +6,9 @@
 /// | `suspect` | `unreachable` | the same for `unreachable` |
 /// | `alive`, `suspect` | `inDoubt` | its registration connection closed at any node, or its port refuses a node that has none |
 /// | `suspect`, `unreachable`, `inDoubt` | `alive` | a newer heartbeat or answer at any node |
-/// | `inDoubt`, `unreachable` | `dead` | a doubt was not cleared within `closeGrace`, and nothing shows that its process exists |
+/// | `inDoubt`, `unreachable` | `dead` | a doubt was not cleared within `closeGrace`, nothing shows that its process exists, and Apache's rule does not list it |
 /// | `inDoubt` | `alive`, `suspect` | a doubt was not cleared, but a connection to it is still open |
-/// | `inDoubt` | `unreachable` | another broker has its address, and it did not answer for itself within `closeGrace` |
+/// | `inDoubt` | `unreachable` | it would be `dead`, but Apache's rule lists it; or another broker has its address, and no heartbeat came within `closeGrace` |
 /// | any | `expired` | no node has had a heartbeat for its timeout; if its cluster's heartbeats stopped together, the last timeout counts |
 ///
 /// `dead` and `expired` are final. The broker leaves the tables, and its next registration makes it a new one.

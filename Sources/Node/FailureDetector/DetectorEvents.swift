@@ -83,7 +83,7 @@ public enum BrokerEvent: Sendable {
     case addressReused
     /// The connection of its last registration closed.
     case disconnected
-    /// It answered `DetectorEffect.askOverRegistration`.
+    @available(*, deprecated, message: "has no effect; a node sends no request on a registration connection")
     case registrationAnswered
     /// A probe connection opened, and the first probe was sent on it.
     case probeOpened(serial: UInt32)
@@ -109,7 +109,7 @@ public enum ProbeEnd: Hashable, Sendable {
 public enum DetectorEffect: Hashable, Sendable {
     /// Work for the probe connections.
     case probe(ProbeCommand)
-    /// Send a probe over the broker's registration connection.
+    @available(*, deprecated, message: "never sent; a node sends no request on a registration connection")
     case askOverRegistration(BrokerID)
     /// Ask the peers when the broker last answered them, and pass the doubt on if there is one.
     case consultPeers(BrokerID, Doubt?)

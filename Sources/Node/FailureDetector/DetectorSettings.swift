@@ -63,8 +63,6 @@ public struct DetectorTimeouts: Hashable, Sendable {
     var doubtInterval: Duration { min(doubt.divided(by: 4), probeInterval) }
     /// How long brokers have to answer after this node was paused, or after an outage.
     var resumeGrace: Duration { second }
-    /// After how long Apache's NameServer closes an idle connection by default, which removes a broker with a longer timeout.
-    var idle: Duration { second * 120 }
     /// How long this node needs after a pause to read what waited in its sockets.
     var backlog: Duration { second.divided(by: 4) }
 }

@@ -4,8 +4,9 @@
 // NAT forgot a connection. So the detector does not guess. It asks the broker at its listen port, as a client would, and asks
 // the other nodes what they have received. The newest evidence wins, and each node judges for itself.
 //
-// Only the close of a registration connection, here or at a peer, begins a doubt. A firewall refuses a probe exactly as the host of a
-// dead broker does, but a process that ends also closes its connections. So a refusal is silence while this node's connection is open.
+// The floor: while a broker's registration connection is open and its timeout has not passed, it stays in the tables, as it does at
+// Apache's NameServer. A firewall refuses a probe exactly as the host of a dead broker does, so probes and peers can only keep a
+// broker longer, or exclude it until it answers. The node sends no request on that connection, because a firewall could reset it.
 //
 // docs/internals/failure-detection.md has the diagram, the transition table and the bounds.
 
@@ -111,7 +112,10 @@ public struct FailureDetector: ~Copyable {
         if new == .expired, !brokers[id].isExcluded {
             counters.recordRemoval(lastSign: brokers[id].lastSign, now: step.now)
         }
-        if new == .dead || new == .expired { return remove(id, &step) }
+        if new == .dead || new == .expired {
+            precondition(step.now >= brokers[id].unlistedAt || planted(.refusalIsDeath), "\(id) is \(new) too early")
+            return remove(id, &step)
+        }
         queue.setNoLater(ReplicaToken(number: id.number), due: due)
         updateRouting(id, &step)
     }

@@ -31,13 +31,6 @@ extension NameServer {
         removeDue(now: now, wallTime: wallTime, directives: &directives)
     }
 
-    @available(*, deprecated, renamed: "probeAnswered(on:now:wallTime:directives:)")
-    public mutating func processHeard(
-        on connection: UInt64, now: Instant, wallTime: WallTime, directives: inout [Directive]
-    ) {
-        probeAnswered(on: connection, now: now, wallTime: wallTime, directives: &directives)
-    }
-
     @available(*, deprecated, message: "call removeDue right after nextDeadline and nextImageDeadline")
     public var nextRemoval: Instant? {
         let due = min(nextDeadline ?? .distantFuture, nextImageDeadline ?? .distantFuture)
@@ -114,7 +107,7 @@ extension NameServer {
     }
 }
 
-@available(*, deprecated, message: "has no effect; carry out Directive.probePort and Directive.probe")
+@available(*, deprecated, message: "has no effect; carry out Directive.probePort")
 extension NameServer {
     public static var quietSilence: Duration { .seconds(3) }
     public static var lookInterval: Duration { .milliseconds(500) }
@@ -122,6 +115,12 @@ extension NameServer {
     public func connection(toAsk replica: ReplicaToken, now: Instant) -> UInt64? { nil }
     public mutating func asked(_ replica: ReplicaToken, now: Instant) {}
     public mutating func beganLate(_ connection: UInt64, after pause: Duration, now: Instant) {}
+    public mutating func probeAnswered(
+        on connection: UInt64, now: Instant, wallTime: WallTime, directives: inout [Directive]
+    ) {}
+    public mutating func processHeard(
+        on connection: UInt64, now: Instant, wallTime: WallTime, directives: inout [Directive]
+    ) {}
     public mutating func machineHeard(
         on connection: UInt64, at heard: Instant, now: Instant, wallTime: WallTime, directives: inout [Directive]
     ) {}

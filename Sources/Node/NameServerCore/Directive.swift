@@ -20,7 +20,7 @@ public enum Directive: Sendable {
     case masterUnregistered(String)
     /// Work for the connections to brokers' listen ports.
     case probePort(ProbeCommand)
-    /// Send a probe over this registration connection, and report a response to `NameServer.probeAnswered`.
+    @available(*, deprecated, message: "never sent; a node sends no request on a registration connection")
     case probe(UInt64)
     /// Ask the peers about a broker, and pass the doubt on if there is one.
     case consultPeers(ReplicaIdentity, Doubt?)

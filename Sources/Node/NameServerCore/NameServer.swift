@@ -245,8 +245,9 @@ public struct NameServer: ~Copyable {
 
     private mutating func refuseLookup(_ arrival: Arrival, _ output: inout ByteWriter) {
         requestCounters.refusedLookups += 1
-        let remark =
-            serving.hasLostBrokers ? "name server not ready: this node has lost all brokers" : "name server not ready"
+        // While `needWaitForService` holds, the remark is Apache's.
+        let hasLost = serving.hasLostBrokers && waitForService(now: arrival.now) == nil
+        let remark = hasLost ? "name server not ready: this node has lost all brokers" : "name server not ready"
         fail(RequestError(remark), arrival, &output)
     }
 }

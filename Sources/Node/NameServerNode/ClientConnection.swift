@@ -40,8 +40,6 @@ final class ClientConnection: StreamHandler {
     private var isGreeting = true
     private var isDraining = false
     private(set) var isClosed = false
-    /// Whether a probe has been sent, and no response has come since.
-    private var isProbed = false
     /// Requests of these classes are served without a look at who sends them.
     private var unconditional: RequestClasses
     /// Whether its view has `clientsOnly`. Then only route lookups are served without that look.
@@ -189,10 +187,6 @@ final class ClientConnection: StreamHandler {
         hot.pointee.underWay.pointee.code = RequestUnderWay.unread
         try hot.pointee.header.decode(frame)
         hot.pointee.underWay.pointee.code = max(RequestUnderWay.unread, hot.pointee.header.code)
-        if isProbed, hot.pointee.header.isResponse {
-            isProbed = false
-            node.probeAnswered(on: id)
-        }
         let code = hot.pointee.header.code
         if unconditional.isSuperset(of: hot.pointee.classes[code]),
             code == RequestCode.getRouteInfoByTopic || !isClientsOnly
@@ -346,15 +340,6 @@ final class ClientConnection: StreamHandler {
         turn.isBegun = true
         turn.isCurrent = true
     }
-
-    /// Sends a probe. A broker has no handler for it on this connection and answers with an error, which is answer enough.
-    func probe() {
-        isProbed = true
-        Prober.request.withUnsafeBytes { stream.write($0) }
-    }
-
-    /// While a probe is unanswered: when the last request arrived, to within `tellingInterval`.
-    var silentSince: Instant? { isProbed ? tellsAt : nil }
 
     var remoteAddress: Address { stream.remoteAddress }
     /// The host that a PROXY header names, or else the peer's. It is only for messages.

@@ -39,7 +39,6 @@ extension NameServerNode {
         case .learnedHeartbeat(let broker): gossip?.hand { $0.heartbeatReceived(fromLearned: broker, now: $2) }
         case .masterUnregistered(let name): serving.handle(.masterUnregistered(name))
         case .probePort(let command): prober.carryOut(command)
-        case .probe(let id): prober.ask(over: id)
         case .consultPeers(let broker, let doubt): gossip?.hand { $0.consult(about: broker, doubt: doubt, now: $2) }
         case .observed(let broker, let silence): report(GossipEvent(observed: broker, silence: silence))
         case .outage(let isOver, let silent, let hosts):
@@ -53,7 +52,7 @@ extension NameServerNode {
             gossip?.hand { $0.changed(change, tables: $1, now: $2, wallTime: platform.wallTime) }
         case .learnedDropped(let replica, let drop): gossip?.learnedDropped(replica, drop)
         case .learnedChanged(let replica, let hash): gossip?.core.pointee.learnedChanged(replica, registration: hash)
-        case .watch: break  // Deprecated, and never sent.
+        case .watch, .probe: break  // Deprecated, and never sent.
         case .event(let event):
             if event.kind == .propertiesChanged { settingsChanged() }
             if event.kind == .closing, let broker = event.broker { gossip?.core.pointee.survivedClose(broker) }
@@ -70,14 +69,6 @@ extension NameServerNode {
     func detect(_ event: DetectorEvent) {
         hot.pointee.core.detect(
             event, now: platform.now, wallTime: platform.wallTime, directives: &hot.pointee.directives)
-    }
-
-    /// A probe on a registration connection has been answered.
-    func probeAnswered(on connection: UInt64) {
-        advance {
-            hot.pointee.core.probeAnswered(
-                on: connection, now: platform.now, wallTime: platform.wallTime, directives: &hot.pointee.directives)
-        }
     }
 
     /// Logs the event, and passes it to the history and to event streams.

@@ -125,14 +125,20 @@ struct ApacheComparisonTests {
         #expect(after.betterSeconds == before.betterSeconds)
     }
 
+    @Test(.slow) func aRejectionAtThePeersOnlyExcludesABroker() {
+        var options = SimulationOptions(cluster: ClusterOptions(seed: 1))
+        (options.cluster.mode, options.script, options.stopAt) = (
+            .protect, WrittenRuns.rejectsAfterClose, .seconds(120)
+        )
+        let result = Simulation(options).run()
+        #expect(result.violation == nil)
+        #expect(result.differences.contains(.unreachable))
+    }
+
     /// A row that no run needs would only hide faults.
     @Test(.slow) func everyIntendedDifferenceOccurs() {
         let runs = [99, 173, 831, 31_000_132].map { options(.protect, seed: $0) } + [options(.replicate, seed: 153)]
-        var rejected = SimulationOptions(cluster: ClusterOptions(seed: 1))
-        (rejected.cluster.mode, rejected.script, rejected.stopAt) = (
-            .protect, WrittenRuns.rejectsAfterClose, .seconds(200)
-        )
-        let results = (runs + [rejected]).map { Simulation($0).run() }
+        let results = runs.map { Simulation($0).run() }
         #expect(results.compactMap(\.violation) == [])
         #expect(Set(IntendedDifference.allCases).subtracting(results.flatMap(\.differences)) == [])
     }

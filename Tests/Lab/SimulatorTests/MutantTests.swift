@@ -189,13 +189,16 @@ struct MutantTests {
         #expect(Set(Self.catches.map(\.bug) + others) == Set(PlantedBug.allCases))
     }
 
-    /// Whether node 1 names broker 1, at a true time, in the route of the topic that only that broker has.
-    private func isRouted(at time: Double, with bug: PlantedBug?, _ script: @escaping (Simulation) -> Void) -> Bool? {
+    /// Whether node 1 names broker 1, at a true time, in the route of a topic. By default only that broker has it.
+    private func isRouted(
+        at time: Double, with bug: PlantedBug?, topic: String = "only-broker-1",
+        _ script: @escaping (Simulation) -> Void
+    ) -> Bool? {
         var options = Catch(.doubtsUnreported, 0, .protect, 1, 200, Int(time) + 1).options
         var isRouted: Bool?
         options.script = { run in
             script(run)
-            let request = RemotingCommand(request: RequestCode.getRouteInfoByTopic, fields: ["topic": "only-broker-1"])
+            let request = RemotingCommand(request: RequestCode.getRouteInfoByTopic, fields: ["topic": topic])
             run.at(time) { [unowned run] in
                 run.cluster.administrator.send(request, to: 0) { result in
                     isRouted = (try? result.get()).map {
@@ -214,8 +217,9 @@ struct MutantTests {
     }
 
     @Test(.slow) func aNodeThatIsCutOffLearnsOfAKillFromItsPeers() {
-        #expect(isRouted(at: 82, with: nil, WrittenRuns.brokerIsKilledDuringCut) == false)
-        #expect(isRouted(at: 82, with: .doubtsUnreported, WrittenRuns.brokerIsKilledDuringCut) == true)
+        #expect(isRouted(at: 82, with: nil, topic: "topic-0", WrittenRuns.brokerIsKilledDuringCut) == false)
+        #expect(
+            isRouted(at: 82, with: .doubtsUnreported, topic: "topic-0", WrittenRuns.brokerIsKilledDuringCut) == true)
     }
 
     /// The run of `hearsay simulate --seed 11 --mode protect`.

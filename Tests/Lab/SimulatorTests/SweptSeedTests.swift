@@ -76,7 +76,7 @@ import Testing
             (92_410_066, .replicate, [7, 11, 20, 25, 138], 240),
             // A broker with a handed-over wipe registers, loses its connection, and registers again.
             (92_410_256, .protect, [103, 108, 109, 112, 114], 900),
-            // The node's own probe puts off the idle close of a broker that is cut off and has a long timeout.
+            // The connection of a broker that is cut off and has a long timeout closes as idle.
             (92_410_274, .protect, [133, 135], 710),
         ] as [(UInt64, GossipMode, Set<Int>, Int)])
     func holdsWhenShrunk(seed: UInt64, mode: GossipMode, faults: Set<Int>, until end: Int) {
@@ -91,16 +91,22 @@ import Testing
     /// The same for runs with firewalls, ACL or a second cluster.
     @Test(
         arguments: [
-            // A firewall resets the connection on which a node asks an unprobed broker for a peer.
+            // A firewall rejects during a peer's doubt about an unprobed broker.
             (10_420_131, .protect, [91, 168], 850),
-            // A cut becomes a rejection, which resets the connection long after the node's question.
+            // A cut becomes a rejection.
             (10_430_155, .protect, [76, 77, 85, 150], 860),
-            // The node's clock pauses just after its question, and the broker stops meanwhile.
+            // The node's clock pauses while a broker is suspect, and the broker stops meanwhile.
             (10_430_181, .protect, [29, 31, 36], 600),
             // A firewall rejects a node that has learned a hung broker, whose host accepts the other nodes' connections.
             (10_431_014, .replicate, [142, 148, 150, 186], 1_130),
-        ] as [(UInt64, GossipMode, Set<Int>, Int)])
-    func holdsInItsSurroundings(seed: UInt64, mode: GossipMode, faults: Set<Int>, until end: Int) {
+            // A restarted node is handed a broker with ACL 1.0 that has lost power.
+            (7_710_075, .protect, nil, 490),
+            // A firewall rejects while a paused peer resumes, and no node may probe.
+            (7_710_076, .protect, nil, 385),
+            // A node loses its last broker while `needWaitForService` holds.
+            (7_710_108, .protect, nil, 765),
+        ] as [(UInt64, GossipMode, Set<Int>?, Int)])
+    func holdsInItsSurroundings(seed: UInt64, mode: GossipMode, faults: Set<Int>?, until end: Int) {
         var cluster = ClusterOptions(seed: seed)
         (cluster.nodes, cluster.clients, cluster.mode) = (3, 2, mode)
         cluster.drawWorld()

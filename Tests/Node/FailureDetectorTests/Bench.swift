@@ -12,12 +12,14 @@ final class Bench {
     var effects: [DetectorEffect] = []
     /// The final state, once the detector has forgotten the broker.
     private var verdict: BrokerState?
+    private(set) var removedAt: Instant?
     /// The probe connections that the detector has not closed, the oldest first.
     private(set) var connections: [(id: ProbeID, isOpen: Bool)] = []
 
     /// The broker has just registered.
-    init(_ policy: DetectorPolicy, timeouts: DetectorTimeouts = .init(), otherHosts: UInt32 = 2) {
-        detector = FailureDetector(policy: policy, timeouts: timeouts)
+    init(_ policy: DetectorPolicy, timeouts: DetectorTimeouts = .init(), otherHosts: UInt32 = 2, outageShare: Int = 50)
+    {
+        detector = FailureDetector(policy: policy, timeouts: timeouts, outageShare: outageShare)
         handle(.connectedPeers(policy.isWatching ? 1 : 0))
         for number in 0..<otherHosts {
             add(number + 100, host: "other-\(number)", timeout: .seconds(100_000), port: nil)
@@ -28,6 +30,11 @@ final class Bench {
     func add(_ number: UInt32, host: String, timeout: Duration = .seconds(120), port: UInt16? = 10_911) {
         let id = BrokerID.firstHand(ReplicaToken(number: number))
         handle(.added(id, host: host))
+        register(id, host: host, timeout: timeout, port: port)
+    }
+
+    /// The broker registers over a new connection.
+    func register(_ id: BrokerID, host: String, timeout: Duration = .seconds(120), port: UInt16? = 10_911) {
         handle(.broker(id, .registered(timeout: timeout, overdueAfter: timeout.wholeNanoseconds / 16 * 5)))
         handle(.broker(id, .connected(port.map { ProbeTarget(Address(host: host, port: $0)) })))
     }
@@ -45,7 +52,8 @@ final class Bench {
             switch effect {
             case .probe(.dial(let id, _)): connections.append((id, false))
             case .probe(.close(let id)): connections.removeAll { $0.id == id }
-            case .transition(Self.id, _, let state) where state == .dead || state == .expired: verdict = state
+            case .transition(Self.id, _, let state) where state == .dead || state == .expired:
+                (verdict, removedAt) = (state, now)
             default: break
             }
         }

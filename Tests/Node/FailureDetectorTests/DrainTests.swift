@@ -39,7 +39,6 @@ import Testing
         let bench = bench()
         bench.end(.closed)
         bench.end(.refused)
-        bench.send(.registrationAnswered)
         bench.wait(.seconds(60)) {
             bench.heartbeat()
             if answersPeer { bench.send(.peer(.sign(bench.now, portAnswer: bench.now))) }

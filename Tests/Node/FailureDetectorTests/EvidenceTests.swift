@@ -65,13 +65,13 @@ import Testing
         #expect(bench.probe == expected)
     }
 
-    @Test func aHeartbeatThatIsReadBeforeAPauseIsNoticedIsAsOldAsThePause() {
+    @Test func aHeartbeatThatHasWaitedIsAnOldSignButRestartsTheTimeout() {
         bench.wait(.seconds(5))
         let start = bench.now
         bench.wait(.seconds(20))
         bench.heartbeat()
         bench.handle(.resumed(pausedSince: start))
-        #expect(report?.expiry == start + .seconds(120))
+        #expect(report?.ownSign == start && report?.expiry == bench.now + .seconds(120))
     }
 
     @Test func aReturnToTheRoutesIsCountedOnce() {

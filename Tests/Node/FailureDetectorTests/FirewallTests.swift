@@ -4,7 +4,7 @@ import Testing
 
 /// What a node sends and decides while a firewall rejects or drops its packets. The transition table has the states.
 @Suite struct FirewallTests {
-    @Test(arguments: [true, false]) func onlyANodeThatIsNotRefusedWritesAfterAPeersRefusal(isRefused: Bool) {
+    @Test(arguments: [true, false]) func onlyANodeThatIsNotRefusedExcludesAfterAPeersRefusal(isRefused: Bool) {
         let bench = Bench(.protect)
         bench.answer()
         bench.wait(.milliseconds(100))
@@ -12,8 +12,7 @@ import Testing
         bench.wait(.milliseconds(10))
         if isRefused { bench.end(.refused) }
         bench.wait(.seconds(2)) { bench.send(.peer(.doubt(.unresolved))) }
-        #expect(bench.effects.contains(.askOverRegistration(Bench.id)) != isRefused)
-        #expect(bench.state == (isRefused ? .alive : .dead))
+        #expect(bench.state == (isRefused ? .alive : .unreachable))
     }
 
     @Test func aRejectedBrokerIsNeitherReportedNorDrained() {
@@ -22,37 +21,30 @@ import Testing
         let bench = Bench(.protect, timeouts: timeouts)
         bench.answer()
         bench.end(.closed)
-        bench.wait(.seconds(10)) { bench.end(.refused) }
-        bench.send(.disconnected)
-        bench.wait(.seconds(20)) { bench.end(.refused) }
+        bench.wait(.seconds(30)) { bench.end(.refused) }
         #expect(bench.state == .suspect && bench.detector.drainedCount == 0)
         #expect(!bench.effects.contains { if case .consultPeers(_, _?) = $0 { true } else { false } })
     }
 
-    /// The firewall resets the connection on which the node asks for a peer. Apache's NameServer would still list the broker.
-    @Test(arguments: [true, false]) func onlyACloseThatTheNodeDidNotCauseTakesTheWriteBit(isAsked: Bool) {
-        var timeouts = DetectorTimeouts()
-        timeouts.drainsUnlisted = true
-        let bench = Bench(.protect, timeouts: timeouts)
-        bench.send(.target(nil))
-        bench.wait(.seconds(20))
-        if isAsked { bench.send(.peer(.doubt(.closed))) }
-        bench.send(.disconnected)
-        bench.send(.peer(.sign(bench.now, portAnswer: nil)))
-        bench.wait(.seconds(99))
-        #expect(bench.detector.isDrained(Bench.id) != isAsked)
-        bench.send(.peer(.heartbeat(bench.now)))
-        bench.wait(.seconds(2))
-        #expect(bench.detector.isDrained(Bench.id) == true)
+    /// With ACL 1.0, the next probe would otherwise wait for an overdue heartbeat.
+    @Test(arguments: [true, false]) func aBrokerThatSeemedKilledIsProbedUntilItAnswers(isDenied: Bool) {
+        let bench = Bench(.protect)
+        bench.answer(isAccessDenied: isDenied)
+        bench.wait(.milliseconds(100))
+        bench.send(.peer(.doubt(.refused)))
+        bench.wait(.seconds(5)) { bench.end(.failed) }
+        #expect(bench.detector.excludedCount == 1)
+        bench.wait(.seconds(2)) { bench.answer(isAccessDenied: isDenied) }
+        #expect(bench.detector.excludedCount == 0)
     }
 
-    /// The port has never answered, and the broker is too busy to answer on its registration connection.
+    /// The port has never answered.
     @Test(arguments: [true, false]) func aNodeThatReachesTheHostOutweighsAPeersRefusal(isAccepted: Bool) {
         let bench = Bench(.protect)
         bench.send(.peer(.doubt(.refused)))
         if isAccepted { bench.accept() }
         bench.wait(.seconds(1))
-        #expect(bench.state == (isAccepted ? .alive : .dead))
+        #expect(bench.state == (isAccepted ? .alive : .unreachable))
     }
 
     /// In a one-way cut, one more heartbeat of each broker arrives.

@@ -152,6 +152,17 @@ import Testing
         #expect(bench.detector.report(Self.learned)?.state == .alive)
     }
 
+    /// The peer does not probe it regularly, as under ACL 1.0.
+    @Test func itsSilenceCountsOnceThePeersLastHeartbeatIsOverdue() {
+        let bench = bench()
+        learn(bench)
+        bench.handle(.broker(Self.learned, .peer(.sign(bench.now + .seconds(-20), portAnswer: nil))))
+        bench.wait(.milliseconds(47_900))
+        #expect(bench.detector.isExcluded(Self.learned) == false)
+        bench.wait(.seconds(0.1))
+        #expect(bench.detector.isExcluded(Self.learned) == true)
+    }
+
     @Test func aNodeThatMayNotDialItTakesOnlyTheWriteBit() {
         let bench = bench()
         learn(bench, target: nil, isAdded: true)

@@ -91,7 +91,7 @@ import Testing
         }
         #expect(bench.dials == 1 && bench.probe == .closesConnection)
         bench.send(.peer(.doubt(.closed)))
-        #expect(bench.dials == 2 && bench.effects.contains(.askOverRegistration(Bench.id)))
+        #expect(bench.dials == 2)
     }
 
     @Test func aSharedAddressIsNeitherProbedNorEvidence() {

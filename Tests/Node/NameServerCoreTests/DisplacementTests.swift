@@ -29,7 +29,8 @@ import Testing
     private func displaced(_ detector: consuming FailureDetector = FailureDetector()) -> CoreNode {
         let node = CoreNode(tracking: Hearsay.key, detector: detector)
         node.register(Self.elected, from: 1)
-        node.detect(.broker(.firstHand(node.token(of: Self.elected)!), .connected(nil)))
+        let port = ProbeTarget(Address(host: "10.0.0.1", port: 10_911))
+        node.detect(.broker(.firstHand(node.token(of: Self.elected)!), .connected(port)))
         node.pass(.seconds(1))
         _ = node.takeDirectives()
         node.register(Self.former, from: 2)
@@ -118,7 +119,11 @@ import Testing
 
     /// The answer counts only if the node has asked.
     private func answerProbe(at node: CoreNode) {
-        node.detect(.broker(.firstHand(node.token(of: Self.elected)!), .registrationAnswered))
+        let id = BrokerID.firstHand(node.token(of: Self.elected)!)
+        for case .probePort(.dial(let probe, _)) in node.directives where probe.broker == id {
+            node.detect(.broker(id, .probeOpened(serial: probe.serial)))
+            node.detect(.broker(id, .probeAnswered(serial: probe.serial, isAccessDenied: false)))
+        }
     }
 
     @Test(arguments: [DetectorPolicy.off, .observe, .protect])

@@ -38,8 +38,8 @@ struct LiveBroker: Hashable {
     var registeredAt = Instant.zero
     /// For how long after its last heartbeat a light heartbeat undoes its expiry; nil if none does.
     var revivalWindow: Duration?
-    /// When another broker name first appeared at its address since its last heartbeat.
-    var addressTakenAt: Instant?
+    /// From when on it may be excluded until its next heartbeat: another name has its address, or a peer has seen a kill.
+    var excludableAt: Instant?
     /// Its connection has ended, which may or may not have been its own end: then it may go at any time, and has to by this one.
     var leavesBy: Instant?
     /// Whether its next registration counts as a new DataVersion: its connection has closed, or it has lost its id meanwhile.
@@ -51,7 +51,7 @@ struct LiveBroker: Hashable {
 
     /// Who has lost its connection goes on over the one that it is heard on.
     mutating func hear(at now: Instant, on other: UInt64) {
-        (heardAt, addressTakenAt) = (now, nil)
+        (heardAt, excludableAt) = (now, nil)
         if leavesBy != nil { (leavesBy, connection) = (nil, other) }
     }
 
@@ -118,7 +118,7 @@ struct BrokerGroup: Hashable {
         {
             // States that differ only in these fields become one.
             (entry.connection, entry.formerConnections, entry.leavesBy) = (0, [], nil)
-            (entry.since, entry.named, entry.addressTakenAt) = (.zero, nil, nil)
+            (entry.since, entry.named, entry.excludableAt) = (.zero, nil, nil)
             (entry.isVersionVoid, entry.displaced) = (false, nil)
             expired[place] = ExpiredBroker(
                 id: id, entry: entry, until: entry.heardAt + window, topics: topics, mappings: mappings,

@@ -175,9 +175,7 @@ extension LiveBroker {
         pauses.first { $0.contains(heardAt) }?.lowerBound ?? heardAt
     }
 
-    /// Whether it may be unreachable because another name has its address: after `closeGrace`, less the time that a large
-    /// registration takes.
-    func mayHaveLostAddress(by now: Instant) -> Bool { addressTakenAt.map { now - $0 >= .milliseconds(900) } ?? false }
+    func mayBeExcludedEarly(by now: Instant) -> Bool { now >= excludableAt ?? .distantFuture }
 
     /// By when it has gone from a node without patience.
     var due: Instant { leavesBy ?? heardAt + timeout }

@@ -25,8 +25,6 @@ public final class Truth {
         var token: ReplicaToken?
         /// True time when the node last lost that entry, also by a restart.
         var entryLostAt: Int64?
-        /// Whether `Wire.isRejectedAfterClose` held at that time.
-        var wasRejectedAfterClose = false
         /// True time of the last light heartbeat that this node processed while the broker was learned.
         var extendedAt: Int64?
 
@@ -181,9 +179,7 @@ public final class Truth {
         {
             leftAt[broker.index] = time
         }
-        if view.token != nil, token == nil {
-            (view.entryLostAt, view.wasRejectedAfterClose) = (time, wire.isRejectedAfterClose(broker))
-        }
+        if view.token != nil, token == nil { view.entryLostAt = time }
         view.token = token
         if isServed != view.isServed { note(node.index, broker.index, isServed) }
         view.isServed = isServed

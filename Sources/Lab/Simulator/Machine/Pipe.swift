@@ -79,7 +79,6 @@ final class Pipe: EventTarget {
     /// A firewall answers a packet of this end with a reset. The other end receives nothing.
     private func reject(_ end: SimulatedStream) {
         if end.isUnknown { return }
-        (link.connectionsLostAt, back.connectionsLostAt) = (world.time, world.time)
         end.resetByPeer()
     }
 

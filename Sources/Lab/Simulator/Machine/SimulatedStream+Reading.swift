@@ -10,7 +10,6 @@ extension SimulatedStream {
     // MARK: Kernel
 
     func arrived(_ bytes: [UInt8]) {
-        askedAt = nil
         if socketError == nil, !isPeerEnded {
             inbox.append(bytes)
             inboxBytes += bytes.count
@@ -49,8 +48,6 @@ extension SimulatedStream {
         let error = PlatformError(operation: operation, name: name, message: message)
         socketError = error
         outgoing?.abandon()
-        // Apache's NameServer sends no probe, so a firewall would not have reset its connection.
-        if askedAt != nil, outgoing?.link.rejections ?? 0 > 0 { mirror = nil }
         mirror?.failed(name, message)
         if phase == .connecting, listener == nil {
             return platform.later(after: 0) { [self] in finish(.system(error)) }

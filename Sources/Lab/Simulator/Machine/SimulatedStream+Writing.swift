@@ -1,6 +1,5 @@
 import Basics
 import Platform
-import Remoting
 
 extension SimulatedStream {
     var unsentBytes: Int {
@@ -14,12 +13,8 @@ extension SimulatedStream {
     /// Whether bytes wait for the kernel.
     var wantsSpace: Bool { !unsent.isEmpty && phase != .connecting }
 
-    private static let probe = RemotingCommand(request: RequestCode.checkClientConfig, body: Array("{}".utf8)).encoded(
-        as: .json)
-
     func write(_ bytes: UnsafeRawBufferPointer) {
         guard bytes.count > 0 else { return }
-        if listener != nil, bytes.elementsEqual(Self.probe) { askedAt = platform.host.now }
         switch phase {
         case .connecting:
             if unsent.count + bytes.count > options.unsentLimit { return finish(.slowPeer) }
@@ -44,7 +39,10 @@ extension SimulatedStream {
             // Its writes fail when the node's do: else it would go on with requests that the node never reads.
             if platform.isShadow { return socketError.map { finish(.system($0)) } ?? touch() }
         }
-        if listener != nil { world.answerChecks?.sent(bytes, by: self) }
+        if listener != nil {
+            world.onAnswer?(bytes, self)
+            world.answerChecks?.sent(bytes, by: self)
+        }
         guard let outgoing else { return }
         if let socketError { return finish(.system(socketError)) }
         let taken = unsent.isEmpty ? min(bytes.count, outgoing.space) : 0

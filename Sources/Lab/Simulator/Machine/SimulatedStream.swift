@@ -34,8 +34,6 @@ final class SimulatedStream: EventTarget, ByteStream {
     var incoming: Pipe?
     /// Gets the same bytes; see `SimulatedPlatform.shadow`.
     var mirror: SimulatedStream?
-    /// When a node sent a probe over this accepted connection, by its own clock, until any bytes arrive.
-    var askedAt: Instant?
     var comparison: MirrorComparison?
 
     var phase = Phase.connecting

@@ -34,8 +34,6 @@ final class Link {
     var stalledUntil: Int64 = 0
     /// True time of its last change, or of the last loss of connections over it.
     var disturbedAt: Int64 = 0
-    /// True time when a fault last reset or forgot the connections over it.
-    var connectionsLostAt: Int64?
     /// When the line is free for the next byte.
     private var busyUntil: Int64 = 0
     /// When the last backlog of `congestion` or more has passed, which can be long after the link was narrow.

@@ -40,6 +40,8 @@ public final class World {
     var answerChecks: AnswerChecks?
     /// Called with the bytes that a process has consumed from a connection.
     var onRead: ((UnsafeRawBufferPointer, SimulatedStream) -> Void)?
+    /// Called with the bytes that a process sends over a connection that it has accepted.
+    var onAnswer: ((UnsafeRawBufferPointer, SimulatedStream) -> Void)?
     /// Called when a process learns that a connection has closed, or that a dial has failed.
     var onClose: ((SimulatedStream) -> Void)?
     /// Called after each event.
@@ -182,7 +184,6 @@ public final class World {
 
     private func disturbConnections(of first: Host, to second: Host, _ disturb: (SimulatedStream) -> Void) {
         link(from: first, to: second).disturbedAt = time
-        for link in [link(from: first, to: second), link(from: second, to: first)] { link.connectionsLostAt = time }
         for process in first.processes {
             for stream in process.streamsInOrder where stream.peer?.platform.host === second { disturb(stream) }
         }
@@ -244,7 +245,7 @@ public final class World {
 
     /// Ends all processes and forgets all events, so that nothing keeps anything else alive.
     public func tearDown() {
-        (afterEvent, onGossipFrame, onMirrorDifference, onRead, onClose) = (nil, nil, nil, nil, nil)
+        (afterEvent, onGossipFrame, onMirrorDifference, onRead, onAnswer, onClose) = (nil, nil, nil, nil, nil, nil)
         for host in hosts { host.powerOff() }
         queue.removeAll()
     }

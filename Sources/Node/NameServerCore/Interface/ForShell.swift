@@ -18,11 +18,6 @@ extension NameServer {
         registry.connectionClosed(connection, now: now, wallTime: wallTime, directives: &directives)
     }
 
-    /// A response has come over a connection on which `Directive.probe` was sent.
-    public mutating func probeAnswered(
-        on connection: UInt64, now: Instant, wallTime: WallTime, directives: inout [Directive]
-    ) { registry.probeAnswered(on: connection, now: now, wallTime: wallTime, directives: &directives) }
-
     /// Whether a broker's last registration, or an earlier one, came over the connection.
     public func hasBroker(on connection: UInt64) -> Bool { registry.hasBroker(on: connection) }
 

@@ -17,8 +17,6 @@ final class Prober {
     /// Outlives it.
     private unowned let node: NameServerNode
     private var connections: [ProbeID: ProbeConnection] = [:]
-    /// By the registration connection that was asked.
-    private var idleTimers: [UInt64: any PlatformTimer] = [:]
     private var isStopped = false
     /// Reused for every response, so that reading one allocates nothing.
     fileprivate var header = CommandHeader()
@@ -27,7 +25,6 @@ final class Prober {
 
     func stop() {
         isStopped = true
-        for timer in idleTimers.values { timer.cancel() }
         for id in connections.keys.sorted(by: { ($0.broker.number, $0.serial) < ($1.broker.number, $1.serial) }) {
             carryOut(.close(id))
         }
@@ -39,23 +36,6 @@ final class Prober {
         case .send(let id): connections[id]?.send()
         case .close(let id): connections.removeValue(forKey: id)?.abandon()
         }
-    }
-
-    /// Sends a probe over a broker's registration connection.
-    ///
-    /// A write restarts a stream's idle time. But Apache's rule drops a broker whose connection is idle, so an unanswered probe
-    /// must not put that close off. Streams close up to a sixteenth of their timeout late, and so does this one.
-    func ask(over id: UInt64) {
-        node.connections[id]?.probe()
-        guard !isStopped, let timeout = node.listener?.idleTimeout, let readAt = node.connections[id]?.silentSince
-        else { return }
-        let timer = node.platform.makeTimer { [unowned self] in
-            node.advance()
-            if node.connections[id]?.silentSince == readAt, !node.pauses.hasBacklog { node.connections[id]?.abandon() }
-            idleTimers[id] = nil
-        }
-        idleTimers.updateValue(timer, forKey: id)?.cancel()
-        timer.start(at: readAt + timeout * 17 / 16)
     }
 
     private func dial(_ id: ProbeID, _ target: ProbeTarget) {

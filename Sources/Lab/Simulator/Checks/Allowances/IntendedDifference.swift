@@ -7,8 +7,7 @@ package enum IntendedDifference: String, CaseIterable, Sendable {
     // The route offers a queue that does not work.
     case closeGrace, keptBrokerFails, cutOffProducers, cutOffClients, missedChange, droppedTopic
     // The route lacks a queue that works.
-    case unreachable, rejectedAfterClose, exactTimeout, slaveAfterTimeout, restartedBroker, drain, automaticDrain,
-        handover, awaitedBrokers,
+    case unreachable, exactTimeout, slaveAfterTimeout, restartedBroker, drain, automaticDrain, handover, awaitedBrokers,
         gateUnknownTopics
     // Either.
     case operatorCommand
@@ -33,7 +32,6 @@ package enum IntendedDifference: String, CaseIterable, Sendable {
         case .missedChange: after(generous) { $0.isRegistered ? nil : $0.groupChange }
         case .droppedTopic: asLongAs { !$0.history.has($1.topic, $0.broker) }
         case .unreachable: after(Self.recovery) { $0.reachesBroker }
-        case .rejectedAfterClose: asLongAs { facts, _ in facts.isRemovedByRejection }
         case .exactTimeout: after(options.scan) { $0.timeoutHere }
         case .slaveAfterTimeout: asLongAs { facts, _ in !facts.atMaster.isRegistered }
         case .restartedBroker: after(generous) { $0.brokerRestart }

@@ -45,20 +45,11 @@ struct Situation {
 
     var reachesBroker: Int64 { max(reachesHost ?? now, broker.startedAt) }
 
-    /// Whether the connection closed just after the node's question to a broker that was silent.
-    private var isClosedInSilence: Bool {
-        wire.isClosedByQuestion
-            && wire.registrationClosedAt - (wire.answeredAt ?? now) >= cluster.truth.silences.suspect / 2
-    }
-
-    /// Whether the node removed the broker when a firewall's refusal followed a close, and has read no registration since.
-    var isRemovedByRejection: Bool { view.wasRejectedAfterClose && wire.registeredAt ?? 0 <= view.entryLostAt ?? 0 }
-
     /// When a closed connection or a refused probe has shown the node that the broker was killed ("Limits of closeGrace").
     var proofOfKill: Int64? {
         // No node can tell a heartbeat that was under way at the kill from one of a living broker.
         guard broker.platform == nil, !view.isServedByShadow, let killed = broker.endedAt, lastHeartbeat <= killed,
-            let reaches = reachesHost, !isClosedInSilence
+            let reaches = reachesHost
         else { return nil }
         let dropped = view.lastServedByShadow ?? 0
         let isIdle = dropped - view.lastHeartbeat >= min(broker.timeout, Self.idleLimit).wholeNanoseconds
@@ -119,9 +110,7 @@ struct Situation {
 
     /// Whether the node has a valid registration of the broker's present table. With elections, a rival's can void that.
     var isRegistered: Bool {
-        guard broker.isUp, wire.isConnected, view.isServedByShadow, !isRemovedByRejection,
-            let registered = wire.registeredAt
-        else {
+        guard broker.isUp, wire.isConnected, view.isServedByShadow, let registered = wire.registeredAt else {
             return false
         }
         return registered > max(broker.topicsChangedAt, broker.startedAt) && timeoutHere == nil

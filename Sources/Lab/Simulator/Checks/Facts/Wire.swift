@@ -1,6 +1,7 @@
 import Basics
 import BrokerAgent
 import GossipCore
+import Platform
 import Remoting
 
 /// What each node has read from its sockets. It never looks at what a node has made of that. All times are true times.
@@ -14,10 +15,8 @@ final class Wire {
         var closedAt: Int64?
         /// When the connection of a last registration last closed.
         var registrationClosedAt: Int64 = 0
-        /// Whether its registration connection closed within a second after the node's probe over it, and its port has not answered since.
-        var isClosedByQuestion = false
-        /// When a probe was last refused, or its connection reset, while a firewall rejected the node's packets.
-        var rejectedAt: Int64?
+        /// A peer's last report of a refusal that a node without a registration connection has really had.
+        var refusalReportedAt: Int64?
         /// The broker's last registration.
         var registeredAt: Int64?
         fileprivate weak var registration: SimulatedStream?
@@ -41,9 +40,17 @@ final class Wire {
 
     /// Called with each request that a node has read.
     var onRequest: ((borrowing CommandHeader, SimulatedNode) -> Void)?
+    /// Called when `Contact.refusalReportedAt` is set.
+    var onRefusalReport: ((SimulatedBroker, SimulatedNode) -> Void)?
 
     /// By `sender`: the last heartbeat that any node has read. It includes brokers that change their identity.
     private(set) var heartbeats: [String: Int64] = [:]
+    /// By node.
+    private(set) var received: [Heartbeats]
+    /// By broker: when a registration connection that was not idle for the whole timeout last closed, at any node.
+    private(set) var closedEarlyAt: [Int: Int64] = [:]
+    /// By `KeyedHash.replica`: the brokers whose ports have refused or closed the probe of a node without a registration connection.
+    private var refusing: [UInt64: Int] = [:]
     private static let heartbeatCodes = [
         RequestCode.registerBroker, RequestCode.brokerHeartbeat, RequestCode.queryDataVersion,
     ]
@@ -62,8 +69,10 @@ final class Wire {
     init(_ cluster: Cluster) {
         self.cluster = cluster
         brokers = Dictionary(uniqueKeysWithValues: cluster.allBrokers.map { ($0.host.ip, $0.index) })
+        received = cluster.nodes.map { _ in Heartbeats() }
         contacts = cluster.nodes.map { _ in [:] }
         cluster.world.onRead = { [unowned self] in note($0, on: $1) }
+        cluster.world.onAnswer = { [unowned self] in noteAnswers(in: $0, on: $1) }
         cluster.world.onClose = { [unowned self] in noteClose(of: $0) }
     }
 
@@ -77,44 +86,45 @@ final class Wire {
         return commands["\(request.code) \(request["topic"] ?? request["brokerName"] ?? "")"]
     }
 
-    /// Whether a firewall has just rejected a node, and some node has lost the broker's registration connection by no question of its own.
-    func isRejectedAfterClose(_ broker: SimulatedBroker) -> Bool {
-        let all = cluster.nodes.filter { $0.node != nil }.map { self[$0, broker] }
-        return all.contains {
-            $0.rejectedAt.map { cluster.world.time - $0 < IntendedDifference.recovery.wholeNanoseconds } == true
-        }
-            && all.contains { !$0.isRegistrationOpen && !$0.isClosedByQuestion }
-    }
-
     /// Call when the node's process has ended.
-    func forget(_ node: Int) { contacts[node] = [:] }
+    func forget(_ node: Int) { (contacts[node], received[node]) = ([:], Heartbeats()) }
 
     private func note(_ bytes: UnsafeRawBufferPointer, on stream: SimulatedStream) {
         guard stream.platform.owner >= 0, !stream.platform.isShadow, !bytes.isEmpty else { return }
         let (node, port) = (
             cluster.nodes[stream.platform.owner], (stream.listener?.address ?? stream.remoteAddress).port
         )
-        if port == SimulatedNode.gossipPort { return noteCopies(in: bytes, at: node.index) }
+        if port == SimulatedNode.gossipPort { return noteGossip(in: bytes, at: node.index) }
         if stream.listener != nil, port == node.address.port { return noteRequests(in: bytes, on: stream, at: node) }
         guard let broker = brokers[stream.remoteAddress.host] else { return }
         contacts[node.index][broker, default: Contact()].answeredAt = cluster.world.time
         contacts[node.index][broker]?.lacksTarget = false
-        contacts[node.index][broker]?.isClosedByQuestion = false
     }
 
     private func noteClose(of stream: SimulatedStream) {
         let node = stream.platform.owner
         guard node >= 0, !stream.platform.isShadow, let broker = brokers[stream.remoteAddress.host] else { return }
         let time = cluster.world.time
-        if cluster.world.link(from: stream.platform.host, to: cluster.allBrokers[broker].host).rejections > 0 {
-            contacts[node][broker, default: Contact()].rejectedAt = time
+        if stream.listener == nil, stream.closeReason != .local, stream.closeReason != .connectTimeout,
+            contacts[node][broker]?.isRegistrationOpen != true
+        {
+            for role in cluster.allBrokers[broker].roles { refusing[SimulatedNode.hash.replica(role)] = broker }
         }
         if contacts[node][broker]?.connection === stream { contacts[node][broker]?.closedAt = time }
         guard contacts[node][broker]?.registration === stream else { return }
         contacts[node][broker]?.registrationClosedAt = time
-        // The node cannot measure a pause in which its clock has stopped too.
-        let sinceQuestion = stream.askedAt.map { stream.platform.host.now - $0 }
-        contacts[node][broker]?.isClosedByQuestion = sinceQuestion.map { $0 < .seconds(1) } ?? false
+        let idle = time - (contacts[node][broker]?.readAt ?? 0)
+        if idle < cluster.allBrokers[broker].timeout.wholeNanoseconds { closedEarlyAt[broker] = time }
+    }
+
+    private func noteAnswers(in bytes: UnsafeRawBufferPointer, on stream: SimulatedStream) {
+        let node = stream.platform.owner
+        guard node >= 0, !stream.platform.isShadow else { return }
+        var rest = bytes
+        while received[node].awaitsAnswer(on: stream), case .frame(let frame)? = try? Frame.first(in: rest) {
+            rest = UnsafeRawBufferPointer(rebasing: rest[frame.length...])
+            if (try? header.decode(frame)) != nil { received[node].answered(header, on: stream) }
+        }
     }
 
     private func noteRequests(in bytes: UnsafeRawBufferPointer, on stream: SimulatedStream, at node: SimulatedNode) {
@@ -130,6 +140,11 @@ final class Wire {
                 let address = header.string("brokerAddr")
             {
                 heartbeats[Self.sender(name, address)] = time
+                received[node.index].read(header, on: stream, usualTimeout: cluster.options.timeout)
+            }
+            // Gossip can carry an unregistration to every node.
+            if header.code == RequestCode.unregisterBroker, let address = header.string("brokerAddr") {
+                for index in received.indices { received[index].mayHaveRemoved(address) }
             }
             guard let broker = brokers[sender] else { continue }
             var contact = contacts[node.index][broker] ?? Contact()
@@ -137,7 +152,7 @@ final class Wire {
                 if contact.registeredAt != nil, contact.closedAt != nil {
                     contact.reconnection = (time, contact.readAt)
                 }
-                (contact.registeredAt, contact.registration, contact.isClosedByQuestion) = (time, stream, false)
+                (contact.registeredAt, contact.registration) = (time, stream)
             }
             contact.readAt = time
             if !contact.isConnected || contact.connection?.id ?? 0 < stream.id {
@@ -147,13 +162,19 @@ final class Wire {
         }
     }
 
-    private func noteCopies(in bytes: UnsafeRawBufferPointer, at node: Int) {
+    private func noteGossip(in bytes: UnsafeRawBufferPointer, at node: Int) {
         var rest = bytes
         while case .frame(let length)? = try? GossipFrame.first(in: rest) {
             let (frame, kind) = (
                 UnsafeRawBufferPointer(rebasing: rest[..<length]), GossipMessage.Kind(rawValue: rest[5])
             )
             rest = UnsafeRawBufferPointer(rebasing: rest[length...])
+            if kind == .doubts, case .doubts(let doubts)? = try? GossipMessage.decode(frame) {
+                for broker in doubts.reports.compactMap({ $0.doubt == .refused ? refusing[$0.replica] : nil }) {
+                    contacts[node][broker, default: Contact()].refusalReportedAt = cluster.world.time
+                    onRefusalReport?(cluster.allBrokers[broker], cluster.nodes[node])
+                }
+            }
             guard kind == .item || kind == .handover || kind == .snapshotChunk else { continue }
             for record in (try? GossipMessage.decode(frame))?.copies ?? [] {
                 guard let broker = cluster.allBrokers.firstIndex(where: { $0.roles.contains(record.summary.identity) })

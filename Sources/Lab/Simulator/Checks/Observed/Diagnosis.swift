@@ -107,7 +107,7 @@ struct Diagnosis {
 
     /// The broker does not count as registered at the node, although it does under Apache's rule.
     private var lostRegistration: [IntendedDifference] {
-        [.rejectedAfterClose, .exactTimeout, .restartedBroker] + (broker.roles.count > 1 ? [.missedChange] : [])
+        [.exactTimeout, .restartedBroker] + (broker.roles.count > 1 ? [.missedChange] : [])
     }
 
     /// Nil if the node has not taken the broker's write bit.

@@ -30,7 +30,7 @@ final class GapsAreBridged: GossipCheck, Invariant {
                 }
                 let isDropped = changes.contains { $0.node == node.index && $0.broker == broker.index }
                 guard isDropped || settings.mode == .replicate || 2 * witnesses >= cluster.nodes.count else { continue }
-                if isJudgedWithLessEvidence(broker, at: node) { continue }
+                if isJudgedWithLessEvidence(broker, at: node) || isUnprobedAfterClose(broker, at: node) { continue }
                 // The goodbye of its former life may come late, and is obeyed.
                 if watch.goodbyes[node.index][broker.index].map({ watch.time - $0 <= Self.twoHeartbeats }) == true {
                     continue
@@ -46,6 +46,16 @@ final class GapsAreBridged: GossipCheck, Invariant {
     private static let twoHeartbeats: Int64 = 120_000_000_000
     /// From a heartbeat at the peers until the node has learned the broker (gossip.md 2.8).
     private static let learning: Int64 = 10_000_000_000
+
+    /// A broker that no node can probe cannot answer after a close. So a node without a registration connection removes it, as
+    /// Apache's rule does, until the peers receive the next heartbeat.
+    private func isUnprobedAfterClose(_ broker: SimulatedBroker, at node: SimulatedNode) -> Bool {
+        let wire = watch.cluster.truth.wire
+        guard !broker.listens || node.startedWith?.probes.isEnabled == false, !wire[node, broker].isRegistrationOpen,
+            let closedAt = wire.closedEarlyAt[broker.index]
+        else { return false }
+        return watch.time - closedAt <= broker.registrationPeriod.wholeNanoseconds + Self.learning
+    }
 
     /// An earlier release reports less. Without its answers to probes, the node excludes a broker whose heartbeats are more than 34 s
     /// apart, which invariant 29 judges. Without its doubts, it removes a broker that cannot be probed after a close, as Apache's rule

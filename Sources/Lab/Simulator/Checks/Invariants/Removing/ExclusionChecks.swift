@@ -30,7 +30,7 @@ final class NotExcludedEarly: GossipCheck, Invariant {
                 // A learned broker may have given no sign at all.
                 let silence = (node.host.now - (report.lastSign == .never ? node.startedByItsClock : report.lastSign))
                     .wholeNanoseconds
-                if silence < unreachable(cluster) {
+                if silence < unreachable(cluster), !seemsKilled(broker, to: node) {
                     return
                         "\(node.host.name) excludes \(broker.replica.label) \(seconds(silence)) after its last answer"
                 }
@@ -43,6 +43,16 @@ final class NotExcludedEarly: GossipCheck, Invariant {
             }
         }
         return nil
+    }
+
+    /// Whether a peer has reported a refusal, and the broker has neither registered nor answered a new probe here since.
+    private func seemsKilled(_ broker: SimulatedBroker, to node: SimulatedNode) -> Bool {
+        let wire = watch.cluster.truth.wire[node, broker]
+        guard let reportedAt = wire.refusalReportedAt, wire.registeredAt ?? 0 <= reportedAt else { return false }
+        // The answer to an earlier probe does not count, and the next one takes a round trip.
+        let answeredAt = wire.answeredAt ?? 0
+        return answeredAt <= reportedAt || watch.time - answeredAt < 100_000_000
+            || !watch.cluster.world.isSound(node.host, broker.host)
     }
 
     /// Whether some node has had answers from the broker for long enough to have reported them.

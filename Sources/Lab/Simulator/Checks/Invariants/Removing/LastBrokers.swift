@@ -11,9 +11,17 @@ final class LastBrokers: Invariant {
     let number = 41
     let name = "the last brokers leave together"
     /// By node: its entries at the last look, if a timeout was near.
-    private var entries: [Int: [Silences.Entry]] = [:]
+    private var entries: [Int: [Entry]] = [:]
     /// By node: a lost broker that had timed out at the last look, and those that were lost with it.
-    private var leaving: [Int: (first: Silences.Entry, others: [Silences.Entry])] = [:]
+    private var leaving: [Int: (first: Entry, others: [Entry])] = [:]
+
+    /// A first-hand entry of a node. Times are true times, in nanoseconds.
+    private struct Entry {
+        let broker: ReplicaIdentity
+        let timeout: Int64, heardAt: Int64
+
+        var overdue: ClosedRange<Int64> { Silences.overdue(timeout) }
+    }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         guard node == nil else { return nil }
@@ -27,9 +35,10 @@ final class LastBrokers: Invariant {
 
     private func checkDeparture(at node: SimulatedNode, _ cluster: Cluster) -> String? {
         let (before, left) = (entries[node.index] ?? [], leaving.removeValue(forKey: node.index))
-        entries[node.index] = cluster.truth.silences.update(node)
+        cluster.truth.silences.update(node)
+        entries[node.index] = entriesNearTimeout(at: node, cluster)
         guard node.runs, !node.isStopping, let server = node.node else { return nil }
-        func isListed(_ entry: Silences.Entry) -> Bool { server.inspectTables { $0.token(of: entry.broker) != nil } }
+        func isListed(_ entry: Entry) -> Bool { server.inspectTables { $0.token(of: entry.broker) != nil } }
         if let (first, others) = left, wereLost(others, with: first, at: node, cluster),
             let other = others.first(where: isListed)
         {
@@ -49,9 +58,25 @@ final class LastBrokers: Invariant {
         return nil
     }
 
+    private func entriesNearTimeout(at node: SimulatedNode, _ cluster: Cluster) -> [Entry] {
+        guard cluster.options.mode >= .protect, node.runs, let server = node.node else { return [] }
+        let (now, clock) = (cluster.world.time, node.host.now)
+        return server.inspectTables { tables in
+            let times = tables.firstHandTokens.compactMap { token in
+                tables.hearing(of: token).map {
+                    (token, now - (clock - $0.lastHeard).wholeNanoseconds, $0.timeout.wholeNanoseconds)
+                }
+            }
+            guard times.contains(where: { now + Silences.look >= $1 + $2 }) else { return [] }
+            return times.compactMap { token, heardAt, timeout in
+                tables.summary(of: token).map { Entry(broker: $0.identity, timeout: timeout, heardAt: heardAt) }
+            }
+        }
+    }
+
     /// Whether no heartbeat of these brokers can have reached the node, also through a peer, since the first missed one.
     private func wereLost(
-        _ brokers: [Silences.Entry], with first: Silences.Entry, at node: SimulatedNode, _ cluster: Cluster
+        _ brokers: [Entry], with first: Entry, at node: SimulatedNode, _ cluster: Cluster
     ) -> Bool {
         let (truth, world) = (cluster.truth!, cluster.world)
         guard cluster.nodes.allSatisfy({ truth.resumedAt[$0.host.index] <= max(0, first.heardAt - first.timeout) })

@@ -36,8 +36,6 @@ final class AnswerChecks: Invariant {
         let questioner: Questioner
         /// The connection whose bytes the node has just taken in.
         var turn: UInt64?
-        /// How many brokers the node had removed as dead at the last look.
-        var deaths = 0
         /// The last of the node's events that the model knows.
         var lastEvent: UInt64 = 0
         /// True time when it last served a learned broker.
@@ -59,6 +57,10 @@ final class AnswerChecks: Invariant {
         warmUp = cluster.options.heartbeat * 7 / 3 + .seconds(2)
         gatesUnknownTopics = cluster.options.traits.contains(.gateUnknownTopics)
         cluster.world.answerChecks = self
+        cluster.truth.wire.onRefusalReport = { [weak self] broker, node in
+            guard let self, lives[node.index]?.number == node.starts else { return }
+            prepare(node.index).model.peerWasRefused(by: broker.replica, at: node.host.now)
+        }
         hearsay.standstill = { [unowned cluster] since in
             .nanoseconds(
                 max(0, (cluster.nodes.map { cluster.truth.resumedAt[$0.host.index] }.max() ?? 0) - since.nanoseconds))
@@ -75,7 +77,6 @@ final class AnswerChecks: Invariant {
 
     private func complaint(about node: SimulatedNode) -> String? {
         endTurn(node.index)
-        noteDeaths(at: node)
         noteEvents(at: node)
         return lives[node.index]?.oracle.complaint.map { "\(node.host.name), \($0)" }
     }
@@ -119,30 +120,6 @@ final class AnswerChecks: Invariant {
         life.oracle.model.reload(settings)
     }
 
-    /// A node may remove a broker that has ended, or seems to have, although its registration connection is still open.
-    private func noteDeaths(at node: SimulatedNode) {
-        guard let life = lives[node.index], life.number == node.starts, cluster.options.mode >= .protect,
-            let deaths = node.node?.inspectTables({ $0.counters.closedConnections }), deaths != life.deaths
-        else { return }
-        life.deaths = deaths
-        for broker in cluster.allBrokers where cluster.truth.views[node.index][broker.index].token == nil {
-            guard broker.endedAt != nil || seemsEnded(broker, to: node) else { continue }
-            prepare(node.index).model.mayHaveEnded(broker.replica, at: node.host.now)
-        }
-    }
-
-    /// The reset of a new, unanswered probe connection counts as a refusal, at any node. The broker is then dead at a node that it
-    /// cannot answer within `closeGrace`, unless that node has a heartbeat that is surely newer (failure-detection.md, "Doubt").
-    private func seemsEnded(_ broker: SimulatedBroker, to node: SimulatedNode) -> Bool {
-        let (world, recovery) = (cluster.world, IntendedDifference.recovery.wholeNanoseconds)
-        let resets = cluster.nodes.compactMap { world.link(from: $0.host, to: broker.host).connectionsLostAt }
-        let heartbeat = cluster.truth.views[node.index][broker.index].lastHeartbeat
-        guard let reset = resets.max(), heartbeat < reset + recovery else { return false }
-        guard broker.host.pause == nil, let sound = world.soundSince(node.host, broker.host) else { return true }
-        let answersSince = max(sound, cluster.truth.resumedAt[broker.host.index])
-        return world.time - answersSince < recovery
-    }
-
     /// Reports expiries and learned brokers to the model. No request shows when they happen.
     private func noteEvents(at node: SimulatedNode) {
         guard let life = lives[node.index], life.number == node.starts, let server = node.node else { return }
@@ -156,7 +133,6 @@ final class AnswerChecks: Invariant {
         }
         let named = events.filter { $0.kind == .learned }.compactMap(\.broker)
         guard !named.isEmpty else { return }
-        noteDeaths(at: node)
         for broker in isComplete ? named : server.inspectTables({ $0.learned.map(\.summary.identity) }) {
             let version = server.inspectTables { $0.learned(broker)?.summary.version }
             prepare(node.index).learned(
