@@ -14,7 +14,7 @@ struct ClusterHeartbeats {
     init(of cluster: String, in brokers: borrowing BrokerTable) {
         for id in brokers.ids where brokers[id].cluster == cluster {
             // A learned broker has no heartbeats or timeout here, but it can show that a part of the cluster is alive.
-            newest = max(newest, id.isLearned ? brokers[id].lastSign : brokers[id].lastHeartbeat)
+            newest = max(newest, id.isLearned ? brokers[id].evidence.lastSign : brokers[id].lastHeartbeat)
             if id.isLearned { continue }
             allOverdueAt = max(allOverdueAt, brokers[id].heartbeatOverdueAt)
             lastExpiry = max(lastExpiry, brokers[id].expiry)

@@ -88,17 +88,17 @@ extension FailureDetector {
     /// Nil for a broker that is not known.
     public func report(_ id: BrokerID) -> BrokerReport? {
         guard brokers.contains(id) else { return nil }
-        let broker = brokers[id]
-        let probe = broker.port.status(lastSign: broker.ownSign)
+        let (broker, evidence) = (brokers[id], brokers[id].evidence)
+        let probe = broker.port.status(lastSign: evidence.ownSign)
         // A host that accepts connections long after the last answer is up, so it is the process that does not answer.
-        let isHostUp = broker.port.openedAt > broker.lastSign + timeouts.suspect
+        let isHostUp = broker.port.openedAt > evidence.lastSign + timeouts.suspect
         return BrokerReport(
-            state: broker.state, probe: probe, ownSign: broker.ownSign, lastSign: broker.lastSign,
+            state: broker.state, probe: probe, ownSign: evidence.ownSign, lastSign: evidence.lastSign,
             portAnswer: probe == .probed ? broker.port.answeredAt : nil,
             silence: broker.state != .unreachable ? nil : isHostUp ? .processHung : .machineSilent,
-            excludedAt: broker.excludedAt, keptUntil: broker.peerHeartbeat > broker.heartbeat ? broker.expiry : nil,
+            excludedAt: broker.excludedAt, keptUntil: evidence.peerHeartbeat > evidence.heartbeat ? broker.expiry : nil,
             leasedSince: broker.leasedSince, expiry: broker.end,
-            target: broker.port.answeredAt != .never || broker.isPortWitnessed ? broker.port.target : nil,
+            target: broker.port.answeredAt != .never || evidence.isPortWitnessed ? broker.port.target : nil,
             portLostAt: broker.portLostAt(timeouts), isSuspect: broker.isSilent, isCutOff: broker.isCutOff,
             isDrainedAsNew: broker.isDrainedAsNew)
     }
@@ -138,7 +138,7 @@ extension FailureDetector {
         for id in brokers.ids {
             if brokers[id].state == .inDoubt { figures.inDoubt += 1 }
             if brokers[id].isSilent, hosts.isOutage { figures.keptInOutage += 1 }
-            if brokers[id].peerHeartbeat > brokers[id].heartbeat { figures.keptByPeers += 1 }
+            if brokers[id].evidence.peerHeartbeat > brokers[id].evidence.heartbeat { figures.keptByPeers += 1 }
             guard let since = brokers[id].leasedSince else { continue }
             figures.leased += 1
             figures.oldestLease = min(figures.oldestLease ?? since, since)

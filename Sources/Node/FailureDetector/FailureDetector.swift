@@ -87,7 +87,7 @@ public struct FailureDetector: ~Copyable {
             guard policy != .apache else { return }
             pause.resumed(at: step.now, pausedSince: start, timeouts: timeouts)
             for id in brokers.ids {
-                brokers[id].backdate(to: start)
+                brokers[id].evidence.backdate(to: start)
                 // The shell reads its sockets before it lets the timer run.
                 queue.setNoLater(ReplicaToken(number: id.number), due: step.now)
             }
@@ -110,10 +110,11 @@ public struct FailureDetector: ~Copyable {
         if brokers[id].countsAsSilent != wasSilent { hosts.setSilent(!wasSilent, on: brokers[id].host) }
         if new != old { step.effects.append(.transition(id, from: old, to: new)) }
         if new == .expired, !brokers[id].isExcluded {
-            counters.recordRemoval(lastSign: brokers[id].lastSign, now: step.now)
+            counters.recordRemoval(lastSign: brokers[id].evidence.lastSign, now: step.now)
         }
         if new == .dead || new == .expired {
-            precondition(step.now >= brokers[id].unlistedAt || planted(.refusalIsDeath), "\(id) is \(new) too early")
+            let isListed = step.now < brokers[id].connection.unlistedAt && !planted(.refusalIsDeath)
+            precondition(!isListed, "broker \(id.number) is \(new), although Apache's rule lists it")
             return remove(id, &step)
         }
         queue.setNoLater(ReplicaToken(number: id.number), due: due)
@@ -163,10 +164,12 @@ public struct FailureDetector: ~Copyable {
         guard isWanted != brokers[id].isExcluded, isWanted || !planted(.asideForEver) else { return }
         if isWanted {
             counters.exclusions += 1
-            counters.recordRemoval(lastSign: brokers[id].lastSign, now: step.now)
+            counters.recordRemoval(lastSign: brokers[id].evidence.lastSign, now: step.now)
         } else {
             counters.returns += 1
-            if brokers[id].heartbeat <= brokers[id].excludedAt ?? .never { counters.returnsWithoutHeartbeat += 1 }
+            if brokers[id].evidence.heartbeat <= brokers[id].excludedAt ?? .never {
+                counters.returnsWithoutHeartbeat += 1
+            }
         }
         brokers[id].excludedAt = isWanted ? step.now : nil
         excludedCount += isWanted ? 1 : -1
