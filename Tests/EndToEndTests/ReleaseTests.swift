@@ -1,3 +1,4 @@
+import Glibc
 import TestSupport
 import Testing
 
@@ -12,6 +13,15 @@ import Testing
         }
         let found = Release.find(at: directory.path).map(\.testDescription)
         #expect(found == ["hearsay-4d5607c", "hearsay-542e848", "hearsay-e762a6d"])
+    }
+
+    @Test func theNewestHasTheHighestVersion() throws {
+        let releases = try ["0.9.1", "0.10.0", "0.2.0"].map { version in
+            try directory.write("#!/bin/sh\necho hearsay \(version)\n", to: version)
+            chmod(directory.file(version), 0o755)
+            return Release.program(directory.file(version))
+        }
+        #expect(try Release.newest(of: releases) == releases[1])
     }
 
     @Test func aProgramIsUsed() { #expect(Release.find(at: "/opt/hearsay") == [.program("/opt/hearsay")]) }

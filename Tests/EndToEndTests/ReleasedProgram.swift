@@ -65,6 +65,16 @@ extension Release {
         }
     }
 
+    /// The one with the highest version. The names of archives have no order.
+    static func newest(of releases: [Release]) throws -> Release? {
+        let versions = try releases.map { release in
+            let process = try NodeProcess(release.executable(), arguments: ["--version"])
+            _ = try process.waitForExit()
+            return process.outputLines.joined().split { !$0.isNumber }.prefix(3).compactMap { Int($0) }
+        }
+        return zip(releases, versions).max { $0.1.lexicographicallyPrecedes($1.1) }?.0
+    }
+
     /// The directory appears complete, because other test processes may look for it meanwhile.
     private static func unpack(_ archive: String, to directory: String) throws {
         let partial = "\(directory).\(UUID())"

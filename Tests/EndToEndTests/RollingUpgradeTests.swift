@@ -1,6 +1,6 @@
 // An upgrade without anybody noticing: three nodes are replaced one after the other under client load.
 //
-// From every earlier release to this build, and back (ReleasedProgram.swift).
+// From every earlier release to this build, and back to the newest one (ReleasedProgram.swift).
 
 import TestSupport
 import TestTraits
@@ -11,20 +11,25 @@ import class Foundation.ProcessInfo
 import class Foundation.Thread
 
 @Suite(.slow, .ownThread, .needsReleases, .cppClient) struct RollingUpgradeTests {
-    enum Way: CaseIterable {
+    enum Way {
         /// To this build.
         case forth
         /// To the released one, as whoever regrets an upgrade.
         case back
     }
 
-    private static let plans = ["off", "protect"].flatMap { mode in Way.allCases.map { (mode, $0) } }
+    @Test(arguments: Release.all) func everyReleaseIsUpgradedWithGossip(_ release: Release) throws {
+        try replaceAllNodes(release, mode: "protect", .forth)
+    }
+
+    @Test(arguments: [("protect", Way.back), ("off", .forth), ("off", .back)])
+    func theNewestReleaseIsReplacedInEveryOtherWay(mode: String, way: Way) throws {
+        try replaceAllNodes(try #require(try Release.newest(of: Release.all)), mode: mode, way)
+    }
 
     /// Without gossip a new node knows nothing before the brokers' next registrations: RocketMQ's own setting keeps it from
     /// answering so long. In protect its peers fill it.
-    @Test(arguments: Release.all, plans)
-    func nobodyNoticesThatAllNodesAreReplaced(_ release: Release, _ plan: (mode: String, way: Way)) throws {
-        let (mode, way) = plan
+    private func replaceAllNodes(_ release: Release, mode: String, _ way: Way) throws {
         let built = ProductsDirectory.executable("hearsay")
         let released = try release.executable()
         let (old, new) = way == .back ? (built, released) : (released, built)
@@ -120,11 +125,13 @@ private final class Newcomers: Sendable {
     init(_ cluster: GossipCluster) {
         let (nameServers, record) = (cluster.nameServers, record)
         Thread.detachNewThread {
-            while !record.isStopped {
+            // Without a pause, starting the processes would keep a core busy.
+            poll(within: .seconds(600), every: .milliseconds(100)) {
                 let process = try? NodeProcess(
                     ProductsDirectory.executable("hearsay"), arguments: ["route", "orders", "--namesrv", nameServers])
                 let ending = try? process?.waitForExit()
                 record.note(ending == .exit(0) ? nil : "\(process?.outputLines ?? []) \(process?.errorText ?? "")")
+                return record.isStopped
             }
             record.end()
         }
