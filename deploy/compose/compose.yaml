@@ -89,7 +89,10 @@ services:
     environment:
       JAVA_OPTS: -Drocketmq.namesrv.addr=ns-1:9876;ns-2:9876;ns-3:9876 -Dserver.port=8082
     ports: ["127.0.0.1:8082:8082"]
-    depends_on: *healthy
+    depends_on:
+      <<: *healthy
+      # `docker compose up --wait` can take the exit of a job for a failure, unless a service depends on it in this way.
+      topics: {condition: service_completed_successfully}
 
 volumes:
   broker:
