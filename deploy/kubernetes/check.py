@@ -3,7 +3,7 @@
 
   check.py HEARSAY [FILE]          HEARSAY is the program; prints every fault, or one line
   check.py HEARSAY --chart HELM    what the program HELM makes of the chart, with its own values (then it must be hearsay.yaml) and others
-  check.py HEARSAY --usage HELM    the chart as a dependency, with the values of earlier charts, and with Secrets that exist
+  check.py HEARSAY --usage HELM    the chart as a dependency, with the values of earlier charts, and with objects that exist
 """
 
 import base64
@@ -32,7 +32,8 @@ CHOICES = [
     ["mq", "replicas=5", "image.repository=registry.example/hearsay", "image.pullPolicy=Always"],
     ["hearsay", "replicas=2", "configuration.gossip.mode=replicate", "configuration.nameserver.shutdownWaitTimeSeconds=60"],
     ["hearsay", "storage.className=fast", "storage.size=2Gi", "nodeSelector.disk=ssd", "imagePullSecrets[0].name=registry",
-     "tolerations[0].operator=Exists", "resources.limits.memory=1Gi", "gossipSecret=other"],
+     "tolerations[0].operator=Exists", "resources.limits.memory=1Gi", "gossipSecret=other", "storage.whenScaled=Delete",
+     "configuration.probes.advertisedNetworks={10.244.0.0/16,fd00::/64}"],
     ["hearsay", "configuration.gossip.mode=false", "antiAffinity=soft", "service.type=NodePort", "extraEnv[0].name=HEARSAY_LOG_LEVEL",
      "extraEnv[0].value=debug", "serviceMonitor.enabled=true", "serviceMonitor.labels.release=prometheus", "prometheusRule.enabled=true"],
     ["hearsay", "configuration.views[0].name=outside", "configuration.views[0].port=19876", "viewService.nodePorts.outside=30876",
@@ -59,7 +60,17 @@ PAUSES = [
     (1, "1.33.9", None, None),
     (1, "1.34.0", None, None),
     (2, "v1.33.9-gke.100", 35, None),
-    (3, "v1.34.0-eks-abc", None, 35),
+    (3, "v1.34.0-eks-abc", 35, None),
+]
+
+# Existing ConfigMaps: the name, the release that owns it, its file, and whether the release "mq" must keep it.
+CONFIG_MAPS = [
+    ("mq", "mq", "cluster.yaml", True),
+    ("mq-0123456789", "mq", "cluster.yaml", True),
+    ("mq-aaaaaaaaaa", "other", "cluster.yaml", False),
+    ("mq-bbbbbbbbbb", "", "cluster.yaml", False),
+    ("mq-cccccccccc", "mq", "broker.conf", False),
+    ("mq-east-0123456789", "mq", "cluster.yaml", False),
 ]
 
 
@@ -78,6 +89,7 @@ def check_chart(program, helm):
         answer = subprocess.run(command, capture_output=True, text=True)
         name = "chart with %s" % (" ".join(values) or "its own values")
         found[name] = faults(read(answer.stdout), program) if answer.returncode == 0 else [answer.stderr]
+        found[name] = found[name] or list(hook_faults(read(answer.stdout)))
         if not values and not found[name]:
             found[name] = differences(read(answer.stdout))
     return tell(found, "the chart in %d ways" % len(CHOICES))
@@ -85,11 +97,11 @@ def check_chart(program, helm):
 
 def check_usage(program, helm):
     found = []
-    for check in dependency_faults, reuse_faults, secret_faults, pause_faults:
+    for check in dependency_faults, reuse_faults, secret_faults, pause_faults, change_faults, history_faults, volume_faults:
         with tempfile.TemporaryDirectory() as directory:
             chart = shutil.copytree(os.path.join(HERE, "chart"), pathlib.Path(directory, "charts", "hearsay"))
             found += check(program, helm, chart)
-    print("\n".join(found) or "the chart works as a dependency, with earlier values and with existing Secrets")
+    print("\n".join(found) or "the chart works as a dependency, with earlier values and with existing objects")
     return 1 if found else 0
 
 
@@ -140,7 +152,7 @@ def secret_faults(_, helm, chart):
 
 
 def pause_faults(_, helm, chart):
-    """A readiness delay keeps clients from a restarted pod, so it is used only where nothing else can pace an update."""
+    """Only a readiness delay paces evictions. With one replica it would just keep clients from a restarted pod."""
     for replicas, version, *expected in PAUSES:
         documents = render(helm, chart, "mq", f"replicas={replicas}", version=version)
         (spec,) = (one["spec"] for one in documents if one["kind"] == "StatefulSet")
@@ -148,6 +160,45 @@ def pause_faults(_, helm, chart):
         found = [probe.get("initialDelaySeconds"), spec.get("minReadySeconds")]
         if found != expected:
             yield f"{replicas} replicas on Kubernetes {version} have the delays {found}, not {expected}"
+
+
+def change_faults(_, helm, chart):
+    """The ConfigMap's name must change with its file, and only then."""
+    before = only("ConfigMap", render(helm, chart, "mq"))["metadata"]
+    if before["annotations"].get("helm.sh/resource-policy") != "keep":
+        yield "Helm may delete the ConfigMap of running pods"
+    for value, renames in ("configuration.log.levle=debug", True), ("replicas=4", True), ("image.tag=next", False):
+        after = only("ConfigMap", render(helm, chart, "mq", value))["metadata"]
+        if (after["name"] != before["name"]) != renames:
+            yield f"with {value}, the ConfigMap {before['name']} becomes {after['name']}"
+
+
+def history_faults(_, helm, chart):
+    """The release's earlier ConfigMaps must stay in it, unchanged. This copy of the chart reads them from a file."""
+    current = only("ConfigMap", render(helm, chart, "mq"))
+    template = chart / "templates" / "configuration.yaml"
+    template.write_text(template.read_text().replace('lookup "v1" "ConfigMap" .Release.Namespace ""', '.Files.Get "maps.json" | fromJson'))
+    old = "nodes:\n  - {name: old}\n"
+    (chart / "maps.json").write_text(json.dumps({"items": [
+        {"metadata": {"name": name, "annotations": {"meta.helm.sh/release-name": owner} if owner else {}}, "data": {file: old}}
+        for name, owner, file, _ in CONFIG_MAPS + [(current["metadata"]["name"], "mq", "cluster.yaml", True)]]}))
+    expected = [(name, old) for name, _, _, kept in CONFIG_MAPS if kept] + [(current["metadata"]["name"], current["data"]["cluster.yaml"])]
+    found = [(one["metadata"]["name"], one["data"]["cluster.yaml"]) for one in render(helm, chart, "mq") if one["kind"] == "ConfigMap"]
+    if sorted(found) != sorted(expected):
+        yield f"the release has the ConfigMaps {found}, not {expected}"
+
+
+def volume_faults(_, helm, chart):
+    """Kubernetes may delete volumes only if the operator asks for it, and never with the StatefulSet."""
+    for values, expected in ([], None), (["storage.whenScaled=Delete"], {"whenScaled": "Delete", "whenDeleted": "Retain"}):
+        found = only("StatefulSet", render(helm, chart, "mq", *values))["spec"].get("persistentVolumeClaimRetentionPolicy")
+        if found != expected:
+            yield f"with {values}, the policy for volumes is {found}, not {expected}"
+
+
+def only(kind, documents):
+    (found,) = (one for one in documents if one["kind"] == kind)
+    return found
 
 
 def tell(found, what):
@@ -174,15 +225,19 @@ def differences(documents):
 
 
 def comparable(documents):
-    parts = {(one["kind"], one["metadata"]["name"]): one for one in documents if one["kind"] != "Secret"}
+    """Without what only the chart has: the Secret, the test, the checksum in the ConfigMap's name, and a known namespace."""
+    name = only("ConfigMap", documents)["metadata"]["name"]
+    text = json.dumps(documents).replace(name, re.sub("-[0-9a-f]{10}$", "", name)).replace("$(POD_NAMESPACE)", NAMESPACE)
+    parts = {(one["kind"], one["metadata"]["name"]): one for one in json.loads(text) if one["kind"] not in ("Secret", "Pod")}
     for (kind, _), one in parts.items():
         if kind == "ConfigMap":
             cluster = yaml.safe_load(one["data"]["cluster.yaml"].replace(".%s.svc:" % NAMESPACE, ":"))
             cluster["http"]["hosts"] = [host for host in cluster["http"]["hosts"] if "." not in host]
             one["data"]["cluster.yaml"] = cluster
+            one["metadata"].pop("annotations", None)
         if kind == "StatefulSet":
-            # A manifest that is applied by hand has none.
-            one["spec"]["template"]["metadata"]["annotations"].pop("hearsay/configuration", None)
+            (container,) = one["spec"]["template"]["spec"]["containers"]
+            container["env"] = [variable for variable in container["env"] if variable["name"] != "POD_NAMESPACE"]
     return parts
 
 
@@ -210,7 +265,32 @@ def faults_in(documents, program):
     yield from node_faults(yaml.safe_load(config["data"]["cluster.yaml"]), stateful, container, services)
     yield from mount_faults(config, pod, container, spec)
     yield from program_faults(config, container, program)
+    yield from name_faults(container, spec["serviceName"])
     yield from extra_faults(kinds, pod)
+
+
+def name_faults(container, service):
+    """The HTTP port must accept each name under which DNS finds a pod."""
+    fields = {"metadata.name": "pod", "metadata.namespace": NAMESPACE}
+    line = " ".join(container["args"])
+    for one in container["env"]:
+        line = line.replace(f"$({one['name']})", fields.get(one.get("valueFrom", {}).get("fieldRef", {}).get("fieldPath"), ""))
+    for domain in "", f".{NAMESPACE}", f".{NAMESPACE}.svc", f".{NAMESPACE}.svc.cluster.local":
+        if f"pod.{service}{domain}" not in re.findall(r"--http-host (\S+)", line):
+            yield f"the console refuses the name pod.{service}{domain}"
+
+
+def hook_faults(documents):
+    """Of the pod of `helm test`."""
+    test, nodes = only("Pod", documents), only("StatefulSet", documents)["spec"]
+    pod = nodes["template"]["spec"]
+    (container,), (node,) = test["spec"]["containers"], pod["containers"]
+    if test["metadata"]["annotations"]["helm.sh/hook"] != "test" or container["args"] != ["status", "--config", argument(node, "--config")]:
+        yield "helm test does not run hearsay status"
+    if nodes["selector"]["matchLabels"].items() <= test["metadata"]["labels"].items():
+        yield "the Services select the pod of helm test"
+    if test["spec"]["volumes"] != pod["volumes"][:1] or container["volumeMounts"] != node["volumeMounts"][:1]:
+        yield "helm test does not mount just the nodes' configuration"
 
 
 def extra_faults(kinds, pod):

@@ -7,12 +7,12 @@
 #
 #   namesrvAddr=hearsay-0.hearsay:9876;hearsay-1.hearsay:9876;hearsay-2.hearsay:9876
 #
-# More nodes: add them to nodes below and raise replicas. See ../README.md for upgrades.
+# Pods read the ConfigMap when they start. See ../README.md for changes, scaling and upgrades.
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: hearsay
-  labels: {app.kubernetes.io/name: hearsay}
+  labels: {app.kubernetes.io/name: hearsay, app.kubernetes.io/component: configuration}
 data:
   # Each node is named after its pod. `listen` is the address that others use; the pod binds its own addresses (--bind).
   cluster.yaml: |
@@ -28,6 +28,9 @@ data:
       # The headless Service. Running nodes accept a new pod before their own list has it.
       discovery: "hearsay:9877"
       preSharedKeys: [/etc/hearsay-keys/cluster.hex]
+    # If brokers register through sidecars or a NAT, list the networks of the addresses that they advertise.
+    # probes:
+    #   advertisedNetworks: [10.244.0.0/16]
     http:
       # Host names, besides those of the pods, that the HTTP port accepts.
       hosts: [hearsay-client]
@@ -136,10 +139,19 @@ spec:
             - 0.0.0.0
             - --http-host
             - $(POD_NAME).hearsay
+            - --http-host
+            - $(POD_NAME).hearsay.$(POD_NAMESPACE)
+            - --http-host
+            - $(POD_NAME).hearsay.$(POD_NAMESPACE).svc
+            - --http-host
+            - $(POD_NAME).hearsay.$(POD_NAMESPACE).svc.cluster.local
           env:
             - name: POD_NAME
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef: {fieldPath: metadata.namespace}
           ports:
             - {name: namesrv, containerPort: 9876}
             - {name: gossip, containerPort: 9877}
@@ -150,8 +162,8 @@ spec:
             timeoutSeconds: 5
           readinessProbe:
             httpGet: {path: /readyz, port: http}
-            # The pause between two pods of an update. Kubernetes before 1.34 ignores minReadySeconds with parallel pods.
-            # Remove it with one replica. From 1.34 on, replace it with minReadySeconds: 35 in the StatefulSet's spec.
+            # The pause between two pods of an update or of evictions: DNS may give a replaced pod's old address for 30 s.
+            # A disruption budget ignores minReadySeconds. Remove the delay with one replica.
             initialDelaySeconds: 35
             periodSeconds: 2
             timeoutSeconds: 2

@@ -53,6 +53,9 @@ configuration:
   gossip:
     mode: protect
     preSharedKeys: [/etc/hearsay-keys/cluster.hex]
+  # If brokers register through sidecars or a NAT, list the networks of the addresses that they advertise.
+  # probes:
+  #   advertisedNetworks: [10.244.0.0/16]
   http:
     hosts:
       - '{{ include "hearsay.name" . }}-client'
@@ -82,6 +85,9 @@ storage:
   size: 1Gi
   # Default: the cluster's default storage class.
   className: null
+  # What happens to the volume of a pod that scaling down removes. Retain: it stays, and the pod returns with old key-values unless
+  # you delete it. Delete: Kubernetes deletes it, so scaling to zero deletes all key-values.
+  whenScaled: Retain
 
 resources:
   requests: {cpu: 100m, memory: 64Mi}

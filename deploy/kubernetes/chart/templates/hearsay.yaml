@@ -1,30 +1,10 @@
 {{- $name := include "hearsay.name" . }}
 {{- $values := include "hearsay.values" . | fromJson }}
 {{- $labels := printf "{app.kubernetes.io/name: %s}" $name }}
-{{- /* Running nodes must accept a new pod. This default is not in values.yaml, which --reuse-values would skip. */}}
-{{- $discovery := dict "gossip" (dict "discovery" (printf "%s.%s.svc:9877" $name .Release.Namespace)) }}
-{{- $configuration := tpl (toYaml (merge (deepCopy .Values.configuration) $discovery)) . }}
-{{- /* An update pauses between two pods. Kubernetes before 1.34 ignores minReadySeconds with parallel pods. */}}
-{{- $pauses := gt (int .Values.replicas) 1 }}
-{{- $hasMinReady := semverCompare ">=1.34.0-0" .Capabilities.KubeVersion.Version }}
 {{- $viewPorts := dict }}
 {{- range .Values.configuration.views }}
 {{- $_ := set $viewPorts .name (.port | default (add 9876 (.portOffset | default 0)) | int) }}
 {{- end }}
-apiVersion: v1
-kind: ConfigMap
-metadata:
-  name: {{ $name }}
-  labels: {{ $labels }}
-data:
-  cluster.yaml: |
-    nodes:
-      {{- range $number := until (int .Values.replicas) }}
-      {{- $node := printf "%s-%d" $name $number }}
-      - {name: {{ $node }}, listen: "{{ $node }}.{{ $name }}.{{ $.Release.Namespace }}.svc:9876", http: "0.0.0.0:9878", dataDirectory: /var/lib/hearsay}
-      {{- end }}
-    {{- $configuration | nindent 4 }}
----
 apiVersion: v1
 kind: Service
 metadata:
@@ -89,8 +69,8 @@ spec:
   replicas: {{ .Values.replicas }}
   podManagementPolicy: Parallel
   updateStrategy: {type: RollingUpdate}
-  {{- if and $pauses $hasMinReady }}
-  minReadySeconds: 35
+  {{- if eq $values.storage.whenScaled "Delete" }}
+  persistentVolumeClaimRetentionPolicy: {whenScaled: Delete, whenDeleted: Retain}
   {{- end }}
   selector:
     matchLabels: {{ $labels }}
@@ -98,22 +78,11 @@ spec:
     metadata:
       labels: {{ $labels }}
       annotations:
-        # A changed configuration restarts the pods.
-        hearsay/configuration: {{ printf "%v %s" .Values.replicas $configuration | sha256sum | trunc 16 | quote }}
         prometheus.io/scrape: "true"
         prometheus.io/port: "9878"
         prometheus.io/path: /metrics
     spec:
-      automountServiceAccountToken: false
-      {{- with .Values.imagePullSecrets }}
-      imagePullSecrets: {{ toJson . }}
-      {{- end }}
-      {{- with .Values.nodeSelector }}
-      nodeSelector: {{ toJson . }}
-      {{- end }}
-      {{- with .Values.tolerations }}
-      tolerations: {{ toJson . }}
-      {{- end }}
+      {{- include "hearsay.pod" . | nindent 6 }}
       terminationGracePeriodSeconds: {{ dig "nameserver" "shutdownWaitTimeSeconds" 30 .Values.configuration | int | add 25 }}
       affinity:
         podAntiAffinity:
@@ -136,18 +105,9 @@ spec:
                 topologyKey: topology.kubernetes.io/zone
                 labelSelector:
                   matchLabels: {{ $labels }}
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 10876
-        runAsGroup: 10876
-        fsGroup: 10876
-        seccompProfile: {type: RuntimeDefault}
       containers:
         - name: hearsay
-          image: "{{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}"
-          {{- with .Values.image.pullPolicy }}
-          imagePullPolicy: {{ . }}
-          {{- end }}
+          {{- include "hearsay.container" . | nindent 10 }}
           terminationMessagePolicy: FallbackToLogsOnError
           args:
             - serve
@@ -159,6 +119,10 @@ spec:
             - 0.0.0.0
             - --http-host
             - $(POD_NAME).{{ $name }}
+            {{- range list "" ".svc" ".svc.cluster.local" }}
+            - --http-host
+            - $(POD_NAME).{{ $name }}.{{ $.Release.Namespace }}{{ . }}
+            {{- end }}
           env:
             - name: POD_NAME
               valueFrom:
@@ -179,23 +143,19 @@ spec:
             timeoutSeconds: 5
           readinessProbe:
             httpGet: {path: /readyz, port: http}
-            {{- if and $pauses (not $hasMinReady) }}
+            {{- /* The pause between two pods of an update or of evictions. A disruption budget ignores minReadySeconds. */}}
+            {{- if gt (int .Values.replicas) 1 }}
             initialDelaySeconds: 35
             {{- end }}
             periodSeconds: 2
             timeoutSeconds: 2
-          resources: {{ toJson .Values.resources }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: configuration, mountPath: /etc/hearsay, readOnly: true}
             - {name: keys, mountPath: /etc/hearsay-keys, readOnly: true}
             - {name: data, mountPath: /var/lib/hearsay}
       volumes:
         - name: configuration
-          configMap: {name: {{ $name }}}
+          configMap: {name: {{ include "hearsay.configMapName" . }}}
         - name: keys
           secret: {secretName: {{ include "hearsay.secretName" . }}, defaultMode: 0440}
   volumeClaimTemplates:

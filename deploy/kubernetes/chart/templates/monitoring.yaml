@@ -14,7 +14,10 @@ spec:
   endpoints:
     - port: http
       # The alert rules look for this job. They separate releases by the labels namespace and service, which the Operator adds.
-      relabelings: [{targetLabel: job, replacement: hearsay}]
+      relabelings:
+        - {targetLabel: job, replacement: hearsay}
+        # A replaced pod keeps its DNS name, and so its series. Alerts use `instance` in URLs.
+        - {sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance, replacement: "${1}.{{ $name }}.{{ .Release.Namespace }}:9878"}
 {{- end }}
 {{- if $values.prometheusRule.enabled }}
 ---
