@@ -17,7 +17,10 @@ import Testing
 
     @Test(
         .enabled("no namespaces here", Self.hasNamespaces),
-        arguments: ["slow", "late_entry", "late_address", "slow_address", "local_node", "failed_start", "replaced_pod"])
+        arguments: [
+            "slow", "slow_brokers", "late_entry", "late_address", "slow_address", "local_node", "failed_start",
+            "replaced_pod",
+        ])
     func dnsOnlyDelays(story: String) throws {
         let process = try Self.start([story])
         #expect(try process.waitForExit(within: .seconds(300)) == .exit(0), "\(process.errorText)")

@@ -114,6 +114,19 @@ def slow() -> None:
     assert "DNS has not answered in time" in run("admin kv put N k v -n c.test --timeout 200ms", 1)
 
 
+def slow_brokers() -> None:
+    """Each broker's name takes longer than the timeout, and there are more of them than libuv looks up at a time."""
+    serve("a", "--bind 127.0.0.2")
+    for number in range(5):
+        name, host = f"b{number}.test", f"127.0.1.{number + 1}"
+        records[name], delays[name] = [host], 3.5
+        start(name, f"broker --name b{number} --listen {host}:10911 --advertise {name}:10911 -n 127.0.0.2:9876")
+    with socket.create_connection(("127.0.0.2", 9876)) as connection:
+        until(lambda: len(call(connection, 29001)["brokers"]) == 5)
+    run("admin topic create Orders -n 127.0.0.2:9876")
+    assert run("doctor Orders -n 127.0.0.2:9876").count(".test:10911: it answers") == 5
+
+
 def late_entry() -> None:
     """The node's entry is the second with its port, and is not its host name."""
     records["b.test"] = ["127.0.0.3"]

@@ -6,6 +6,9 @@ import RemotingTransport
 
 /// Sends requests with the TLS mode and the credentials of the client.
 package struct Dialer {
+    /// Waits for DNS, so that later connections need not, and calls back with whether it has answered.
+    package typealias NameLookup = (Address, _ timeout: Duration, @escaping (Bool) -> Void) -> Void
+
     /// Addresses that are asked at the same time. An ordinary user may open 1,024 files.
     static let batchSize = 400
     /// Requests that wait at one server at the same time. They share one timeout, and a broker's queue locks wait behind them.
@@ -16,9 +19,15 @@ package struct Dialer {
     let secured: (any Platform)?
     let sign: RequestSigner?
     package var timeout: Duration
+    let lookUp: NameLookup
 
-    package init(platform: any Platform, secured: (any Platform)?, sign: RequestSigner?, timeout: Duration) {
+    /// - Parameter lookUp: without it, the time of each lookup counts against `timeout`.
+    package init(
+        platform: any Platform, secured: (any Platform)?, sign: RequestSigner?, timeout: Duration,
+        lookUp: NameLookup? = nil
+    ) {
         (self.platform, self.secured, self.sign, self.timeout) = (platform, secured, sign, timeout)
+        self.lookUp = lookUp ?? { _, _, done in done(true) }
     }
 
     /// Sends a request to a port of which nothing is known: padded, and first without TLS, so that it is harmless at any port.
@@ -29,10 +38,13 @@ package struct Dialer {
         var first = request.harmlessAtAnyPort
         // A signature can be replayed, so one that is meant for TLS does not leave without it.
         if secured == nil { sign?(&first) }
-        FirstContact(first, to: address, on: platform, timeout: timeout) { outcome in
-            if case .failure(let failure) = outcome, failure != .closed { return done(outcome) }
-            guard secured != nil else { return done(outcome) }
-            ask(address, [request.harmlessAtAnyPort]) { done($0[0].mapError { .tls($0.description) }) }
+        lookUp(address, timeout) { [first] isAnswered in
+            guard isAnswered else { return done(.failure(.unknownHost)) }
+            FirstContact(first, to: address, on: platform, timeout: timeout) { outcome in
+                if case .failure(let failure) = outcome, failure != .closed { return done(outcome) }
+                guard secured != nil else { return done(outcome) }
+                ask(address, [request.harmlessAtAnyPort]) { done($0[0].mapError { .tls($0.description) }) }
+            }
         }
     }
 

@@ -16,9 +16,11 @@ package struct Examination {
     private let dialer: Dialer
 
     /// - Parameter secured: the same platform with TLS; nil without TLS.
-    package init(platform: any Platform, secured: (any Platform)? = nil, sign: RequestSigner? = nil, timeout: Duration)
-    {
-        dialer = Dialer(platform: platform, secured: secured, sign: sign, timeout: timeout)
+    package init(
+        platform: any Platform, secured: (any Platform)? = nil, sign: RequestSigner? = nil, timeout: Duration,
+        lookUp: Dialer.NameLookup? = nil
+    ) {
+        dialer = Dialer(platform: platform, secured: secured, sign: sign, timeout: timeout, lookUp: lookUp)
     }
 
     /// Calls back with one report for each question.
@@ -48,10 +50,12 @@ package struct Examination {
 
     private func resolve(_ list: ClientList, _ done: @escaping (ClientList, Verdict) -> Void) {
         guard let url = ListURL(list.text) else { return done(list, list.verdict) }
-        ListDownload(url, on: dialer.platform, timeout: dialer.timeout) { outcome in
-            // The words of an unrelated web page must not be dialled as host names.
-            let usable = (try? outcome.get()).flatMap { $0.forJava.contains { $0 != nil } ? $0 : nil }
-            done(usable ?? ClientList(""), url.verdict(on: outcome))
+        dialer.lookUp(url.server, dialer.timeout) { _ in
+            ListDownload(url, on: dialer.platform, timeout: dialer.timeout) { outcome in
+                // The words of an unrelated web page must not be dialled as host names.
+                let usable = (try? outcome.get()).flatMap { $0.forJava.contains { $0 != nil } ? $0 : nil }
+                done(usable ?? ClientList(""), url.verdict(on: outcome))
+            }
         }
     }
 

@@ -84,7 +84,7 @@ private final class TargetAccess: ClusterAccess {
         let (run, options) = (try SurveyRun(target, nodes: []), target.options.nameServers)
         let dialer = Dialer(
             platform: run.loop, secured: options.tls.tls ? run.client.platform : nil,
-            sign: try options.signing.signer(), timeout: target.timeout)
+            sign: try options.signing.signer(), timeout: target.timeout, lookUp: NameWait(on: run.loop).lookUp)
         return run.result { task(dialer, $1) }
     }
 }

@@ -57,11 +57,10 @@ struct DoctorCommand: ParsableCommand {
         }
         let (questions, list, sign) = (try questions(), ClientList(try listText()), try signing.signer())
         var results = DoctorMetrics(after: try previousMetrics())
-        // Slow answers are kept, so that they do not count against the timeout.
-        _ = BlockingLookup.addresses(of: list.addresses.map(\.host))
         let (reports, time): ([DoctorReport], WallTime) = try onNewLoop { loop, done in
             let secured = tls.tls ? try tls.platform(over: loop) : nil
-            Examination(platform: loop, secured: secured, sign: sign, timeout: timeout.duration)
+            let names = NameWait(on: loop)
+            Examination(platform: loop, secured: secured, sign: sign, timeout: timeout.duration, lookUp: names.lookUp)
                 .run(
                     list, questions, onWait: { if !json { printError($0) } }, completion: { done(($0, loop.wallTime)) })
         }
