@@ -28,6 +28,8 @@ package struct TopicState: Codable, Sendable {
     package var needsEveryGroup: Bool?
     /// True if the node refuses the lookup because its last brokers have timed out.
     package var hasLostBrokers: Bool?
+    /// The groups that take or took its sends, lost ones included. Nil unless they were asked for and the node remembers all.
+    package var groups: [String]?
 
     package init(uptimeMillis: Int64) { self.uptimeMillis = uptimeMillis }
 

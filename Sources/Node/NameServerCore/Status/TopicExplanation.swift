@@ -1,5 +1,6 @@
 // EXPLAIN_TOPIC (29008), a request of ours: why a topic has no route or no writable queue, as JSON. Ext fields: `topic`, and
 // optionally the `view` and the `zone` of the clients. With the field `kinds`, the obstacles are also listed for programs.
+// With the field `groups`, so are the groups that the node remembers for the topic.
 
 import Basics
 import NodeReport
@@ -35,6 +36,7 @@ enum TopicExplanation {
             }
             report.obstacles = sentences(found, for: audience, node)
             if header.field("kinds") != nil { report.obstacleKinds = found }
+            if header.field("groups") != nil { report.groups = rememberedGroups(of: topic, node) }
             if report.state == .writable, audience == Audience() {
                 report.notWritableIn = blocked(topic, entries, node)
             }
@@ -47,6 +49,13 @@ enum TopicExplanation {
         let mark = output.beginAnswer(arrival)
         output.append(JSONWriter.text { $0.add(encoding: report) })
         ResponseFrame.end(&output, mark)
+    }
+
+    /// Nil if the node has no record of the topic, or a full one, which may omit groups.
+    private static func rememberedGroups(of topic: ShownTopic, _ node: borrowing NameServer) -> [String]? {
+        guard let record = node.topicMemory.topics[node.registry.text(of: topic)] else { return nil }
+        let names = (record.groups + (record.closedGroups ?? [])).map(\.name)
+        return (1..<TopicMemory.groupLimit).contains(names.count) ? names.sorted() : nil
     }
 
     /// Why a topic has no route. Since its broker left, it may have been deleted, or the broker may have returned without it.
