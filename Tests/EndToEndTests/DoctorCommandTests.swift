@@ -65,7 +65,7 @@ import Testing
             poll(within: .seconds(90)) { producer.numbers("sent").count == 16 || producer.numbers("retry").count >= 2 })
         let seen =
             producer.numbers("retry").isEmpty
-            ? (situation == .healthy ? "no fault found" : "it can avoid the failed steps")
+            ? (situation == .healthy ? "no fault found" : "some sends fail, unless they are retried")
             : producer.numbers("sent").isEmpty ? "all sends fail" : "some"
         #expect(doctor.output.contains("A Java producer of \(topic): \(seen)"), "\(doctor)")
     }

@@ -336,8 +336,8 @@ groups:
         annotations:
           summary: "Clients of {{ if $labels.check }}{{ $labels.check }}{{ else }}all topics{{ end }} fail"
           description: >-
-            In three runs in a row, producers could not send or the group did not consume. Run journalctl -u hearsay-doctor on
-            {{ $labels.instance }}.
+            In three runs in a row, the topic had no writable master or one that cannot take sends, or the group did not consume.
+            Run journalctl -u hearsay-doctor on {{ $labels.instance }}.
       # One server can fail a step of every check, so the checks share one alert.
       - alert: HearsayDoctorDegraded
         expr: max by (job, cluster, namespace, service, instance, step) (hearsay_doctor_consecutive_failures >= 3 unless ignoring (step, check) hearsay_doctor_client_failures >= 3)

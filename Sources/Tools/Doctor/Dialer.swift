@@ -9,8 +9,8 @@ package struct Dialer {
     /// Waits for DNS, so that later connections need not, and calls back with whether it has answered.
     package typealias NameLookup = (Address, _ timeout: Duration, @escaping (Bool) -> Void) -> Void
 
-    /// Addresses that are asked at the same time. An ordinary user may open 1,024 files.
-    static let batchSize = 400
+    /// Addresses that are asked at the same time, each on up to four connections. An ordinary user may open 1,024 files.
+    static let batchSize = 240
     /// Requests that wait at one server at the same time. They share one timeout, and a broker's queue locks wait behind them.
     private static let turnSize = 64
 

@@ -25,7 +25,9 @@ package struct DoctorReport: Encodable {
     /// Whether no step has failed.
     package var isOK: Bool { steps.allSatisfy { $0.result != .failed } }
     /// Whether the producer fails to send, or the group fails to consume. Otherwise failed steps are only warnings.
-    package var clientFails: Bool { ClientVerdict(list: list, question: question, path: path, group: group).fails }
+    package var clientFails: Bool {
+        byTopic.contains { ClientVerdict(list: list, question: $0.question, path: $0.path, group: group).fails }
+    }
     var queues: [QueueRow]? { group?.rows }
 
     /// - Parameter step: the one about the list.
@@ -52,7 +54,8 @@ package struct DoctorReport: Encodable {
 
     /// Adds what a producer would get. No request proves an account's right to send, so at best that is unknown if it `isSigned`.
     mutating func forecast(isSigned: Bool, usesTLS: Bool) {
-        producers = question.topicsOrAll.map { topic in
+        producers = byTopic.map { part in
+            let (topic, path) = (part.question.topics.first, part.path)
             let entries = list.forJava.map { address in
                 path.servers.first { $0.address == address }.map { SendForecast(topic, at: $0, path) } ?? .allFail
             }
@@ -84,43 +87,48 @@ package struct DoctorReport: Encodable {
 
     package func lines(colour: Bool) -> [String] {
         let palette = Palette(isOn: colour)
-        let lines = steps.flatMap { step in
-            let (word, colour): (String, Palette.Colour) =
-                step.result == .ok
-                ? ("ok         ", .green) : step.result == .failed ? ("FAILED     ", .red) : ("not checked", .yellow)
-            let fix = step.fix.map { ["             Fix: \(Self.plain($0))"] } ?? []
-            return ["\(palette.paint(word, colour))  \(Self.plain("\(step.label): \(step.text)"))"] + fix
-        }
-        return lines + queueTable + [""] + closingLines.map(Self.plain)
+        return steps.flatMap { $0.lines(palette) } + queueTable + [""] + closingLines.map(plain)
     }
 
-    /// `printable` keeps colours, which a name must not set.
-    private static func plain(_ text: String) -> String { printable(text.replacing("\u{1B}", with: "\u{FFFD}")) }
-
-    private var queueTable: [String] {
+    /// It begins with an empty line.
+    var queueTable: [String] {
         guard let queues, !queues.isEmpty else { return [] }
         var table = TextTable([.left("BROKER"), .right("QUEUE"), .right("LAG"), .left("OWNER")])
         for row in queues {
             let owners = row.owners.map { $0.isEmpty ? "none" : listed($0) } ?? "?"
-            table.add([clipped(row.broker), "\(row.queue)", row.lag?.description ?? "?", owners].map(Self.plain))
+            table.add([clipped(row.broker), "\(row.queue)", row.lag?.description ?? "?", owners].map(plain))
         }
         return [""] + table.lines
     }
 
+    /// The result for steps of which none has failed.
+    static func allClear(after steps: [Step]) -> String {
+        "no fault found" + (steps.allSatisfy { $0.result == .ok } ? "" : " in the steps that were checked")
+    }
+
     private var closingLines: [String] {
-        let best = "no fault found" + (steps.allSatisfy { $0.result == .ok } ? "" : " in the steps that were checked")
-        var lines = producers.map {
-            let text = isOK && $0.sends <= .unknown ? best : $0.sends.text
-            return "A Java producer of \($0.topic ?? "any topic that is writable on all brokers"): \(text)"
+        let parts = byTopic
+        var lines = zip(producers, parts).map { producer, part in
+            let text = part.isOK && producer.sends <= .unknown ? Self.allClear(after: part.steps) : producer.sends.text
+            // The forecast is for sends of 4 kB.
+            let mayPass =
+                producer.sends == .allFail && part.path.brokers.keys.contains { path.losses[$0]?.stopsSends == true }
+            return "A Java producer of \(producer.topic ?? "any topic that is writable on all brokers"): \(text)"
+                + (mayPass ? ", except perhaps small ones" : "")
         }
         if let trial { lines += ["No message was sent, so rights, the store and replication are unchecked.", trial] }
         if let group = question.group, isOK {
-            lines += ["Consumer group \(group): \(best)", "No message was read, so the members' rights are unchecked."]
+            lines += [
+                "Consumer group \(group): \(Self.allClear(after: steps))",
+                "No message was read, so the members' rights are unchecked.",
+            ]
         }
         var seen: Set<String> = []
         lines += steps.filter { $0.result == .failed && seen.insert($0.label).inserted }.map { "Failed: \($0.label)" }
-        let harm = group == nil ? "producers keep failing" : "the group does not consume all messages"
-        if clientFails { return lines + ["Verdict: critical, because \(harm)"] }
+        let failing = parts.filter(\.clientFails).map(\.question.line)
+        let whose = parts.count > 1 && !failing.isEmpty ? " of \(listed(failing))" : ""
+        let harm = group == nil ? "producers\(whose) keep failing" : "the group does not consume all messages"
+        if !failing.isEmpty { return lines + ["Verdict: critical, because \(harm)"] }
         return lines + (isOK ? [] : ["Verdict: a warning, because no step shows that \(harm)"])
     }
 }

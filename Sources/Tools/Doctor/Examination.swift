@@ -25,13 +25,16 @@ package struct Examination {
 
     /// Calls back with one report for each question.
     ///
-    /// - Parameter onWait: gets a sentence before a group's queues are watched.
+    /// - Parameters:
+    ///   - fullDisks: as the previous run has left them.
+    ///   - onWait: gets a sentence before a group's queues are watched.
     package func run(
-        _ given: ClientList, _ questions: [Question], onWait: @escaping (String) -> Void = { _ in },
+        _ given: ClientList, _ questions: [Question], fullDisks: FullDisks = FullDisks(),
+        onWait: @escaping (String) -> Void = { _ in },
         completion: @escaping ([DoctorReport]) -> Void
     ) {
         resolve(given) { list, verdict in
-            walk(list, questions) { path in
+            walk(list, questions, fullDisks) { path in
                 let first = Step(.list, "'\(given.text)'", verdict)
                 var reports = questions.map { DoctorReport(list, step: first, $0, path.part(for: $0)) }
                 let targets = reports.map { GroupTarget($0.question, $0.path) }
@@ -59,20 +62,26 @@ package struct Examination {
         }
     }
 
-    private func walk(_ list: ClientList, _ questions: [Question], _ done: @escaping (PathFacts) -> Void) {
+    private func walk(
+        _ list: ClientList, _ questions: [Question], _ fullDisks: FullDisks, _ done: @escaping (PathFacts) -> Void
+    ) {
         let (survey, topics) = (ServerSurvey(dialer: dialer), Set(questions.flatMap(\.legalTopics)).sorted())
         let coversAllGroups = questions.contains(where: \.topics.isEmpty)
+        let consumed = Set(questions.filter { $0.group != nil }.flatMap(\.legalTopics)).sorted()
         inBatches(list.addresses) { (address, done: @escaping (ServerFacts) -> Void) in
             survey.examine(address, topics: topics) { coversAllGroups ? survey.listGroups($0, done) : done($0) }
         } then: { servers in
-            examineBrokers(of: PathFacts(servers, questions)) { path in
+            examineBrokers(of: PathFacts(servers, questions, fullDisks: fullDisks)) { path in
                 // Proxies refuse requests other than lookups, and log that. So only a doubt causes such a request there.
                 let areKnown = path.used.keys.allSatisfy { path.isIdentified($0) || path.isBehindProxy($0) }
                 let isDirect = !path.used.keys.allSatisfy(path.isBehindProxy)
                 inBatches(servers) { (server, done: @escaping (ServerFacts) -> Void) in
                     let isInDoubt = topics.contains { !areKnown || server.routes[$0] == nil }
                     let hasLoneTopic = isDirect && topics.contains { server.routes[$0]?.queueDatas.count == 1 }
-                    let finish: (ServerFacts) -> Void = { isDirect ? survey.addProblems($0, done) : done($0) }
+                    let finish: (ServerFacts) -> Void = { server in
+                        guard isDirect else { return done(server) }
+                        survey.addProblems(server) { survey.addDepartures(from: consumed, $0, done) }
+                    }
                     if isInDoubt || hasLoneTopic { survey.listGroups(server, finish) } else { finish(server) }
                 } then: {
                     var path = path
@@ -90,7 +99,7 @@ package struct Examination {
             BrokerSurvey(dialer: dialer).examine($0, topics: topics[$0]?.sorted() ?? [], $1)
         } then: {
             var path = path
-            path.brokers = Dictionary(uniqueKeysWithValues: zip(addresses, $0))
+            path.take(Dictionary(uniqueKeysWithValues: zip(addresses, $0)))
             done(path)
         }
     }

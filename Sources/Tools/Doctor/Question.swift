@@ -10,6 +10,8 @@ package struct Question {
         Question(topics: [topic], group: name)
     }
 
+    /// As in the file of `--checks`.
+    var line: String { (topics + [group].compactMap { $0 }).joined(separator: " ") }
     /// Nil stands for a topic that all brokers have.
     var topicsOrAll: [String?] { topics.isEmpty ? [nil] : topics }
     var legalTopics: [String] { topics.filter { Self.fault(ofTopic: $0) == nil } }

@@ -2,7 +2,7 @@ import ClusterView
 import TerminalText
 
 /// The result of one check.
-struct Step: Encodable, Equatable {
+struct Step: Encodable, Hashable {
     enum Kind: String, CaseIterable, Encodable {
         case list, nameServer, topic, broker, group, members, subscriptions, queues, listeners, progress
     }
@@ -30,6 +30,14 @@ struct Step: Encodable, Equatable {
         case .members, .subscriptions, .queues, .listeners, .progress: "\(kind.rawValue) of \(subject)"
         }
     }
+
+    func lines(_ palette: Palette) -> [String] {
+        let (word, colour): (String, Palette.Colour) =
+            result == .ok
+            ? ("ok         ", .green) : result == .failed ? ("FAILED     ", .red) : ("not checked", .yellow)
+        let advice = fix.map { ["             Fix: \(plain($0))"] } ?? []
+        return ["\(palette.paint(word, colour))  \(plain("\(label): \(text)"))"] + advice
+    }
 }
 
 /// What a check has found. Every failure has a fix.
@@ -48,11 +56,20 @@ struct Verdict: Hashable {
         Verdict(result: .notChecked, text: text, fix: nil, isUnanswered: true)
     }
 
+    /// Appends what could not be checked, if anything. The check then no longer passes, and a failure stays as it is.
+    func lacking(_ gap: String?) -> Verdict {
+        guard let gap, result != .failed else { return self }
+        return Verdict(result: .notChecked, text: "\(text); \(gap)", fix: nil, isUnanswered: isUnanswered)
+    }
+
     /// Appends remarks, which do not change the result.
     func remarking(_ remarks: [String]) -> Verdict {
         Verdict(result: result, text: ([text] + remarks).joined(separator: "; "), fix: fix, isUnanswered: isUnanswered)
     }
 }
+
+/// `printable` keeps colours, which a name must not set.
+func plain(_ text: String) -> String { printable(text.replacing("\u{1B}", with: "\u{FFFD}")) }
 
 /// The beginning of a text that another program has sent: enough for a name or the first sentence of an exception.
 package func clipped(_ text: String) -> String {

@@ -108,6 +108,61 @@ import Testing
         }
     }
 
+    /// The node does not report the groups of a topic, as if it were of an earlier release or the topic had many.
+    @Test(arguments: ["C", "another"]) func aLostMasterOfTheClusterMayHaveHadTheTopic(cluster: String) throws {
+        _ = try open(problems: #""lost":[{"cluster":"\#(cluster)","name":"c","id":0,"address":"x:1","sinceMillis":1}]"#)
+        let report = try site.examine("g", reading: "Orders")
+        #expect(report.text.contains("not known whether it had this topic") == (cluster == "C") && !report.clientFails)
+    }
+
+    @Test func withoutATopicADrainedMasterDoesNotPage() throws {
+        for drained in ["b", "c"] {
+            _ = try open(problems: #""drained":[{"name":"\#(drained)","isForced":false}]"#) {
+                $0.brokerDatas[0].brokerAddrs[0] = "10.0.0.2:1"
+            }
+            #expect(try site.examine(.producer(of: [])).clientFails == (drained != "b"))
+        }
+    }
+
+    @Test func severalChecksEndWithOneVerdict() throws {
+        _ = try open {
+            $0.brokerDatas[0].brokerAddrs[0] = "10.0.0.3:9876"
+            $0.brokerDatas[0].cluster = "another"
+        }
+        let checks = try CheckList(Array("Refunds\nRefunds g\nRefunds h\nStock\nUsers\nOrders".utf8))
+        let lines = RunSummary(try site.examine(checks.questions)).lines(colour: false)
+        let expected = """
+            ok           list '10.0.0.3:9876': it is well formed
+            ok           NameServer 10.0.0.3:9876: it answers
+            ok           topic Refunds: producers send to b
+            ok           topic Refunds: consumers read from b
+            ok           topic Orders: producers send to a
+            ok           broker a:0 at 10.0.0.1:9876: it answers, and its disk is 10% full
+            not checked  group g on Refunds and h on Refunds: no master with readable queues can be asked
+            Queues of Refunds g:
+            Queues of Refunds h:
+            FAILED       topic Stock and Users: it has no route
+            FAILED       broker b:0 at 10.0.0.3:9876: this is the port of a NameServer
+            Critical checks: Refunds, Refunds g, Refunds h, Stock, Users
+            Verdict: critical, because clients fail in 5 of 6 checks
+            """
+        #expect(lines.filter { $0.contains(":") && !$0.contains("Fix:") }.joined(separator: "\n") == expected)
+        #expect(lines.contains { $0.hasSuffix("hearsay admin topic create TOPIC -n 10.0.0.3:9876") })
+
+        let text = try site.examine(.producer(of: ["Refunds", "Orders"])).text
+        #expect(text.contains("of Orders: no fault found\n") && text.hasSuffix("producers of Refunds keep failing"))
+    }
+
+    @Test(arguments: [false, true]) func severalChecksWithWorkingClients(losesNameServer: Bool) throws {
+        _ = try open()
+        if losesNameServer { site.nameServers.append(site.newHost().address) }
+        let lines = RunSummary(try site.examine([.producer(of: ["Orders"]), .producer(of: ["Refunds"])])).lines(
+            colour: false)
+        let warning =
+            "Checks with a warning: Orders, Refunds\nVerdict: a warning, because no step shows that clients fail"
+        #expect(lines.joined(separator: "\n").hasSuffix(losesNameServer ? warning : "Verdict: no fault found"))
+    }
+
     @Test func metricsQuoteNamesAndListStepsThatWereNotReached() throws {
         var metrics = DoctorMetrics(after: [])
         metrics.add(try site.examine("a\"\\\n", reading: "T"), at: WallTime(milliseconds: 0))
@@ -120,6 +175,8 @@ import Testing
             "A,g",
             "line 1: write TOPIC, or TOPIC GROUP; in a name, use 1 to 127 of the characters a-z, A-Z, 0-9, %, |, - and _"
         ),
+        ("- Orders", "line 1: write TOPIC, or TOPIC GROUP, without '-'"), ("-A a-|b", "-A a-|b"),
+        ("A\n| A | g |", "line 2: write TOPIC, or TOPIC GROUP, without '|'"),
         ("# A", "it names no topic; write TOPIC, or TOPIC GROUP, on each line"),
     ])
     func listsOfChecks(file: String, meaning: String) {

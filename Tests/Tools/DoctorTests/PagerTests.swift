@@ -137,9 +137,9 @@ private final class Master {
         let reports = try site.examine(questions, within: 45)
         #expect(reports.map(\.clientFails) == questions.map { $0.group?.hasSuffix("stuck") ?? serversHang })
         let requests = master.port.requests
-        // The second request 201 belongs to the last sample of the pull group.
-        #expect([28, 201, 202].map { code in requests.count { $0.code == code } } == [1, 2, 101])
-        #expect(hung.requests.count <= 2 && requests.count { $0["clientId"] == "frozen" } == 1)
+        // The second request 201 belongs to the last sample of the pull group. Three requests 202 test large packets.
+        #expect([28, 201, 202].map { code in requests.count { $0.code == code } } == [1, 2, 101 + 3])
+        #expect(hung.requests.count == (serversHang ? 3 : 0) && requests.count { $0["clientId"] == "frozen" } == 1)
         #expect(
             master.silences.allSatisfy { start in master.silences.count(where: (start...start + 10).contains) <= 4 })
     }
@@ -149,7 +149,7 @@ private final class Master {
         (.hung, .broker(), 6, [false, false]), (.notReady, .broker(), 6, [false, false]),
         (.emptyNameServer, .broker(), 6, [true, true]), (.denying, .broker(), 6, [true, true]),
         (.nameServer, .hung, 6, [true, true]), (.nameServer, .hung, 4, [false, false]),
-        (.nameServer, .broker(disk: "0.95"), 6, [false, false]), (.nameServer, .broker(), 2, [false, true]),
+        (.nameServer, .broker(disk: "0.95"), 6, [true, false]), (.nameServer, .broker(), 2, [false, true]),
         (.nameServer, .acl, 6, [false, false]),
     ]
 

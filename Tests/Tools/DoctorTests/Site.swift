@@ -12,6 +12,7 @@ final class Site {
     let world = World(seed: 1)
     var nameServers: [Address] = []
     var sign: RequestSigner?
+    var fullDisks = FullDisks()
     /// Of the last examination: its whole seconds, and what it has announced.
     private(set) var seconds = 0, notices: [String] = []
     private var hosts = 0
@@ -60,7 +61,9 @@ final class Site {
         let list = ClientList(nameServers.map(\.description).joined(separator: ";"))
         notices = []
         Examination(platform: newHost().platform, sign: sign, timeout: .seconds(3))
-            .run(list, questions, onWait: { self.notices.append($0) }, completion: { reports = $0 })
+            .run(
+                list, questions, fullDisks: fullDisks, onWait: { self.notices.append($0) }, completion: { reports = $0 }
+            )
         for second in 0..<limit where reports == nil {
             seconds = second
             world.run(for: .seconds(1))

@@ -90,7 +90,7 @@ import Testing
         .init(brokers: [.refusing], sends: .allFail, cause: "container"),
         .init(brokers: [.hung], sends: .allFail, cause: "does not answer"),
         .init(change: { $0.brokerDatas[0].brokerAddrs[0] = "127.0.0.1:10911" }, sends: .allFail, cause: "loopback"),
-        .init(brokers: [.broker(), .refusing], sends: .allSucceed, cause: "refused"),
+        .init(brokers: [.broker(), .refusing], sends: .someFail, cause: "refused"),
         .init(brokers: [.broker(), .silent], sends: .someTimeOut, cause: "silent"),
         .init(brokers: [.broker(), .hung], topics: [], sends: .someTimeOut, cause: "does not answer"),
         .init(brokers: [.enforcedTLS], sends: .allFail, cause: "TLS"),

@@ -12,7 +12,7 @@ import Testing
 
 /// `status` and the critical alert's metric report an outage exactly if sends fail and no operator has ordered that.
 /// `explain`, `route` and `topics` call a topic writable exactly if sends succeed.
-/// `doctor` pages if all sends fail, and does not if all succeed.
+/// `doctor` pages unless there is a writable master and each one takes sends.
 ///
 /// `HEARSAY_STORIES=1-500` selects other seeds. docs/monitoring.md lists what no node can know, and no story draws that.
 @Suite(.slow) struct RandomStoryTests {
@@ -118,9 +118,9 @@ private final class RandomStory {
     }
 
     private func checkDoctor(_ topic: String, at node: SimulatedNode, _ sends: StoryCluster.Sends) {
-        guard sends.stored.isEmpty || sends.stored == sends.tried else { return }
+        let fails = sends.stored.isEmpty || sends.stored != sends.tried
         let report = cluster.examine(topic, through: node)
-        #expect(report.clientFails == sends.stored.isEmpty, "\(report.lines(colour: false)) in \(text)")
+        #expect(report.clientFails == fails, "\(report.lines(colour: false)) in \(text)")
     }
 
     private func checkCommands(_ topic: String, at node: SimulatedNode, isWritable: Bool) {

@@ -35,7 +35,8 @@ struct DoctorCommand: ParsableCommand {
     @Option(help: "Check the lines of this file together. Each is TOPIC, or TOPIC GROUP.", completion: .file)
     var checks: String?
     @Option(
-        help: "Also write the results to this file, atomically, for node_exporter's textfile collector.",
+        help:
+            "Also write the results to this file, atomically, for node_exporter's textfile collector. The next run reads its counts and full disks from it.",
         completion: .file)
     var metrics: String?
     @Option(
@@ -62,11 +63,12 @@ struct DoctorCommand: ParsableCommand {
             let names = NameWait(on: loop)
             Examination(platform: loop, secured: secured, sign: sign, timeout: timeout.duration, lookUp: names.lookUp)
                 .run(
-                    list, questions, onWait: { if !json { printError($0) } }, completion: { done(($0, loop.wallTime)) })
+                    list, questions, fullDisks: results.fullDisks, onWait: { if !json { printError($0) } },
+                    completion: { done(($0, loop.wallTime)) })
         }
-        for (index, report) in reports.enumerated() {
-            if index > 0, !json { printLine("") }
-            if json { printJSON(report) } else { report.lines(colour: Colours.areWanted).forEach(printLine) }
+        if !json { RunSummary(reports).lines(colour: Colours.areWanted).forEach(printLine) }
+        for report in reports {
+            if json { printJSON(report) }
             if metrics != nil { results.add(report, at: time) }
         }
         if let metrics {

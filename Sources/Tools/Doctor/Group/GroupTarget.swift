@@ -23,6 +23,7 @@ struct GroupTarget {
         isStatic = routes.contains { $0.topicQueueMappingByBroker?.isEmpty == false }
         let sources = Set(queues.map(\.brokerName))
         for broker in path.used.keys.sorted() where broker.id == 0 && sources.contains(broker.name) {
+            if path.losses[broker.address]?.stopsReading == true { continue }
             let canBeAsked =
                 switch path.brokers[broker.address] {
                 case .answers(let answers): !answers.isOther(than: broker.name) && answers.missingTopics.isEmpty

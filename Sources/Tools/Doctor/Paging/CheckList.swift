@@ -16,6 +16,10 @@ package struct CheckList {
         var seen: Set<[String]> = []
         for (number, line) in zip(1..., lines) {
             let words = line.prefix { $0 != "#" }.split(whereSeparator: \.isWhitespace).map(String.init)
+            // Clients accept the name "-", but here it is the mark of a list or a table.
+            if let mark = words.first(where: { $0.allSatisfy("-|".contains) }) {
+                throw Fault(description: "line \(number): write TOPIC, or TOPIC GROUP, without '\(mark)'")
+            }
             guard words.count <= 2 else { throw Fault(description: "line \(number): write TOPIC, or TOPIC GROUP") }
             guard let topic = words.first, seen.insert(words).inserted else { continue }
             let question = Question(topics: [topic], group: words.dropFirst().first)

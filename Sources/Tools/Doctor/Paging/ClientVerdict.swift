@@ -4,6 +4,9 @@ import Remoting
 
 /// Decides the one question that pages: does this producer fail to send, or this group fail to consume?
 ///
+/// A producer fails if no NameServer is ready, or if a ready one's route has no writable master, or has one that cannot take
+/// a 4 kB send from this host. Retries excuse nothing.
+///
 /// A step can fail while the client works. What could not be checked is no failure.
 struct ClientVerdict {
     let list: ClientList
@@ -37,7 +40,8 @@ struct ClientVerdict {
     }
 
     private func mayServe(_ topic: String, _ broker: ListedBroker) -> Bool {
-        switch path.brokers[broker.address] {
+        if group != nil, path.losses[broker.address]?.stopsReading == true { return false }
+        return switch path.brokers[broker.address] {
         case .answers(let answers):
             // Another broker stores messages, but does not have those that wait in this one.
             !answers.missingTopics.contains(topic) && (group == nil || !answers.isOther(than: broker.name))

@@ -24,6 +24,8 @@ package struct DoctorMetrics {
         (failures, "The number of runs in a row in which the step has failed."),
         (time, "When the last check ended, in seconds since 1970."),
     ]
+    /// Begins the line of a mark. It is a comment, because a series about a broker would clash with another command's file.
+    private static let diskPrefix = "# Full disk: "
     /// The worst is first.
     private static let results: [(outcome: Step.Outcome, label: String)] = [
         (.failed, "failed"), (.notChecked, "notChecked"), (.ok, "passed"),
@@ -31,11 +33,15 @@ package struct DoctorMetrics {
 
     /// Both are by series: the name with its labels.
     private var previous: [String: UInt32] = [:], values: [String: Int64] = [:]
+    /// Those of the previous run, until a report is added.
+    package private(set) var fullDisks: FullDisks
 
     /// - Parameter file: that of the last run. Lines that cannot be read are ignored.
     package init(after file: [UInt8]) {
-        for line in file.split(separator: 0x0A)
-        where line.starts(with: Self.failures.utf8) || line.starts(with: Self.verdict.utf8) {
+        let lines = file.split(separator: 0x0A)
+        let marks = lines.filter { $0.starts(with: Self.diskPrefix.utf8) }.map { $0.dropFirst(Self.diskPrefix.count) }
+        fullDisks = FullDisks(marks: Set(marks.map { String(decoding: $0, as: UTF8.self) }))
+        for line in lines where line.starts(with: Self.failures.utf8) || line.starts(with: Self.verdict.utf8) {
             guard let space = line.lastIndex(of: 0x20) else { continue }
             let count = UInt32(String(decoding: line[(space + 1)...], as: UTF8.self))
             previous[String(decoding: line[..<space], as: UTF8.self)] = count
@@ -43,6 +49,7 @@ package struct DoctorMetrics {
     }
 
     package mutating func add(_ report: DoctorReport, at time: WallTime) {
+        fullDisks = report.path.fullDisks
         for part in report.byTopic {
             let (topic, group) = (part.question.topics.first ?? "", part.question.group ?? "")
             let check = "topic=\(Self.quoted(topic)),group=\(Self.quoted(group))"
@@ -70,10 +77,11 @@ package struct DoctorMetrics {
     }
 
     package var text: String {
-        Self.families.map { name, help in
+        let families = Self.families.map { name, help in
             "# HELP \(name) \(help)\n# TYPE \(name) gauge\n"
                 + values.filter { $0.key.hasPrefix(name) }.map { "\($0) \($1)\n" }.sorted().joined()
-        }.joined()
+        }
+        return (families + fullDisks.marks.sorted().map { "\(Self.diskPrefix)\($0)\n" }).joined()
     }
 
     /// The worst outcome of each kind of step. A step that the run has not reached is not checked.

@@ -24,7 +24,7 @@ struct BrokerCheck {
     }
 
     private var verdict: Verdict {
-        let (own, rivals) = (verdictOnAnswer, path.rivals(of: broker))
+        let (own, rivals) = (verdictOnPackets, path.rivals(of: broker))
         if rivals.isEmpty { return own }
         let text = "the same address is advertised by \(listed(rivals))"
         if own.result == .failed { return own.remarking([text]) }
@@ -33,10 +33,30 @@ struct BrokerCheck {
             fix: "give each broker its own brokerIP1 or listenPort, or its own address in the view")
     }
 
+    private var verdictOnPackets: Verdict {
+        let (own, loss) = (verdictOnAnswer, path.losses[broker.address] ?? PacketLoss())
+        let text =
+            "\(loss.stopsSends ? "requests of 4 kB to" : "answers of 4 kB from") it are lost, as with a wrong MTU"
+        guard isForReading ? loss.stopsReading : loss.stopsSends, own.result != .failed else {
+            return own.remarking(loss.stopsSends || loss.stopsReading ? [text] : [])
+        }
+        return .failed(
+            "small packets pass, but \(text)",
+            fix:
+                "compare the MTU of both hosts and of any tunnel between them, and let ICMP \"fragmentation needed\" pass"
+        )
+    }
+
+    private var takesSends: Bool { broker.id == 0 && !isForReading }
+
     private var verdictOnAnswer: Verdict {
         switch path.brokers[broker.address] {
         case nil: .notChecked("it was not asked")
         case .answers(let answers): verdict(on: answers)
+        case .denies(.lacks(let right)) where takesSends && !path.isBehindProxy(broker):
+            verdictOnDisk.lacking(Denial.lacks(right).text)
+        case .denies(let denial) where takesSends && path.fullDisks.contains(broker):
+            verdictOnDisk.remarking([denial.text])
         case .denies(let denial): Self.verdict(on: denial)
         case .isProxy: .notChecked("a proxy answers; the broker behind it cannot be checked")
         case .isNameServer: .failed("this is the port of a NameServer", fix: correctAddress)
@@ -73,24 +93,29 @@ struct BrokerCheck {
                     "if it is another broker, \(correctAddress). Otherwise create the topic with hearsay admin topic create"
             )
         }
-        let verdict = broker.id == 0 && !isForReading ? Self.verdict(onDiskOf: answers) : .ok("it answers")
-        guard answers.name == nil, verdict.result != .failed else { return verdict }
-        return .notChecked(verdict.text + "; its answer does not show which broker it is")
+        let verdict = takesSends ? verdictOnDisk.lacking(answers.denial?.text) : .ok("it answers")
+        return verdict.lacking(answers.name == nil ? "its answer does not show which broker it is" : nil)
     }
 
-    private static func verdict(onDiskOf answers: BrokerFacts.Answers) -> Verdict {
-        let denial = answers.denial.map { [$0.text] } ?? []
-        guard let disk = answers.disk else {
-            return .notChecked("it answers, but does not report its disk").remarking(denial)
+    private var verdictOnDisk: Verdict {
+        let report = path.disks[broker.address] ?? .absent
+        let unknown = "it answers, but does not report its disk"
+        let seen: Verdict =
+            switch report {
+            case .used(let share): .ok("it answers, and its disk is \(Int((share * 100).rounded()))% full")
+            case .denied(let denial): .unanswered("\(unknown); \(denial.text)")
+            case .unanswered: .unanswered("\(unknown) in time")
+            case .absent: .notChecked(unknown)
+            }
+        let share = report.share ?? 0
+        guard path.fullDisks.contains(broker) else {
+            return seen.lacking(share > FullDisks.freed ? "if that was above 90%, it may still refuse sends" : nil)
         }
-        let text = "it answers, and its disk is \(Int((disk * 100).rounded()))% full"
-        if disk > SendForecast.fullDisk {
-            return .failed(text + ", so it refuses sends", fix: "free its disk until less than 85% is in use")
-        }
-        if disk > SendForecast.freedDisk {
-            return .notChecked(text + "; if that was above 90%, it may still refuse sends")
-        }
-        return denial.isEmpty ? .ok(text) : .notChecked(text).remarking(denial)
+        let effect =
+            share > FullDisks.limit
+            ? ", so it refuses sends"
+            : "; the disk was above 90%, and counts as full until the broker reports at most 85%"
+        return .failed(seen.text + effect, fix: "free its disk until at most 85% is in use")
     }
 
     private func verdict(on failure: PortFailure) -> Verdict {

@@ -9,9 +9,7 @@ enum BrokerFacts: Equatable {
         /// The broker group that is there; nil if no answer has named it.
         var name: String?
         var missingTopics: Set<String> = []
-        /// The share of its disk that is in use; nil if it has not said.
-        var disk: Double?
-        /// The refusal of the request for its disk.
+        /// The refusal of one of the client's topics.
         var denial: Denial?
         var deniedTopics: [String: Denial] = [:]
 
@@ -29,7 +27,7 @@ enum BrokerFacts: Equatable {
         let denials = topics.compactMap { answers.deniedTopics[$0] }
         if denials.count == topics.count, let denial = denials.first { return .denies(denial) }
         answers.missingTopics.formIntersection(topics)
-        answers.denial = answers.denial ?? denials.first
+        answers.denial = denials.first
         return .answers(answers)
     }
 }
@@ -39,6 +37,13 @@ enum BrokerFacts: Equatable {
 /// Brokers up to 4.9.0 ignore requests that they do not know, so the greeting is request 202, which every version answers
 /// with its name. Request 26 would return more, including passwords, and is never sent.
 struct BrokerSurvey {
+    struct Findings {
+        var facts: BrokerFacts
+        /// Nil if it was not asked.
+        var disk: DiskReport?
+        var loss = PacketLoss()
+    }
+
     let dialer: Dialer
 
     /// Request 202. Every broker has the topic that nil stands for.
@@ -47,33 +52,50 @@ struct BrokerSurvey {
     }
 
     /// - Parameter topics: those whose routes have this address.
-    func examine(_ text: String, topics: [String], _ done: @escaping (BrokerFacts) -> Void) {
-        guard let address = Address(asInJava: text[...]) else { return done(.fails(.refused("it is not host:port"))) }
+    func examine(_ text: String, topics: [String], _ done: @escaping (Findings) -> Void) {
+        func end(_ facts: BrokerFacts) { done(Findings(facts: facts)) }
+        guard let address = Address(asInJava: text[...]) else { return end(.fails(.refused("it is not host:port"))) }
         dialer.greet(address, with: Self.greeting(topics.first)) { outcome in
             switch (outcome, Denial(try? outcome.get())) {
-            case (.failure(.hung), _): ruleOutNameServer(at: address, done) { done(.fails(.hung)) }
-            case (.failure(let failure), _): done(.fails(failure))
-            case (_, .other(let remark)): ruleOutNameServer(at: address, done) { done(.denies(.other(remark))) }
-            case (_, .lacks(let right)):
-                // The account may have the right on another topic, which then serves as the greeting.
-                dialer.askInTurn(address, topics.dropFirst().map(Self.greeting)) { results in
-                    let allowed = zip(topics.dropFirst(), results).first { $1.code == ResponseCode.success }
-                    guard case (let topic, .success(let answer))? = allowed else { return done(.denies(.lacks(right))) }
-                    inspect(address, [topic] + topics.filter { $0 != topic }, after: answer, done)
+            case (.failure(.hung), _): explainSilence(at: address, done)
+            case (.failure(let failure), _): end(.fails(failure))
+            case (_, .other(let remark)): ruleOutNameServer(at: address, done) { end(.denies(.other(remark))) }
+            case (.success(let first), .lacks(let right)):
+                // The account may have a right on another topic, or on the cluster.
+                measureAndInspect(address, topics, after: first) {
+                    var found = $0
+                    if case .answers(let answers) = found.facts, answers.name == nil, answers.missingTopics.isEmpty {
+                        found.facts = .denies(.lacks(right))
+                    }
+                    done(found)
                 }
             // With ACL 1.0, each further request would log another stack trace.
-            case (_, let denial?): done(.denies(denial))
+            case (_, let denial?): end(.denies(denial))
             case (.success(let first), nil):
-                let proceed = { inspect(address, topics, after: first, done) }
+                let proceed = { measureAndInspect(address, topics, after: first, done) }
                 if [ResponseCode.success, ResponseCode.topicNotExist].contains(first.code) { return proceed() }
                 ruleOutNameServer(at: address, done, otherwise: proceed)
             }
         }
     }
 
+    /// A port that ignores the greeting hangs, unless it is an old NameServer's or the path loses large answers. The answer
+    /// is large if the topic has more than about ten queues.
+    private func explainSilence(at address: Address, _ done: @escaping (Findings) -> Void) {
+        func asServer(_ done: @escaping (Findings?) -> Void) { ruleOutNameServer(at: address, done) { done(nil) } }
+        func asBroker(_ done: @escaping (Findings?) -> Void) {
+            dialer.greet(address, with: Self.greeting(nil)) { outcome in
+                guard case .success(let small) = outcome else { return done(nil) }
+                measureAndInspect(address, [], after: small) { done($0.loss.stopsReading ? $0 : nil) }
+            }
+        }
+        let finish: ([Findings?]) -> Void = { done($0[0] ?? $0[1] ?? Findings(facts: .fails(.hung))) }
+        gather([asServer, asBroker], finish) { attempt, done in attempt(done) }
+    }
+
     /// NameServers and proxies refuse or ignore the greeting, and answer a lookup. Only a proxy also accepts the probe.
     private func ruleOutNameServer(
-        at address: Address, _ done: @escaping (BrokerFacts) -> Void, otherwise: @escaping () -> Void
+        at address: Address, _ done: @escaping (Findings) -> Void, otherwise: @escaping () -> Void
     ) {
         dialer.greet(address, with: RemotingCommand(inspectingRouteOf: Examination.defaultTopic)) { outcome in
             guard let lookup = (try? outcome.get()).map(CallResult.success),
@@ -82,13 +104,24 @@ struct BrokerSurvey {
             else { return otherwise() }
             dialer.ask(address, [RemotingCommand(request: RequestCode.checkClientConfig, body: Array("{}".utf8))]) {
                 let isProxy = $0[0].code == ResponseCode.success || $0[0].reason.contains("subscription is null")
-                done(isProxy ? .isProxy : .isNameServer)
+                guard isProxy else { return done(Findings(facts: .isNameServer)) }
+                PacketLoss.measure(at: address, with: dialer) { done(Findings(facts: .isProxy, loss: $0)) }
             }
         }
     }
 
+    /// The large requests go first, so that they do not wait behind the others, of which 28 can take seconds.
+    private func measureAndInspect(
+        _ address: Address, _ topics: [String], after first: RemotingCommand, _ done: @escaping (Findings) -> Void
+    ) {
+        PacketLoss.measure(at: address, with: dialer) { loss in
+            inspect(address, topics, after: first) { done(Findings(facts: .answers($0), disk: $1, loss: loss)) }
+        }
+    }
+
     private func inspect(
-        _ address: Address, _ topics: [String], after first: RemotingCommand, _ done: @escaping (BrokerFacts) -> Void
+        _ address: Address, _ topics: [String], after first: RemotingCommand,
+        _ done: @escaping (BrokerFacts.Answers, DiskReport) -> Void
     ) {
         var requests = [RemotingCommand(request: RequestCode.getBrokerRuntimeInfo)]
         requests += topics.dropFirst().map(Self.greeting)
@@ -99,13 +132,9 @@ struct BrokerSurvey {
                 LooseJSON($0.body)["offsetTable"].entries?.first?.key["brokerName"].text
             }
             let missing = zip(topics, statistics).filter { $1.code == ResponseCode.topicNotExist }.map(\.0)
-            let table = results[0].decoded(KVTable.self)?.table ?? [:]
-            let ratios = ["commitLogDiskRatio", "consumeQueueDiskRatio"].compactMap { table[$0].flatMap(Double.init) }
-            var answers = BrokerFacts.Answers(
-                name: names.first, missingTopics: Set(missing), disk: ratios.filter { (0...1).contains($0) }.max(),
-                denial: Denial(try? results[0].get()))
+            var answers = BrokerFacts.Answers(name: names.first, missingTopics: Set(missing))
             for (topic, result) in zip(topics, statistics) { answers.deniedTopics[topic] = Denial(try? result.get()) }
-            done(.answers(answers))
+            done(answers, DiskReport(results[0]))
         }
     }
 }

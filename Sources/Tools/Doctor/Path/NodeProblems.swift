@@ -8,14 +8,22 @@ struct NodeProblems {
     private let status: NodeStatus
     private let port: UInt16
     private let model: ClusterModel
+    /// The groups to which its routes lead no sends. A master that has only failed a probe still gets them.
+    let closedGroups: [String]
 
     init(_ status: NodeStatus, at address: Address) {
         var reading = NodeReading(name: "\(address)", address: address)
         reading.status = status
+        closedGroups = reading.obstacles.filter { $0.obstacle != .masterFailed }.map(\.broker)
         (self.status, port, model) = (status, address.port, ClusterModel(cluster: "", readings: [reading]))
     }
 
     func isDrained(_ group: String) -> Bool { status.drained?.contains { $0.name == group } == true }
+
+    /// The lost masters of the groups that have no other broker.
+    var lostGroups: [NodeStatus.Lost] {
+        (status.lost ?? []).filter { lost in lost.id == 0 && !status.brokers.contains { $0.name == lost.name } }
+    }
 
     /// An outage is no failure here. It may concern other topics or only the node's probes, and other steps test this client.
     func verdicts(on broker: ListedBroker) -> [Verdict] {

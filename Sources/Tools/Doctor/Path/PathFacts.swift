@@ -23,18 +23,32 @@ struct PathFacts {
     var servers: [ServerFacts]
     /// The brokers that the client would use, each with the topics that it should have.
     private(set) var used: [ListedBroker: Set<String>] = [:]
-    /// By advertised address.
-    var brokers: [String: BrokerFacts] = [:]
+    /// These three are by advertised address.
+    private(set) var brokers: [String: BrokerFacts] = [:]
+    private(set) var disks: [String: DiskReport] = [:]
+    private(set) var losses: [String: PacketLoss] = [:]
+    /// Of all brokers, also those that only earlier runs have reached.
+    private(set) var fullDisks: FullDisks
 
     /// Without topics, all brokers count as used. Only a producer borrows the route of the default topic.
-    init(_ servers: [ServerFacts], _ questions: [Question]) {
-        self.servers = servers
+    init(_ servers: [ServerFacts], _ questions: [Question], fullDisks: FullDisks) {
+        (self.servers, self.fullDisks) = (servers, fullDisks)
         for server in servers { for question in questions { use(server, for: question) } }
+    }
+
+    /// - Parameter findings: by advertised address.
+    mutating func take(_ findings: [String: BrokerSurvey.Findings]) {
+        brokers = findings.mapValues(\.facts)
+        disks = findings.compactMapValues(\.disk)
+        losses = findings.mapValues(\.loss)
+        for broker in used.keys { fullDisks.take(disks[broker.address], of: broker) }
     }
 
     /// The facts of one client, as if the run had examined no other.
     func part(for question: Question) -> PathFacts {
-        var part = PathFacts(servers.map { $0.about(question.topics + [Examination.defaultTopic]) }, [question])
+        var part = PathFacts(
+            servers.map { $0.about(question.topics + [Examination.defaultTopic]) }, [question], fullDisks: fullDisks)
+        (part.disks, part.losses) = (disks, losses)
         for broker in part.used.keys { part.brokers[broker.address] = brokers[broker.address]?.about(question.topics) }
         return part
     }

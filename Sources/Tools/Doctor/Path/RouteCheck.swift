@@ -24,11 +24,12 @@ struct RouteCheck {
             let verdict = isForReading ? judgeReading(route, server) : judgeWriting(route, server)
             return verdict.remarking(verdict.result == .ok ? loneMaster : [])
         }
-        let steps = sides.map { verdict, members in
+        var steps = sides.map { verdict, members in
             Step(
                 .topic, topic + (sides.count == 1 ? "" : " at \(enumeration(members.map { "\($0.address)" }))"), verdict
             )
         }
+        if isForReading { steps += Departures.verdicts(on: topic, at: servers).map { Step(.topic, topic, $0) } }
         guard let verdict = (isForReading ? missingBrokers : nil) ?? difference else { return steps }
         return steps + [Step(.topic, topic, verdict)]
     }

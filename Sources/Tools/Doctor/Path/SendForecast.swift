@@ -3,18 +3,13 @@ import ClusterView
 import Remoting
 import RouteClient
 
-/// What a new Java producer with default settings gets from its synchronous sends. The best case is first.
+/// What a new Java producer with default settings gets from its sends. The best case is first.
+///
+/// A send counts as failed if its first try fails, because Java does not try another master for every kind of send.
 ///
 /// `allSucceed` is the name in JSON for "no check predicts a failure". No check sends a message.
 enum SendForecast: String, CaseIterable, Comparable, Encodable {
     case allSucceed, unknown, ifCreated, someFail, someTimeOut, allFail
-
-    /// A broker takes no sends while more of its disk is in use.
-    static let fullDisk = 0.90
-    /// After that, it may go on refusing them until no more is in use.
-    static let freedDisk = 0.85
-    /// A send is tried so often, unless it times out.
-    private static let tries = 3
 
     static func < (left: Self, right: Self) -> Bool { allCases.drop { $0 != left }.dropFirst().contains(right) }
 
@@ -25,7 +20,7 @@ enum SendForecast: String, CaseIterable, Comparable, Encodable {
         case .unknown: "not known, because not everything could be checked"
         case .ifCreated:
             "the first send creates the topic if the brokers have autoCreateTopicEnable; otherwise none succeeds"
-        case .someFail: "some sends fail"
+        case .someFail: "some sends fail, unless they are retried"
         case .someTimeOut: "some sends time out"
         case .allFail: "all sends fail"
         }
@@ -34,27 +29,24 @@ enum SendForecast: String, CaseIterable, Comparable, Encodable {
     /// For the sends that go to one master.
     private init(_ topic: String?, to master: ListedBroker, _ path: PathFacts) {
         switch path.brokers[master.address] {
-        case .answers(let answers) where answers.disk ?? 0 > Self.fullDisk: self = .someFail
+        case nil, .denies(.rejected), .isNameServer, .fails(.refused), .fails(.unknownHost): self = .someFail
+        case .fails: self = .someTimeOut
+        case _ where path.fullDisks.contains(master): self = .someFail
+        case _ where path.losses[master.address]?.stopsSends == true: self = .someTimeOut
         case .answers(let answers) where topic.map(answers.missingTopics.contains) == true:
-            let mayCreate = path.servers.contains { $0.routes[Examination.defaultTopic] != nil }
+            let name = answers.name ?? master.name
+            let mayCreate = path.servers.contains { $0.routes[Examination.defaultTopic]?.master(of: name) != nil }
             self = mayCreate ? .ifCreated : .someFail
         case .answers(let answers):
             let mayBeOther = answers.isOther(than: master.name) || !path.rivals(of: master).isEmpty
-            self = mayBeOther || answers.disk ?? 0 > Self.freedDisk ? .unknown : .allSucceed
-        case nil, .denies(.rejected), .isNameServer, .fails(.refused), .fails(.unknownHost): self = .someFail
+            self = mayBeOther || path.disks[master.address]?.share ?? 0 > FullDisks.freed ? .unknown : .allSucceed
         case .denies, .isProxy: self = .unknown
-        case .fails: self = .someTimeOut
         }
     }
 
     /// For a producer that sends to several masters in turn.
-    ///
-    /// - Parameter isKeyed: whether each message has its queue, so that no other broker is tried.
-    private init(masters each: [SendForecast], isKeyed: Bool) {
-        let areRetried = !isKeyed && each.count { $0 == .someFail } < Self.tries
-        self =
-            each.allSatisfy { $0 >= .someFail }
-            ? .allFail : each.filter { $0 != .someFail || !areRetried }.max() ?? .allFail
+    private init(masters each: [SendForecast]) {
+        self = each.allSatisfy { $0 >= .someFail } ? .allFail : each.max() ?? .allFail
     }
 
     /// For producers that each pick one entry of the list. One that picks a bad entry loses its first send, or all.
@@ -70,7 +62,7 @@ enum SendForecast: String, CaseIterable, Comparable, Encodable {
         }
         func through(_ route: TopicRouteData) -> SendForecast {
             let masters = route.targets(of: topic ?? "").map { forecast($0, at: route.master(of: $0)) }
-            return SendForecast(masters: masters, isKeyed: route.orderTopicConf != nil)
+            return SendForecast(masters: masters)
         }
         if !server.givesRoutes || server.hasLostAllBrokers {
             self = .allFail
@@ -82,7 +74,9 @@ enum SendForecast: String, CaseIterable, Comparable, Encodable {
             self = server.mayCreate(topic).map { max(.ifCreated, through($0)) } ?? .allFail
         } else if let groups = server.groups ?? server.routes[Examination.defaultTopic]?.brokerDatas {
             let masters = ListedBroker.all(in: groups).filter { $0.id == 0 }
-            self.init(masters: masters.map { forecast($0.name, at: $0.address) }, isKeyed: false)
+            let open = masters.filter { !server.isClosed($0.name) }
+            // A node ignores a drain that would leave a topic without a master.
+            self.init(masters: (open.isEmpty ? masters : open).map { forecast($0.name, at: $0.address) })
         } else {
             self = .unknown
         }
@@ -90,6 +84,13 @@ enum SendForecast: String, CaseIterable, Comparable, Encodable {
 }
 
 extension ServerFacts {
+    /// Whether a group is known to be drained or read-only as a whole. Apache's NameServer shows that only in a route.
+    fileprivate func isClosed(_ group: String) -> Bool {
+        if let problems = problems?.value { return problems.closedGroups.contains(group) }
+        let queues = routes[Examination.defaultTopic]?.queueDatas.first { $0.brokerName == group }
+        return queues.map { $0.perm & PermissionBits.write == 0 } ?? false
+    }
+
     /// The refusal of a lookup by a valid account.
     func missingRight(on topic: String) -> Denial? {
         let denial = Denial(try? lookups[topic]?.get())

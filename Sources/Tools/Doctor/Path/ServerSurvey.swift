@@ -24,6 +24,8 @@ struct ServerFacts {
     var groups: [BrokerData]?
     /// Nil unless it may be a Hearsay node.
     var problems: Answer<NodeProblems>?
+    /// By topic that a group reads. Only a Hearsay node reports them.
+    var departures: [String: Departures] = [:]
 
     var givesRoutes: Bool { state == .answers || state == .isProxy }
     var hasLostAllBrokers: Bool { lookups.values.contains(where: \.hasLostAllBrokers) }
@@ -83,6 +85,20 @@ struct ServerSurvey {
                 facts.problems = .known(NodeProblems(status, at: facts.address))
             } else if results[0].code != ResponseCode.requestCodeNotSupported {
                 facts.problems = .unknown(clipped(results[0].reason))
+            }
+            done(facts)
+        }
+    }
+
+    /// Adds the masters that have left the routes of these topics. `addProblems` has shown whether it is a Hearsay node.
+    func addDepartures(from topics: [String], _ facts: ServerFacts, _ done: @escaping (ServerFacts) -> Void) {
+        guard let problems = facts.problems else { return done(facts) }
+        let routed = topics.compactMap { topic in facts.routes[topic].map { (topic: topic, route: $0) } }
+        dialer.askInTurn(facts.address, routed.map { Departures.request($0.topic) }) { results in
+            var facts = facts
+            for ((topic, route), result) in zip(routed, results) {
+                facts.departures[topic] = Departures(
+                    from: route, result.document(TopicState.self), lost: problems.value?.lostGroups ?? [])
             }
             done(facts)
         }

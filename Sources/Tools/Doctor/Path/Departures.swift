@@ -1,0 +1,40 @@
+import ClusterView
+import NodeReport
+import Remoting
+
+/// The broker groups whose master a Hearsay node has excluded or lost, as far as they concern one topic.
+struct Departures {
+    /// They had the topic.
+    private var known: [String]
+    /// They belong to the topic's cluster, and the node does not report whether they had it.
+    private var possible: [String] = []
+
+    static func request(_ topic: String) -> RemotingCommand {
+        var request = TopicState.request(topic)
+        request["groups"] = "true"
+        return request
+    }
+
+    init(from route: TopicRouteData, _ state: TopicState?, lost: [NodeStatus.Lost]) {
+        known = state?.obstacleKinds?.filter { $0.obstacle == .excluded }.map(\.broker) ?? []
+        if let groups = state?.groups {
+            known += lost.map(\.name).filter(groups.contains)
+        } else {
+            possible = lost.filter { gone in route.brokerDatas.contains { $0.cluster == gone.cluster } }.map(\.name)
+        }
+    }
+
+    /// One failure for each group that is in no route of the topic, unless it is drained.
+    static func verdicts(on topic: String, at servers: [ServerFacts]) -> [Verdict] {
+        let reports = servers.compactMap { $0.departures[topic] }
+        let routed = servers.flatMap { $0.routes[topic]?.queueDatas ?? [] }.map(\.brokerName)
+        let known = Set(reports.flatMap(\.known))
+        let names = known.union(reports.flatMap(\.possible)).subtracting(routed).sorted()
+        return names.filter { name in !servers.contains { $0.hasDrained(name) } }.map {
+            Verdict.failed(
+                "the master of \(clipped($0)) has left the routes, so any messages that wait there cannot be read",
+                fix: "check that master's host, process and network; hearsay events shows when it left"
+            ).remarking(known.contains($0) ? [] : ["it is not known whether it had this topic"])
+        }
+    }
+}
