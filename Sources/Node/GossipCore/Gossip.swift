@@ -106,7 +106,7 @@ public struct Gossip: ~Copyable {
     public mutating func advance(tables: borrowing some FirstHandTables & ~Copyable, now: Instant, wallTime: WallTime) {
         if nextPeriod <= now {
             nextPeriod = now + settings.period
-            if let pause = clocks.compare(wallTime: wallTime, now: now) { witnesses.correct(pause, now: now) }
+            clocks.read(wallTime: wallTime, now: now)
             findLateReplicas(tables, now: now)
             if planted(.agesStandStill) { witnesses.renewEvidenceOfDisconnectedPeers() }
             learned.prune(now: now)

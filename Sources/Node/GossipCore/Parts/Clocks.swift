@@ -89,18 +89,6 @@ final class Clocks {
         }
     }
 
-    /// Reports a pause if the wall clock has advanced a second more than this node's clock. If somebody has only set the wall
-    /// clock, ages become too old, which is safe.
-    func compare(wallTime: WallTime, now: Instant) -> Pause? {
-        defer { readings = (wallTime, now) }
-        guard let last = readings else { return nil }
-        let (passed, overflow) = wallTime.milliseconds.subtractingReportingOverflow(last.wall.milliseconds)
-        let own = (now - last.own).wholeMilliseconds
-        guard !overflow, passed - own > 1_000 else { return nil }
-        let loss = Duration.milliseconds(min(passed - own, ClockRate.longestAge.wholeMilliseconds))
-        return ownClockPaused(loss, observer: "the wall clock", now: now)
-    }
-
     private func ownClockPaused(_ loss: Duration, observer: String, now: Instant) -> Pause {
         record(loss, by: observer, now: now)
         // A slow clock loses a little at every exchange, which deserves only one warning.
@@ -173,6 +161,9 @@ final class Clocks {
     }
 
     // MARK: The wall clock
+
+    /// Keeps a reading for the stamps of writes. It is no evidence of a pause, because anybody may set the wall clock.
+    func read(wallTime: WallTime, now: Instant) { readings = (wallTime, now) }
 
     /// The last reading of the wall clock, advanced by this node's clock; nil before the first one.
     func wallTime(at now: Instant) -> WallTime? {

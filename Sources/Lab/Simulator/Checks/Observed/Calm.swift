@@ -11,7 +11,7 @@ struct Calm {
     private(set) var steadiness: Int64 = 0
 
     private var lasting = Lasting()
-    /// What all clocks seem to have lost: a node whose wall clock jumps ahead takes that for a standstill, and listens anew.
+    /// What all clocks seem to have lost.
     private var stalled = Duration.zero
     private var links = 0
     private var changes = 0
