@@ -378,7 +378,7 @@ public struct Gossip: ~Copyable {
         case .syn(let syn): received(syn, from: peer, tables, now: now)
         case .synAck(let answer): received(answer, from: peer, tables, now: now)
         case .ack(let ack): received(ack, from: peer, tables, now: now)
-        case .hint: if peer.lastExchange.map({ now - $0 > settings.period / 2 }) ?? true { peer.isUrgent = true }
+        case .hint: writes.receivedHint(from: peer, now: now)
         case .busy:
             reconciler.cancelRequests(to: peer)
             learner.cancelRequests(to: peer)

@@ -82,7 +82,8 @@ struct OperationLog {
     subscript(key: Key) -> KeyValueRegister? { keyValues[key]?.register }
 
     /// What a write of the key must be later than. Where its stamp is lost, that is every write which it does not give way to.
-    func latestStamp(of key: Key) -> UInt64 { max(self[key]?.stamp ?? 0, lost[key] ?? 0) }
+    /// An unknown key may be one whose deletion has been forgotten.
+    func latestStamp(of key: Key) -> UInt64 { max(self[key]?.stamp ?? forgotten, lost[key] ?? 0) }
 
     /// All keys, in order.
     var sortedKeys: [Key] { keyValues.keys.sorted() }

@@ -1,7 +1,10 @@
 // Copies administrative writes between nodes. The last writer wins, by the stamps of hybrid clocks. Every node merges the operations
 // of every peer, so their path and order do not matter. When the digests of an exchange differ, a node reads the peer's operation log
-// from its last cursor; equal digests cause no message. Mode replicate copies key-values and permissions as configured. Drain marks
+// from its last cursor. Mode replicate copies key-values and permissions as configured. Drain marks
 // are key-values that modes protect and replicate always copy.
+//
+// Digests cover only values. A command that goes to all nodes gets another stamp at each, and the next command must exceed the highest
+// of them, even if that node is down by then. So a node also sends a hint when its log has grown, and the peer reads the log.
 
 import Basics
 
@@ -14,6 +17,12 @@ final class WriteReplication: GossipPart {
         var askedAt: Instant?
         /// Whether the next request starts at the beginning of the peer's log.
         var readsAgain = false
+        /// Whether the peer has sent a hint, and its log has not been read to its end since.
+        var isBehind = false
+        /// Whether this node's log may have an operation that the peer has not been told of. On a new link that is any.
+        var hasNews = true
+        /// Whether a hint has been sent since the peer's last request.
+        var isHinted = false
         /// Some keys of the peer that were not merged.
         var quarantined: [OperationLog.Key: KVOperation] = [:]
     }
@@ -119,6 +128,23 @@ final class WriteReplication: GossipPart {
                     node: settings.node, registrationHash: basis))
         }
         for peer in peers where peer.link != nil { peer.isUrgent = true }
+        announceNews()
+    }
+
+    private func announceNews(except source: Peer? = nil) {
+        for peer in peers where peer !== source {
+            links[peer].hasNews = true
+            sendHint(to: peer)
+        }
+    }
+
+    private func sendHint(to peer: Peer) {
+        let link = links[peer]
+        guard link.hasNews, let mode = peer.digest?.mode, mode >= .protect else { return }
+        link.hasNews = false
+        guard !link.isHinted, operations.count + operations.permissions.count > 0 else { return }
+        link.isHinted = true
+        context.send(.hint(.init()), to: peer)
     }
 
     /// The write that decides the key's value; nil while the key is contested.
@@ -130,9 +156,17 @@ final class WriteReplication: GossipPart {
 
     // MARK: The writes of peers
 
-    /// Requests the peer's operations if the digests differ and both nodes replicate.
+    /// The peer's log has grown.
+    func receivedHint(from peer: Peer, now: Instant) {
+        guard isEnabled else { return }
+        links[peer].isBehind = true
+        if !isReading(from: peer) { requestOperations(from: peer, now: now) }
+    }
+
+    /// Requests the peer's operations if the digests differ and both nodes replicate, or if a request after a hint has failed.
     func compare(_ digest: Digest, with peer: Peer, _ tables: borrowing some Tables, now: Instant) {
         guard isEnabled else { return }
+        sendHint(to: peer)
         let keysDiffer = digest.keyValueDigest != own.keyValueDigest
         // The digest does not cover learned brokers, and one side has some when the first-hand registrations differ.
         let permissionsDiffer =
@@ -140,7 +174,8 @@ final class WriteReplication: GossipPart {
             && (digest.root != own.sketch.root || digest.administrationDigest != own.administrationDigest)
         noteConflicts(keysDiffer && divergences.mayJudge(peer) ? conflicts(with: peer) : [], with: peer, now: now)
         if permissionsDiffer { settlePermissions(tables) }
-        guard keysDiffer && digest.mode >= .protect || permissionsDiffer && digest.mode == .replicate else { return }
+        let differs = keysDiffer && digest.mode >= .protect || permissionsDiffer && digest.mode == .replicate
+        guard differs || links[peer].isBehind else { return }
         if let askedAt = links[peer].askedAt, now - askedAt <= settings.requestTimeout { return }
         requestOperations(from: peer, now: now)
     }
@@ -152,6 +187,7 @@ final class WriteReplication: GossipPart {
     }
 
     func answer(_ request: GossipMessage.OperationsRequest, from peer: Peer, now: Instant) {
+        links[peer].isHinted = false
         let answer = operations.operations(
             after: request.cursor, keyValues: isEnabled, permissions: replicatesPermissions)
         let size =
@@ -170,10 +206,16 @@ final class WriteReplication: GossipPart {
             context.ignoreResponse()
             return false
         }
-        if answer.keyValues.isEmpty && answer.permissions.isEmpty || answer.nextCursor <= link.cursor { return true }
+        if answer.keyValues.isEmpty && answer.permissions.isEmpty || answer.nextCursor <= link.cursor {
+            link.isBehind = false
+            return true
+        }
         link.cursor = answer.nextCursor
         observeStamps(of: answer, from: peer, now: now)
+        forgetVoidPermissions(replacedBy: answer.permissions, tables)
+        let adopted = context.counters.operations
         let winners = merge(answer, from: peer, at: wallTime(at: now))
+        if context.counters.operations > adopted { announceNews(except: peer) }
         if !winners.isEmpty { context.outbox.append(.applyKeyValues(winners)) }
         if replicatesPermissions { settlePermissions(tables) }
         requestOperations(from: peer, now: now)
@@ -265,6 +307,18 @@ final class WriteReplication: GossipPart {
             }
         }
         if !due.isEmpty, !planted(.permissionsUnapplied) { context.outbox.append(.applyPermissions(due)) }
+    }
+
+    /// A permission for a former registration is older than one for the present registration, whatever their stamps are. Void ones
+    /// are not sent, so a node that has restarted cannot know their stamps.
+    private func forgetVoidPermissions(replacedBy received: [PermissionOperation], _ tables: borrowing some Tables) {
+        for new in received {
+            guard let old = operations.permissions[new.brokerName], old.standing == .void,
+                old.operation.registrationHash != new.registrationHash,
+                tables.permissionBasis(ofGroup: new.brokerName) == new.registrationHash
+            else { continue }
+            operations.forgetPermission(of: new.brokerName)
+        }
     }
 
     /// Makes the broker's permission void if the registration that it was set for has been removed.
