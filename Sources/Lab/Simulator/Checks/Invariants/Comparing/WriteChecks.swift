@@ -51,9 +51,10 @@ final class WritesArrive: GossipCheck, Invariant {
             ))
     }
 
-    /// A write that changes no value, such as the same one at several nodes, leaves its stamp where it was made.
+    /// Whether all nodes must have the key's latest stamp. With an earlier release or an edited file they need not.
     private func isAgreed(_ command: OperatorCommand) -> Bool {
         guard case .key(let key)? = command.subject else { return false }
+        if watch.cluster.options.olderNode == nil, watch.cluster.tamperer?.lastAt == nil { return true }
         let place = OperatorCommand.place(of: key)
         let stamps = watch.cluster.nodes.map {
             $0.node?.inspectGossip { $0.inspectedStamps["\(place.namespace)/\(place.key)"] }
