@@ -11,6 +11,8 @@ final class CoreCluster {
     var latency: Duration = .milliseconds(1)
     /// Pairs of names, "a>b", over which nothing passes.
     var cut: Set<String> = []
+    /// The nodes that are reached in place of others, as with outdated DNS.
+    var misdirected: [String: String] = [:]
     /// Senders and kinds of frames, "a 7", that never arrive.
     var dropped: [String] = []
     /// Names of nodes that speak version 1 of the protocol only.
@@ -244,7 +246,7 @@ final class CoreCluster {
 
     private func dial(_ contact: Int, _ node: CoreNode) {
         dials += 1
-        let other = self[node.settings.peers[contact]]
+        let other = self[misdirected[node.settings.peers[contact]] ?? node.settings.peers[contact]]
         guard passes(node, other), passes(other, node) else {
             at(now + .seconds(1)) {
                 self.input(node) { core in

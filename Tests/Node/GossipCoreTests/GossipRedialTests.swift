@@ -72,4 +72,22 @@ struct GossipRedialTests {
         // Two nodes; each dial takes 1 s to fail and is followed by 2.5 s on average, at the higher name by 4.5 s.
         #expect((100...180).contains(cluster.dials - before), "\(cluster.dials - before) dials in 300 s")
     }
+
+    @Test(
+        "all pairs connect when wrong addresses have been corrected",
+        arguments: [
+            ["a": "b", "b": "a"], ["a": "c", "b": "c"], ["b": "a", "c": "a"], ["a": "b", "b": "c", "c": "a"],
+        ],
+        1...3 as ClosedRange<UInt64>)
+    func wrongAddresses(misdirected: [String: String], seed: UInt64) {
+        let cluster = CoreCluster(["a", "b", "c"], seed: seed)
+        cluster.misdirected = misdirected
+        cluster.run(.seconds(20))
+        #expect(cluster.dials < 50)
+        cluster.misdirected = [:]
+        #expect(cluster.run(until: { isMeshed(cluster) }, limit: .seconds(8)))
+        for node in cluster.nodes {
+            #expect(node.core.links.contacts.filter { !$0.isUnused }.map(\.name) == node.settings.peers)
+        }
+    }
 }

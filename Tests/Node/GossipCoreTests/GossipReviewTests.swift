@@ -243,7 +243,7 @@ struct GossipReviewTests {
         let cluster = CoreCluster(["a"]) { $0.peers = ["a"] }
         cluster.run(.seconds(10))
         let a = cluster["a"]
-        #expect(a.core.links.contacts.allSatisfy { $0.isUnused })
+        #expect(cluster.dials > 1 && a.core.peers[0].problem == "its address leads to a")
         #expect(!a.events.contains { $0.level == .warning }, "\(a.events.map(\.text))")
     }
 

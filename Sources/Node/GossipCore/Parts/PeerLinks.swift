@@ -17,16 +17,19 @@ final class PeerLinks {
 
         /// From the configuration, or from a handshake.
         var name: String?
+        /// Whether the configuration lists it. No handshake renames or retires it then, because DNS may be wrong for a while.
+        var isListed = false
         var phase: Phase
         /// Consecutive failed attempts.
         var failures = 0
-        /// It is never dialled again, because it is this node or has left the list.
+        /// It is never dialled again, because it has left the list or DNS, or is a discovered address of this node.
         var isUnused = false
     }
 
     struct Link {
         var openedAt: Instant
-        /// Nil for an accepted link.
+        var isDialled: Bool
+        /// Nil for an accepted link, and for one that has reached another listed peer than the contact's.
         var contact: Int?
         /// Nil before the handshake.
         var peer: Peer?
@@ -81,7 +84,7 @@ final class PeerLinks {
             // The higher name waits only so long that two nodes which start together do not dial each other.
             let wait =
                 (settings.node < name ? Duration.zero : settings.period / 2) + context.jitter(of: settings.period / 4)
-            contacts.append(Contact(name: name, phase: .idle(until: context.startedAt + wait)))
+            contacts.append(Contact(name: name, isListed: true, phase: .idle(until: context.startedAt + wait)))
         }
     }
 
@@ -111,7 +114,7 @@ final class PeerLinks {
         if !context.isMember(peer) { (peer.downSince, peer.problem) = (now, nil) }
         peer.isListed = true
         context.settings.peers.append(name)
-        contacts.append(Contact(name: name, phase: .idle(until: now)))
+        contacts.append(Contact(name: name, isListed: true, phase: .idle(until: now)))
         return contacts.count - 1
     }
 
@@ -250,7 +253,7 @@ final class PeerLinks {
             if let contact { backOff(contact, now: now) }
             return context.outbox.append(.close(link))
         }
-        open[link] = Link(openedAt: now, contact: contact, lastReceived: now)
+        open[link] = Link(openedAt: now, isDialled: contact != nil, contact: contact, lastReceived: now)
         guard let contact else { return }
         contacts[contact].phase = .linked(link)
         context.send(.hello(ownHello(now: now)), on: link)
@@ -373,20 +376,31 @@ final class PeerLinks {
 
     private func complete(_ answer: GossipMessage.HelloAck, on link: LinkID, of contact: Int, now: Instant) -> Arrival {
         if isOwn(answer.hello) {
-            contacts[contact].isUnused = true
-            drop(link, "it is this node itself", now: now)
+            if !contacts[contact].isListed { contacts[contact].isUnused = true }
+            drop(link, Self.misdirected(to: settings.node), now: now)
         } else if let key = keyToFollow(answer.hello, now: now) {
             keySwitch = (key, nil)
         } else if let refusal = answer.refusal ?? refusal(of: answer.hello, isDialled: true, now: now) {
             refuse(answer.hello, refusal, on: link, now: now)
         } else {
-            contacts[contact].name = answer.hello.node
+            identify(contact, as: answer.hello.node, on: link, now: now)
             let peer = establish(answer.hello, on: link, now: now)
             peer.isUrgent = true
             return .connected(peer)
         }
         return .nothing
     }
+
+    /// Names a discovered contact. A listed one that has reached another listed peer leaves the link to that peer, and is dialled
+    /// again. If the peer is not listed, discovery is on and finds the right address.
+    private func identify(_ contact: Int, as name: String, on link: LinkID, now: Instant) {
+        if !contacts[contact].isListed { contacts[contact].name = name }
+        guard contacts[contact].name != name, peer(named: name)?.isListed == true else { return }
+        open[link]?.contact = nil
+        dialFailed(contact, problem: Self.misdirected(to: name), now: now)
+    }
+
+    private static func misdirected(to name: String) -> String { "its address leads to \(name)" }
 
     private func refusal(of hello: GossipMessage.Hello, isDialled: Bool, now: Instant) -> HelloRefusal? {
         if hello.label != settings.label { return .label }
@@ -401,7 +415,7 @@ final class PeerLinks {
         guard let current = peer.link.flatMap({ open[$0] }), peer.incarnation == hello.incarnation else { return nil }
         // Of two links between the same incarnations, the one that the lower name dialled stays, unless it is silent.
         let isSilent = now - current.lastReceived > settings.period * 2
-        let hasSameDialler = (current.contact != nil) == isDialled
+        let hasSameDialler = current.isDialled == isDialled
         let isDialledByLower = (settings.node < hello.node) == isDialled
         return hasSameDialler || isDialledByLower || isSilent ? nil : .busy
     }
@@ -422,7 +436,7 @@ final class PeerLinks {
                 .otherProtocol, name, [.node: node, .theirs: versions, .ours: "\(GossipFrame.version)"])
         case .busy:
             // Two dials have crossed, which is no fault. A contact from DNS now has a name.
-            if let contact { contacts[contact].name = name }
+            if let contact { identify(contact, as: name, on: link, now: now) }
             return drop(link, "another connection is preferred", now: now)
         }
         context.counters.refusedLinks += 1
