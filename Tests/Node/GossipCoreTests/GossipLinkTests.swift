@@ -71,4 +71,23 @@ struct GossipLinkTests {
         }
         #expect(links == [[LinkID(1), LinkID(2)], [LinkID(2)]])
     }
+
+    /// The first link closes during the handshake of a second one, which this incarnation answers, or none.
+    @Test(
+        arguments: [(1, [.peerUp]), (2, [.peerUp, .peerDown, .peerUp]), (nil, [.peerUp, .peerDown])]
+            as [(UInt64?, [GossipEvent.Kind])])
+    func aReplacedLinkIsNoDisconnection(life: UInt64?, logged: [GossipEvent.Kind]) {
+        let cluster = CoreCluster(["a"]) { $0.acceptsUnlistedPeers = true }
+        let (a, now) = (cluster["a"], cluster.now)
+        a.core.linkOpened(LinkID(1), contact: nil, now: now)
+        cluster.hand(.hello(hello(from: "b", life: 1)), to: a, on: LinkID(1))
+        a.core.addContact(now: now)
+        a.core.linkOpened(LinkID(2), contact: 0, now: now)
+        a.core.linkClosed(LinkID(1), problem: "its connection closed", now: now)
+        if let life {
+            cluster.hand(.helloAck(.init(hello: hello(from: "b", life: life), refusal: nil)), to: a, on: LinkID(2))
+        }
+        cluster.input(a) { $0.links.advance(now: now + .seconds(6)) }
+        #expect(a.events.map(\.kind) == logged)
+    }
 }

@@ -63,6 +63,8 @@ final class PeerLinks {
     private var keepsKeyUntil = Instant.zero
     /// When this node last refused a running node, or was refused by one.
     private var refusedAt: Instant?
+    /// The disconnections that have not been logged yet.
+    private var unreported: [(peer: Peer, problem: String)] = []
     private let context: GossipContext
     private let incarnation: UInt64
     private let divergences: DivergenceMonitor
@@ -214,6 +216,7 @@ final class PeerLinks {
             }
         }
         for link in overdue.sorted() { drop(link, "its handshake timed out", now: now) }
+        if !unreported.isEmpty { reportDisconnections { !mayBeReplaced($0) } }
     }
 
     func redial(_ contact: Int, now: Instant) {
@@ -268,12 +271,29 @@ final class PeerLinks {
         peer.problem = problem
         linkClosed(peer, now: now)
         divergences.disconnected(peer, now: now)
-        let isPlanned = [Self.stopped, Self.reconnecting, Self.unlisted].contains(problem)
-        context.log(
-            .peerDown, isPlanned ? .info : .warning, peer: peer.name, facts: .peerDown(isShutdown: isPlanned),
-            "\(peer.name) is disconnected from gossip: \(problem). Divergence from it is not detected until it reconnects"
-        )
+        unreported.append((peer, problem))
+        reportDisconnections { !mayBeReplaced($0) }
         witnesses.requestReview()
+    }
+
+    /// Whether this node was waiting for a handshake's response when the peer's link closed, and still is. A peer that accepts a second
+    /// link closes the first, and that close can arrive before the response. A peer that is both listed and discovered is dialled twice.
+    private func mayBeReplaced(_ peer: Peer) -> Bool {
+        open.values.contains { link in
+            link.peer == nil && link.openedAt <= peer.downSince
+                && link.contact.map { contacts[$0].name ?? peer.name } == peer.name
+        }
+    }
+
+    private func reportDisconnections(where isDue: (Peer) -> Bool) {
+        for (peer, problem) in unreported where isDue(peer) {
+            let isPlanned = [Self.stopped, Self.reconnecting, Self.unlisted].contains(problem)
+            context.log(
+                .peerDown, isPlanned ? .info : .warning, peer: peer.name, facts: .peerDown(isShutdown: isPlanned),
+                "\(peer.name) is disconnected from gossip: \(problem). Divergence from it is not detected until it reconnects"
+            )
+        }
+        unreported.removeAll { isDue($0.peer) }
     }
 
     /// The only place where a peer loses its link.
@@ -465,8 +485,10 @@ final class PeerLinks {
     private func establish(_ hello: GossipMessage.Hello, on link: LinkID, now: Instant) -> Peer {
         let peer = peer(named: hello.node) ?? addPeer(hello.node, now: now)
         for contact in contacts.indices where contacts[contact].name == hello.node { contacts[contact].failures = 0 }
-        let old = peer.link
-        if let old {
+        if peer.incarnation != hello.incarnation { reportDisconnections { $0 === peer } }
+        let wasConnected = peer.link != nil || unreported.contains { $0.peer === peer }
+        unreported.removeAll { $0.peer === peer }
+        if let old = peer.link {
             linkClosed(peer, now: now)
             if peer.incarnation == hello.incarnation {
                 if let contact = open.removeValue(forKey: old)?.contact { backOff(contact, now: now) }
@@ -479,7 +501,7 @@ final class PeerLinks {
         peer.connect(link, hello, now: now)
         open[link]?.peer = peer
         compareTimings(hello.timings, of: peer, now: now)
-        if old == nil {
+        if !wasConnected {
             dialOthersSoon(now: now)
             context.log(
                 .peerUp, peer: peer.name, facts: .peerUp(mode: hello.mode.name),
