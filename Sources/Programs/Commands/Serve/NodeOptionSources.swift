@@ -65,7 +65,7 @@ extension NodeOptions {
         fresh.server.requestBurst = 4 * cluster.http.requestsPerSecond
         fresh.server.hosts = HTTPHosts(
             cluster.http.hosts + cluster.nodes.flatMap { [$0.listen.host] + ($0.http.map { [$0.host] } ?? []) })
-        fresh.server.hosts.add(ownHostNames())
+        fresh.server.hosts.add(ownHostNames(configured: cluster.nodes.map(\.listen.host)))
         fresh.hasBrokerMetrics = cluster.http.brokerMetrics
         fresh.processFigures = { ProcessFigures.current }
         if source.hasNodeList {

@@ -1,12 +1,15 @@
-/// The short name of this host and its full names.
+import HTTPServer
+
+/// The short and full names of this host and of the `configured` hosts.
 ///
 /// They come from /etc/hosts and from the search domains of /etc/resolv.conf. DNS is not asked, because it may be slow or late.
-func ownHostNames() -> [String] {
+func ownHostNames(configured: [String]) -> [String] {
     let name = ownHostName()
     let short = String(name.prefix { $0 != "." })
     let listed = wordsByLine(of: "/etc/hosts").map { $0.dropFirst() }.filter { $0.contains(name) || $0.contains(short) }
     let domains = wordsByLine(of: "/etc/resolv.conf").filter { $0.first == "search" || $0.first == "domain" }
-    return [name, short] + listed.joined() + domains.flatMap { $0.dropFirst() }.map { "\(short).\($0)" }
+    return qualifiedNames(of: [name, short] + configured, searchDomains: domains.flatMap { $0.dropFirst() })
+        + qualifiedNames(of: Array(listed.joined()), searchDomains: [])
 }
 
 private func wordsByLine(of path: String) -> [[String]] {
