@@ -94,7 +94,8 @@ struct OutageRule {
         let (writable, listed) = (named(seen.writable), named(seen.masterless + seen.readOnly))
         for group in record.groups + (record.closedGroups ?? [])
         where !writable.contains(group.name)
-            && (!takesSends || listed.contains(group.name) || lost.contains(group.name))
+            && (!takesSends || listed.contains(group.name) || lost.contains(group.name)
+                || node.serving.missingGroups.contains(group.name))
         {
             let isClosed = isClosed(group.name, before: !record.groups.contains(group), seen, node)
             if isClosed { closed.append(group) } else { open.append(group) }

@@ -4,7 +4,7 @@ import Remoting
 /// What a node remembers about its topics in order to recognise an outage. The shell stores it for the next start.
 ///
 /// For each topic it has the groups that should take its sends. A group enters when its master registers the topic as writable. It
-/// leaves when the topic is deleted, or when it is gone, and not reported as lost, while the topic works without it. So a topic that
+/// leaves when the topic is deleted, or when it is gone, and neither awaited nor reported as lost, while the topic works without it. So a topic that
 /// does not work is an outage if it has a group that no operator has closed. Times are wall times in milliseconds.
 package struct TopicMemory: Sendable {
     struct Group: Hashable {

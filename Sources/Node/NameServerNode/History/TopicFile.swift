@@ -3,7 +3,8 @@ import NameServerCore
 import Platform
 import Remoting
 
-/// Stores the node's `TopicMemory` as JSON in kvConfig.json.topics. Without the file, a node only does not know of earlier outages.
+/// Stores the node's `TopicMemory` as JSON in kvConfig.json.topics. Without the file, a node does not know of earlier outages,
+/// nor which topics its awaited groups have.
 final class TopicFile {
     /// Room for the most topics with long names.
     private static let fileLimit = 128 << 20
