@@ -126,7 +126,7 @@ extension NameServerModel {
         }
     }
 
-    /// Whether the route may have a group of only slaves, and no writable queue (readiness.md).
+    /// Whether the route may have a group of only slaves or with a drain mark, and no other writable queue (readiness.md).
     private mutating func mayLackMaster(_ topic: String, _ names: Set<String>, _ zone: ZoneFilter?) -> Bool {
         var hasSlavesOnly = rules?.mayLearn == true
         for name in names.sorted() {
@@ -141,7 +141,11 @@ extension NameServerModel {
                 hasSlavesOnly = true
             }
         }
-        return hasSlavesOnly
+        return hasSlavesOnly || names.contains(where: mayHaveMark)
+    }
+
+    private func mayHaveMark(_ name: String) -> Bool {
+        keyValues.mayHave(name, in: DrainMark.namespace) || rules?.hearsay.drained.contains(name) == true
     }
 
     private mutating func check(
@@ -197,9 +201,7 @@ extension NameServerModel {
     /// Whether an operator or its silence may have drained a broker (drains.md). Which of several drained brokers keeps the write
     /// bit is a rule about the whole route, and the simulator checks that separately.
     private mutating func mayBeDrained(_ name: String) -> Bool {
-        if keyValues.mayHave(name, in: DrainMark.namespace) || rules?.hearsay.drained.contains(name) == true {
-            return true
-        }
+        if mayHaveMark(name) { return true }
         let (now, pauses, rules) = (now, pauses, rules)
         // With gossip, so may a master that is excluded, or that Apache's rule would not list (failure-detection.md).
         if let rules, withGroup(name, { $0.all.contains { rules.mayWithholdWrites(of: $0, at: now) } }) {

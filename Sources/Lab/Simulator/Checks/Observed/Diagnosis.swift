@@ -85,7 +85,7 @@ struct Diagnosis {
     private var refusal: [IntendedDifference]? {
         if node.phase == .copying { return [.handover] }
         guard difference.topic == TopicTable.defaultTopic else {
-            // `AnswerChecks` verifies that the refused route has no writable queue, or is ordered.
+            // `AnswerChecks` verifies that the refused route has no writable queue at an undrained broker, or is ordered.
             let waits = server.inspectTables { $0.hasRoute(difference.topic) && !$0.serving.missingGroups.isEmpty }
             return waits && node.phase != .serving ? [.awaitedBrokers] : nil
         }

@@ -107,11 +107,17 @@ final class RoutingRules: Invariant {
     }
 
     /// A node refuses a route that lacks an expected master and has no writable queue. A view can omit the other writable brokers.
+    /// It can also omit the drained broker for whose sake the main port refuses.
     private func refusalMayDiffer(
         _ answer: RouteAnswer, inside: RouteAnswer, inView groups: [BrokerData], _ node: SimulatedNode
     ) -> Bool {
-        answer.code == ResponseCode.systemError && inside.code == ResponseCode.success
-            && node.node?.inspectTables { $0.serving.missingGroups.isEmpty } == false
+        guard let server = node.node, server.inspectTables({ !$0.serving.missingGroups.isEmpty }) else { return false }
+        if inside.code == ResponseCode.systemError, answer.code == ResponseCode.success {
+            return server.drainMarks.keys.contains { name in
+                !answer.route.brokerDatas.contains { $0.brokerName == name }
+            }
+        }
+        return answer.code == ResponseCode.systemError && inside.code == ResponseCode.success
             && Set(groups.map(\.brokerName)).isDisjoint(with: inside.route.writableGroups)
     }
 
