@@ -53,6 +53,9 @@ extension Gossip {
     /// Leaves the state to the node, which calls `announce`.
     package mutating func followNode() { standalone = nil }
 
+    /// Sets the time from which the entries of a handover wait for a heartbeat.
+    package mutating func beginWaits(at instant: Instant) { context.waitsSince = instant }
+
     /// Sets the state that the peers see.
     package mutating func announce(_ new: NodeState) {
         guard state != new, state != .draining else { return }

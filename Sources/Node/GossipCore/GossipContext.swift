@@ -4,6 +4,8 @@ import Basics
 final class GossipContext {
     var settings: GossipSettings
     let startedAt: Instant
+    /// The start, or the first contact of a node that reached nobody then.
+    var waitsSince: Instant
     var state = NodeState.warming
     var localHealth = LocalHealth()
     let own: FirstHandSet
@@ -17,7 +19,7 @@ final class GossipContext {
     private var random: SeededGenerator
 
     init(_ settings: GossipSettings, seed: UInt64, now: Instant) {
-        (self.settings, startedAt) = (settings, now)
+        (self.settings, startedAt, waitsSince) = (settings, now, now)
         own = FirstHandSet(hash: settings.hash)
         random = SeededGenerator(seed: seed)
     }

@@ -10,7 +10,7 @@ package struct KnownGroups: Hashable, Sendable {
     package init(names: Set<String> = []) { self.names = names }
 }
 
-/// The broker groups whose masters a starting node waits for. All times count from the node's start.
+/// The broker groups whose masters a starting node waits for. All times count from `ServingState.waitsSince`.
 struct ExpectedGroups {
     /// The groups that are still expected.
     private(set) var missing: Set<String>

@@ -10,6 +10,8 @@ package enum ServingEvent: Sendable {
     case gossip(PeerProgress)
     /// The result of `ServingEffect.ask`: the nodes that have answered with at least one broker, and their groups with a master.
     case answers(nodes: [String], masters: Set<String>)
+    /// The result of `ServingEffect.ask` if nodes were asked, and none has responded.
+    case noAnswer
     /// The group's master is in the tables, with its topics. `isFirstHand` is false if it is learned or has no topics.
     case master(String, isFirstHand: Bool)
     /// The group's master has unregistered, whether it was in the tables or not.

@@ -69,7 +69,9 @@ final class Bench {
             send(.tables(.empty))
         case ("the last broker times out", _), ("the last broker is killed", _):
             send(.lastBrokerLeft(hasTimedOut: words.last == "out"))
-        case ("no answer", _): try answer(.answers(nodes: [], masters: []))
+        case ("peer connects", _): (peers.connected, peers.handover) = (["ns-2"], .running(sources: ["ns-2"]))
+        case ("no answer", _): try answer(.noAnswer)
+        case ("empty answer", _): try answer(.answers(nodes: [], masters: []))
         case (_, "answer"): try answer(.answers(nodes: ["ns-2"], masters: [words[1]]))
         case (_, "unregister"): send(.masterUnregistered(words[1]))
         case (_, "master"), (_, "slave"), (_, "learn"):

@@ -115,4 +115,11 @@ import Testing
             #expect(bench.state.serviceDelay(of: .seconds(45), now: bench.now) == rest.map { Duration.seconds($0) })
         }
     }
+
+    @Test(arguments: ["off", "observe", "protect"]) func aNodeThatHasReachedNobodyGoesOnRefusing(mode: String) throws {
+        let events = "no ready peer, no answer, 600 s"
+        #expect(try Bench(mode, stored: ["a"]).play(events).refuses("orders", .none))
+        #expect(try !Bench(mode, stored: ["a"], gate: .never).play(events).refuses("orders", .none))
+        #expect(try !Bench(mode).play(events).refuses("orders", .none))
+    }
 }

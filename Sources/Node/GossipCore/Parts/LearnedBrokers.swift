@@ -44,7 +44,7 @@ final class LearnedBrokers {
 
     /// When the entries of a handover end that no trusted heartbeat has confirmed.
     var provisionalEnd: Instant {
-        !planted(.provisionalForEver) ? context.startedAt + context.settings.brokersReturnLate : .distantFuture
+        !planted(.provisionalForEver) ? context.waitsSince + context.settings.brokersReturnLate : .distantFuture
     }
 
     var count: Int { entries.count }

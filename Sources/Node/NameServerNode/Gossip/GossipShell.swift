@@ -155,8 +155,11 @@ final class GossipShell {
         if node.hot.pointee.core.serving.isNews(progress) { node.serving.handle(.gossip(progress)) }
     }
 
-    /// Sets the state that the peers see.
-    func announce(_ state: NodeState) { core.pointee.announce(state) }
+    /// Sets the state that the peers see, and passes on `ServingState.waitsSince`.
+    func announce(_ state: NodeState, waitsSince: Instant?) {
+        if let waitsSince { core.pointee.beginWaits(at: waitsSince) }
+        core.pointee.announce(state)
+    }
 
     /// The end of a turn: sets the timer for what was handed in.
     func schedule() {

@@ -18,11 +18,12 @@ final class ListedNodes {
 
     init(node: NameServerNode) { (self.node, nodes) = (node, node.options.otherNodes) }
 
-    /// Calls back once with `ServingEvent.answers`, within `ServingTimeouts.answer`; at once if there is nobody to ask.
+    /// Calls back once with `ServingEvent.answers` or `noAnswer`, within `ServingTimeouts.answer`; at once if there is nobody to ask.
     func ask(except skipped: [String], completion: @escaping (ServingEvent) -> Void) {
         let asked = nodes.filter { !skipped.contains($0.name) && !forbidden.contains($0.name) }
         var (pending, withBrokers, masters) = (asked.count, [String](), Set<String>())
         guard pending > 0 else { return completion(.answers(nodes: [], masters: [])) }
+        var isAnswered = false
         var options = RemotingConnectionOptions()
         options.sign = node.options.signer
         let (platform, limits) = (NodeDialler(of: node), node.options.limits)
@@ -35,8 +36,11 @@ final class ListedNodes {
                 let groups = groups(in: result, of: name).filter { $0.key.utf8.count <= limits.nameBytes }
                 if !groups.isEmpty { withBrokers.append(name) }
                 masters.formUnion(groups.filter { $0.value.brokerAddrs[0] != nil }.keys.sorted().prefix(limits.brokers))
+                if case .success = result { isAnswered = true }
                 pending -= 1
-                if pending == 0 { node.advance { completion(.answers(nodes: withBrokers, masters: masters)) } }
+                if pending == 0 {
+                    node.advance { completion(isAnswered ? .answers(nodes: withBrokers, masters: masters) : .noAnswer) }
+                }
             }
         }
     }

@@ -74,7 +74,8 @@ final class ServingShell {
     func handle(_ event: ServingEvent) {
         guard isRunning else { return }
         for effect in node.hot.pointee.core.serving.handle(event, now: node.platform.now) { carryOut(effect) }
-        node.gossip?.announce(NodeState(node.hot.pointee.core.serving))
+        node.gossip?.announce(
+            NodeState(node.hot.pointee.core.serving), waitsSince: node.hot.pointee.core.serving.waitsSince)
         let next = node.hot.pointee.core.serving.nextTimer
         guard next != timerAt else { return }
         timerAt = next
