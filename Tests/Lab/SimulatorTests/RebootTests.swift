@@ -49,4 +49,27 @@ import Testing
         #expect(Simulation(options).run().violation == nil)
         #expect(refused == [other.isRefused ? ["topic-0"] : [], []])
     }
+
+    /// The node reaches its peer after the delay, and the brokers 20 s later.
+    @Test(
+        arguments: [(.off, 75), (.observe, 75), (.protect, 55), (.protect, 150), (.replicate, 75)]
+            as [(GossipMode, Int)])
+    func aLateNetworkDeniesNoTopic(mode: GossipMode, delay: Int) {
+        var options = options(mode, nodes: 2, until: 190 + delay)
+        var answers: [NameServer.RouteView?] = []
+        options.script = { simulation in
+            simulation.at(100, .kill(.node(0), restartAfter: Self.second))
+            simulation.at(100.5, .partition(.node(0), .node(1), for: Int64(delay) * Self.second))
+            for broker in 0..<3 {
+                simulation.at(100.5, .partition(.broker(broker), .node(0), for: Int64(delay + 20) * Self.second))
+            }
+            for time in 102..<189 + delay {
+                simulation.at(Double(time)) { [unowned simulation] in answers.append(Self.lookUp("topic-0", simulation))
+                }
+            }
+        }
+        #expect(Simulation(options).run().violation == nil)
+        #expect(answers.first == .notReady && !answers.contains(.missing))
+        #expect(!answers.dropFirst(delay + (mode >= .protect ? 10 : 80)).contains(.notReady))
+    }
 }

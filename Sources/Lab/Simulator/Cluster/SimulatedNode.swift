@@ -96,6 +96,15 @@ public final class SimulatedNode: SimulatedMachine {
     /// The phase of the running process.
     var phase: ServingPhase? { node?.inspectTables { $0.serving.phase } }
 
+    /// Whether the node has put off its waits because it has reached nobody. Invariant 11 checks that it may.
+    var isAlone: Bool { node?.inspectTables { $0.serving.waitsSince == nil } == true }
+
+    /// For how long the waits of its start have run, by its own clock.
+    var waited: Duration { host.now - (node?.inspectTables { $0.serving.waitsSince } ?? host.now) }
+
+    /// How long after the start those waits began, in nanoseconds. It allows for a slow clock, but not for a paused one.
+    var timeAlone: Int64 { (host.now - startedByItsClock - waited).wholeNanoseconds / 1_000 * 1_001 }
+
     private func readBrokerFiles() {
         struct List: Decodable { var brokers: [String] }
         let list = host.files["kvConfig.json.brokers"]?.withUnsafeBytes { try? JSONReader.decode(List.self, from: $0) }

@@ -27,7 +27,7 @@ struct Situation {
     }
     var group: [SimulatedBroker] { cluster.allBrokers.filter { $0.replica.name == broker.replica.name } }
     var isSiteCut: Bool { cluster.truth.siteCuts[[node.index, broker.index], default: 0] > 0 }
-    var nodeStart: Int64 { withPauses(node.startedAt) }
+    var nodeStart: Int64 { withPauses(node.startedAt) + node.timeAlone }
     var brokerRestart: Int64? { broker.endedAt == nil ? nil : withPauses(broker.startedAt) }
     /// The last change of a topic or a role in the group, or the last start of a member.
     var groupChange: Int64? { group.map { withPauses(max($0.topicsChangedAt, $0.startedAt)) }.max() }

@@ -77,7 +77,7 @@ final class LateEntriesAreReplaced: GossipCheck, Invariant {
 
     private func isPastWarmUp(_ node: SimulatedNode) -> Bool {
         let uptime = watch.time - node.startedAt - watch.cluster.truth.pausedTime(of: node.host, since: node.startedAt)
-        return .nanoseconds(uptime) > watch.cluster.options.heartbeat * 7 / 3 + .seconds(3)
+        return .nanoseconds(uptime - node.timeAlone) > watch.cluster.options.heartbeat * 7 / 3 + .seconds(3)
     }
 
     private func isOutdated(_ broker: SimulatedBroker, at node: SimulatedNode) -> Bool {

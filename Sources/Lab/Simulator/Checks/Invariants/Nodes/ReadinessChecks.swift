@@ -5,13 +5,14 @@ import NameServerNode
 import Serving
 
 /// 11, of what must be done: a node is ready soon after a ready peer could have filled it, and after 65 s in any case; it is isolated when
-/// it hears nobody, and no longer than that.
+/// it hears nobody, and no longer than that. The 65 s of a restarted node that reaches nobody begin at its first contact.
 final class StatesInTime: GossipCheck, Invariant {
     let number = 11
     let name = "readiness"
     private var overdue = Lasting()
     private var fillable = Lasting()
     private var wrong = Lasting()
+    private var delayed = Lasting()
 
     /// Nodes look at their state once a second.
     private static let noticing: Int64 = 3_000_000_000
@@ -23,12 +24,15 @@ final class StatesInTime: GossipCheck, Invariant {
             let state = node.runs ? watch.looks[node.index]?.state : nil
             let isOverdue =
                 state == .warming
-                && node.host.now - node.startedByItsClock
-                    > max(cluster.options.warmUp, cluster.options.timeout * 13 / 24)
+                && node.waited > max(cluster.options.warmUp, cluster.options.timeout * 13 / 24)
             if overdue.note(node.index, isOverdue, at: watch.time) > Self.noticing
                 || fillable.note(node.index, state == .warming && canBeFilled(node), at: watch.time) > Self.filling
             {
                 return "\(node.host.name) is still warming up \(seconds(watch.time - node.startedAt)) after its start"
+            }
+            if delayed.note(node.index, node.runs && node.isAlone && !mayBeAlone(node), at: watch.time) > Self.noticing
+            {
+                return "\(node.host.name) has not begun its waits, although it has had contact or expects no broker"
             }
             let isLinked = watch.peers[node.index].contains(where: \.isLinked)
             let isWrong =
@@ -39,6 +43,11 @@ final class StatesInTime: GossipCheck, Invariant {
             }
         }
         return nil
+    }
+
+    private func mayBeAlone(_ node: SimulatedNode) -> Bool {
+        let hasPeer = watch.cluster.options.mode >= .protect && watch.peers[node.index].contains { $0.digest != nil }
+        return !hasPeer && !node.rememberedBrokers.isEmpty && node.node?.inspectTables { $0.content } == .empty
     }
 
     private func canBeFilled(_ node: SimulatedNode) -> Bool {
@@ -127,7 +136,7 @@ final class WarmUpChecks: GossipChecks, Invariant {
     private func noteReturns(at node: SimulatedNode) {
         if missing[node.index].life != node.starts { missing[node.index] = (node.starts, node.rememberedBrokers) }
         guard !missing[node.index].names.isEmpty else { return }
-        let left = watch.cluster.options.timeout * 13 / 24 - (node.host.now - node.startedByItsClock)
+        let left = watch.cluster.options.timeout * 13 / 24 - node.waited
         let unregistered = watch.cluster.truth.unregisteredMasters[node.index] ?? []
         node.node?.inspectTables { tables in
             let isOutdated = tables.brokersWithTopics.contains {
@@ -194,7 +203,7 @@ final class WarmUpChecks: GossipChecks, Invariant {
             })
         else { return nil }
         let limit = (cluster.options.heartbeat * 7 / 3 + .seconds(3)).wholeNanoseconds
-        let age = watch.time - node.startedAt - watch.frozen(node.index, since: node.startedAt)
+        let age = watch.time - node.startedAt - node.timeAlone - watch.frozen(node.index, since: node.startedAt)
         guard age > limit + limit / 1_000, watch.time - cluster.truth.resumedAt[node.host.index] > 3_000_000_000 else {
             return nil
         }

@@ -52,7 +52,8 @@ extension Cluster {
     func isProvisional(_ broker: SimulatedBroker, at node: SimulatedNode) -> Bool {
         let limit = (options.heartbeat * 7 / 3).wholeNanoseconds
         let wire = truth.wire[node, broker]
-        return world.time - node.startedAt <= limit + NoZombies.slack(limit)
+        let delay = node.timeAlone > 0 ? node.timeAlone + truth.frozenTime(of: node.host, since: node.startedAt) : 0
+        return world.time - node.startedAt - delay <= limit + NoZombies.slack(limit)
             && wire.handedOverAt ?? 0 > wire.registeredAt ?? 0
     }
 

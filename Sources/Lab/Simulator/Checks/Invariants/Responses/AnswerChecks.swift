@@ -196,13 +196,15 @@ final class AnswerChecks: Invariant {
         }
         life.oracle.model.awaitsBrokers = awaitsBrokers(cluster.nodes[node])
         guard var rules = life.oracle.model.rules else { return life.oracle }
-        let uptime = cluster.nodes[node].host.now - cluster.nodes[node].startedByItsClock
+        let uptime = cluster.nodes[node].waited
         let state = cluster.nodes[node].node?.inspectGossip { $0.state }
         rules.mayBeWarming = uptime < warmUp && state == .warming
         // Topics that were handed over stay until their broker can have named them all itself.
         // A node that stood still meanwhile reads its sockets before it lets them go, and then that time begins.
         let (host, handedOver) = (cluster.nodes[node].host.index, warmUp + cluster.options.timeout)
-        let stoodEarly = cluster.truth.pausedAt[host] - cluster.nodes[node].startedAt < handedOver.wholeNanoseconds
+        let stoodEarly =
+            cluster.truth.pausedAt[host] - cluster.nodes[node].startedAt - cluster.nodes[node].timeAlone
+            < handedOver.wholeNanoseconds
         let awake = cluster.world.time - cluster.truth.resumedAt[host]
         let isWaking = awake < (stoodEarly ? cluster.options.timeout.wholeNanoseconds : 100_000_000)
         // Mode protect keeps what it was handed, and what replaced a late entry, for as long as heartbeats arrive.
@@ -233,11 +235,11 @@ final class AnswerChecks: Invariant {
         let awake = cluster.world.time - cluster.truth.resumedAt[node.host.index]
         if node.phase == .asking, awake <= Duration.milliseconds(2_010).wholeNanoseconds { return true }
         // Invariant 41 checks how the last broker left.
-        if node.phase == .empty || node.hasLostBrokers {
+        if node.phase == .empty || node.hasLostBrokers || node.isAlone {
             return isEmpty || node.node?.inspectTables { $0.hasStepsLeft } == true
         }
         return (node.phase == .asking || node.phase == .awaiting)
-            && node.host.now - node.startedByItsClock <= cluster.options.timeout * 13 / 24
+            && node.waited <= cluster.options.timeout * 13 / 24
     }
 
     private func notePause(of node: SimulatedNode, _ life: Life) {
