@@ -155,7 +155,7 @@ struct MutantTests {
         Catch(.contentUntold, 33, .observe, written: WrittenRuns.changeIsMissed, stopAt: 95),
         // Operators' writes
         Catch(.replicateUnasked, 24, .replicate, 28, 300, 93),
-        Catch(.lastArrivalWins, 24, .replicate, 49, 300, 171),
+        Catch(.lastArrivalWins, 24, .replicate, written: WrittenRuns.writesOnBothSides, stopAt: 110),
         Catch(.deletionsUndone, 24, .replicate, written: WrittenRuns.writesAtOneNode, stopAt: 90),
         Catch(.permissionsUnapplied, 24, .replicate, written: WrittenRuns.writesAtOneNode, stopAt: 90),
         Catch(.editsGiveWay, 24, .replicate, written: WrittenRuns.writtenThenEdited, stopAt: 70),

@@ -137,6 +137,15 @@ enum WrittenRuns {
         run.at(70, .command(.wipeWritePermission(broker: "broker-1"), nodes: 1))
     }
 
+    /// Each side of a partition has the later write of one key.
+    static func writesOnBothSides(_ run: Simulation) {
+        for node in 1...2 { run.at(70, .partition(.node(0), .node(node), for: 20_000_000_000)) }
+        run.at(72, .command(.putKeyValue("topic-0", "broker-1:4"), nodes: 1))
+        run.at(72, .command(.putKeyValue("topic-1", "broker-1:4"), nodes: 2))
+        run.at(87, .command(.putKeyValue("topic-0", "broker-1:8"), nodes: 2))
+        run.at(87, .command(.putKeyValue("topic-1", "broker-1:8"), nodes: 1))
+    }
+
     /// After a long calm, the connection of broker 1 to node 1 is reset just after a heartbeat.
     static func troubleAfterCalm(_ run: Simulation) {
         run.when(node: 0, hears: 0, after: 200) { run.at($0 + 1, .reset(.broker(0), .node(0))) }
