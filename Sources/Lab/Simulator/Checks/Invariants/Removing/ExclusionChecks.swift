@@ -58,13 +58,16 @@ final class NotExcludedEarly: GossipCheck, Invariant {
     /// Whether some node has had answers from the broker for long enough to have reported them.
     private func lasts(_ broker: SimulatedBroker, _ cluster: Cluster) -> Bool {
         let recent = Duration.seconds(20)
+        // Only a sign from after a reported refusal can end the exclusion that it has caused.
+        let reportedAt = cluster.nodes.compactMap { cluster.truth.wire[$0, broker].refusalReportedAt }.max()
+        let age = min(recent, reportedAt.map { .nanoseconds(watch.time - $0) } ?? recent)
         let answers =
             watch.calm.duration > Self.relay && cluster.options.olderNode == nil && broker.host.isOn
             && broker.host.pause == nil
             && cluster.nodes.contains { node in
                 // A node whose clock was stopped takes an old answer for a recent one.
                 watch.frozen(node.index, since: watch.time - recent.wholeNanoseconds) == 0
-                    && watch.hearing(of: broker.index, at: node).map { node.host.now - $0.lastSign < recent } == true
+                    && watch.hearing(of: broker.index, at: node).map { node.host.now - $0.lastSign < age } == true
             }
         return answering.note(broker.index, answers, at: watch.time) > Self.relay
     }
