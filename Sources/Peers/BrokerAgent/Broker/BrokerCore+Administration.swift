@@ -1,4 +1,4 @@
-// What admin tools and other brokers ask: 17, 215, 351, 21, 43, 45, 201, 402, 28, 300, 202, 203, 208, 303, 307, 33.
+// What admin tools and other brokers ask: 17, 215, 351, 21, 26, 43, 45, 201, 402, 28, 300, 202, 203, 208, 303, 307, 33.
 
 import Basics
 import Remoting
@@ -81,6 +81,13 @@ extension BrokerCore {
             body: body)
     }
 
+    /// GET_BROKER_CONFIG (26): the few settings that have a meaning here.
+    func brokerSettings(_ command: RemotingCommand) -> RemotingCommand {
+        var text = "brokerName=\(identity.name)\nenablePropertyFilter=false\nmaxMessageSize=\(limits.bodyBytes)\n"
+        if identity.release == .v5 { text += "defaultMessageRequestMode=PULL\nenableControllerMode=false\n" }
+        return .response(to: command, code: ResponseCode.success, body: Array(text.utf8))
+    }
+
     /// 43, 45, 201, 402 and 28: tables that slaves and admin tools copy.
     func brokerState(_ command: RemotingCommand, _ origin: Origin) -> RemotingCommand? {
         let body = JSONWriter.object(.legacy) { body in
@@ -97,7 +104,8 @@ extension BrokerCore {
                 body.member("forbiddenTable") { _ in }
                 // Slaves send this request regularly, and do not read the table.
                 body.member("subscriptionGroupTable") { if command["hearsayInspects"] != nil { groupTable(&$0) } }
-            case RequestCode.getAllMessageRequestMode: body.member("messageRequestModeMap") { _ in }
+            case RequestCode.getAllMessageRequestMode:
+                body.member("messageRequestModeMap") { groupSettings.writeModes(to: &$0) }
             default: body.member("table") { runtimeInfo(&$0, origin) }
             }
         }
@@ -112,15 +120,10 @@ extension BrokerCore {
         }
     }
 
-    /// One of RocketMQ's built-in groups, and those with members or offsets. None can be disabled.
+    /// One of RocketMQ's built-in groups, and those with members, offsets or settings.
     private func groupTable(_ body: inout JSONWriter) {
-        for name in Set(["TOOLS_CONSUMER"] + consumers.names + offsets.groupNames).sorted() {
-            body.key(name)
-            body.object {
-                $0.member("consumeBroadcastEnable", true)
-                $0.member("consumeEnable", true)
-                $0.member("groupName", name)
-            }
+        for name in Set(["TOOLS_CONSUMER"] + consumers.names + offsets.groupNames + groupSettings.names).sorted() {
+            groupSettings.write(group: name, to: &body)
         }
     }
 
@@ -207,7 +210,10 @@ extension BrokerCore {
                 }
             }
         }
-        return .response(to: command, code: ResponseCode.success, body: body)
+        // Tools greet a broker with this request, and take its release from the answer.
+        var answer = RemotingCommand.response(to: command, code: ResponseCode.success, body: body)
+        answer.version = identity.release.remotingVersion
+        return answer
     }
 
     private func consumeStatistics(_ command: RemotingCommand) -> RemotingCommand {
@@ -291,7 +297,16 @@ extension BrokerCore {
             let mode = consumers[modeOf: group]
             body.member("consumeType", mode.pulls ? "CONSUME_ACTIVELY" : "CONSUME_PASSIVELY")
             body.member("messageModel", mode.broadcasts ? "BROADCASTING" : "CLUSTERING")
-            body.member("subscriptionTable") { _ in }
+            body.member("subscriptionTable") { table in
+                for subscription in consumers.subscriptions(of: group) {
+                    table.key(subscription.topic)
+                    table.object {
+                        $0.member("expressionType", subscription.expressionType)
+                        $0.member("subString", subscription.expression)
+                        $0.member("topic", subscription.topic)
+                    }
+                }
+            }
         }
         return .response(to: command, code: ResponseCode.success, body: body)
     }

@@ -42,6 +42,7 @@ public struct BrokerCore: Sendable {
     public internal(set) var offsets: OffsetTable
     var consumers: ConsumerGroups
     var producers: ConsumerGroups
+    var groupSettings: GroupSettings
     var locks: QueueLocks
     var heldPulls = HeldPulls()
     var relay = MemberRelay()
@@ -81,6 +82,7 @@ public struct BrokerCore: Sendable {
         offsets = OffsetTable(limit: limits.committedOffsets)
         consumers = ConsumerGroups(limits: limits)
         producers = ConsumerGroups(limits: limits)
+        groupSettings = GroupSettings(limit: limits.groups, release: identity.release)
         locks = QueueLocks(limit: limits.committedOffsets)
         nextExpiry = now + BrokerCore.expiryPeriod
     }
@@ -158,8 +160,10 @@ public struct BrokerCore: Sendable {
             inspect(command)
         case RequestCode.queryConsumeTimeSpan: consumeDelays(command, origin)
         case RequestCode.getConsumerRunningInfo: askMember(command, origin, &directives)
-        case RequestCode.checkClientConfig, RequestCode.updateAndCreateSubscriptionGroup,
-            RequestCode.notifyMinBrokerIDChange:
+        case RequestCode.getBrokerConfig: brokerSettings(command)
+        case RequestCode.updateAndCreateSubscriptionGroup: groupSettings.putGroup(command)
+        case RequestCode.setMessageRequestMode where identity.release == .v5: groupSettings.putMode(command, topics)
+        case RequestCode.checkClientConfig, RequestCode.notifyMinBrokerIDChange:
             .response(to: command, code: ResponseCode.success)
         default: identity.release.refusal(of: command)
         }

@@ -90,6 +90,11 @@ public struct ConsumerGroups: Sendable {
         groups[group]?.subscriptions[topic]
     }
 
+    /// Sorted by topic.
+    func subscriptions(of group: String) -> [Subscription] {
+        groups[group]?.subscriptions.values.sorted { $0.topic < $1.topic } ?? []
+    }
+
     /// The groups that subscribe a topic, sorted.
     public func groups(subscribing topic: String) -> [String] {
         groups.filter { $0.value.subscriptions[topic] != nil }.keys.sorted()

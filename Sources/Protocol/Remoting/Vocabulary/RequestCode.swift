@@ -80,6 +80,8 @@ public enum RequestCode {
     package static let queryConsumeTimeSpan: Int32 = 303
     package static let getConsumerRunningInfo: Int32 = 307
     package static let queryConsumeQueue: Int32 = 321
+    package static let getBrokerConfig: Int32 = 26
+    package static let setMessageRequestMode: Int32 = 401
     package static let getTopicConfig: Int32 = 351
     public static let deleteTopicInBroker: Int32 = 215
     public static let queryTopicConsumeByWho: Int32 = 300
