@@ -37,15 +37,15 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "{number} {number|topic|topics} cannot be written ({topics*}): {subject} has no master[ at {nodes*}]",
                     "{number} 个 Topic 无法写入（{topics*}）：{subject} [在 {nodes*} 上]没有 Master"),
                 advice: Text(
-                    "bring the master of {subject} back, or create the topics on another broker",
-                    "请恢复 {subject} 的 Master，或在其他 Broker 上创建这些 Topic。"
+                    "bring the master of {subject} back",
+                    "请恢复 {subject} 的 Master。"
                 ).orDelete,
                 several: Text(
                     "[{number} ]topics cannot be written[ ({topics*})]: {count} broker groups have no working master for them",
                     "[{number} 个 ]Topic 无法写入[（{topics*}）]：{count} 个 Broker 组没有可用的 Master"),
                 adviceForSeveral: Text(
-                    "bring these masters back, or create the topics on other brokers",
-                    "请恢复这些 Master，或在其他 Broker 上创建这些 Topic。"))
+                    "bring these masters back",
+                    "请恢复这些 Master。"))
         case .unreachableTopics:
             Entry(
                 kind: .topicOutage, level: .critical, alert: "HearsayTopicsUnwritable",
