@@ -66,7 +66,8 @@ package struct DoctorReport: Encodable {
         let servers = list.addresses.map(\.description).joined(separator: ";")
         let arguments = shellArguments([producer.topic ?? "TOPIC"], options: ["--count", "1", "-n", servers])
         let options = isSigned || usesTLS ? ", add your options for TLS and credentials to" : ""
-        trial = "To send a real one\(options): hearsay produce \(arguments)"
+        trial =
+            "Consumers will get a test message, and it cannot be taken back. To send a real one\(options): hearsay produce \(arguments)"
     }
 
     mutating func add(_ group: GroupCheck) {

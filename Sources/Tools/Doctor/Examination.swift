@@ -86,7 +86,7 @@ package struct Examination {
                 } then: {
                     var path = path
                     path.servers = $0
-                    done(path)
+                    TypeSurvey(dialer: dialer).addTypes(to: path, questions, done)
                 }
             }
         }

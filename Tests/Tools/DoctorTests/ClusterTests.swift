@@ -67,7 +67,7 @@ import Testing
     @Test(arguments: ["C", "another"]) func aTopicOnOneMasterOfItsClusterIsARemark(cluster: String) throws {
         let server = try open { $0.brokerDatas[0].cluster = cluster }
         let report = try site.examine(.producer(of: ["Orders"]))
-        let command = "on b too: hearsay admin topic create Orders --cluster C --spread -n 10.0.0.3:9876\n"
+        let command = "plan: hearsay admin topic create Orders --cluster C --spread --dry-run -n 10.0.0.3:9876\n"
         #expect(report.isOK && report.text.contains(command) == (cluster == "C"), "\(report.text)")
         #expect(Set(server.requests.map(\.code)) == [105, 106])
     }

@@ -160,7 +160,9 @@ import Testing
         #expect(report.failures == test.fails && report.text.contains(test.prints), "\(report.text)")
         #expect(report.clientFails == !test.fails.isEmpty)
         #expect(
-            Set(ports.flatMap(\.requests).map(\.code)).isSubset(of: [14, 28, 30, 38, 201, 202, 203, 208, 303, 307, 321])
+            Set(ports.flatMap(\.requests).map(\.code)).isSubset(of: [
+                14, 28, 30, 38, 201, 202, 203, 208, 303, 307, 321, 351,
+            ])
         )
     }
 

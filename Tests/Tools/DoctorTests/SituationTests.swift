@@ -221,7 +221,7 @@ import Testing
             #expect(kind != .acl || port.requests.count == 1)
             #expect(
                 port.requests.allSatisfy {
-                    [28, 46, 106, 202, 206, 29_001, 29_008].contains($0.code) || $0["hearsayInspects"] != nil
+                    [28, 46, 106, 202, 206, 351, 29_001, 29_008].contains($0.code) || $0["hearsayInspects"] != nil
                 })
         }
     }

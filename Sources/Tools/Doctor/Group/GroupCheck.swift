@@ -27,7 +27,7 @@ struct GroupCheck {
         if let fault = target.faultOfName { return [step(.group, fault)] }
         if target.masters.isEmpty { return [step(.group, .notChecked("no master with readable queues can be asked"))] }
         var verdicts: [(Step.Kind, Verdict?)] = [
-            (.group, settings), (.members, equalIDs ?? connections), (.members, silentMembers),
+            (.group, settings.remarking(missingOrder)), (.members, equalIDs ?? connections), (.members, silentMembers),
         ]
         if !last.answered.isEmpty {
             verdicts.append((.subscriptions, subscriptions))
@@ -97,9 +97,9 @@ struct GroupCheck {
         func brokers(_ sample: GroupSample, _ setting: GroupSetting) -> Set<String> {
             Set(sample.masters.filter { $1.setting.value == setting }.keys)
         }
-        let update = "with mqadmin updateSubGroup"
+        let update = "with \(groupUpdate)"
         let create =
-            "check its spelling and the client's namespace. If autoCreateSubscriptionGroup is off, create it \(update); "
+            "check its spelling and the client's namespace. If autoCreateSubscriptionGroup is off, create it with --group of hearsay admin topic create; "
             + "otherwise a broker creates it when the first member connects"
         let absent = confirm({ brokers($0, .absent) }, fix: create) { "it does not exist on \(listed($0))" }
         let disabled = confirm({ brokers($0, .disabled) }, fix: "set consumeEnable to true \(update)") {
@@ -110,6 +110,16 @@ struct GroupCheck {
             fix: "set consumeBroadcastEnable to true \(update)"
         ) { "its members use broadcasting, which is disabled on \(listed($0)) (consumeBroadcastEnable=false)" }
         return absent ?? disabled ?? forbidden ?? gap("its settings", \.setting) ?? .ok("it exists and is enabled")
+    }
+
+    /// Only a remark, because classic consumers ignore the setting.
+    private var missingOrder: [String] {
+        let brokers = last.masters.filter { $1.isUnordered }.keys
+        guard target.isFIFO, !brokers.isEmpty else { return [] }
+        return [
+            "\(target.topic) is a FIFO topic, but the group is not ordered on \(listed(brokers)), so gRPC consumers can get "
+                + "messages out of order. Set consumeMessageOrderly on every master of the cluster with \(groupUpdate)"
+        ]
     }
 
     private var equalIDs: Verdict? {

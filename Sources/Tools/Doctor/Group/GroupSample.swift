@@ -41,6 +41,7 @@ struct GroupTable {
     private subscript(group: String) -> LooseJSON { table.value?[group] ?? .null }
 
     func mayOmit(_ group: String) -> Bool { isPartial && self[group].entries == nil }
+    func isUnordered(_ group: String) -> Bool { self[group]["consumeMessageOrderly"].text == "false" }
     func readsLiteTopics(_ group: String) -> Bool {
         self[group]["attributes"]["lite.bind.topic"].text?.isEmpty == false
     }
@@ -87,6 +88,8 @@ struct QueueSample {
 struct MasterSample {
     let setting: Answer<GroupSetting>
     let readsLiteTopics: Bool
+    /// False also if the master does not report it, as with 4.x.
+    let isUnordered: Bool
     /// Whether the account may not ask for the members or the offsets.
     let isDenied: Bool
     /// Why the request for the offsets or the ages has failed.
@@ -107,6 +110,7 @@ struct MasterSample {
         if results[0].code == ResponseCode.consumerNotOnline { members = .known([]) }
         (messageModel, style) = (online["messageModel"].text, online["consumeType"].text.flatMap(ConsumeStyle.init))
         (setting, readsLiteTopics) = (table.setting(of: group), table.readsLiteTopics(group))
+        isUnordered = table.isUnordered(group)
         isDenied = results.prefix(2).contains { Denial(try? $0.get()) != nil }
         refusal = results.dropFirst().first { $0.code != ResponseCode.success }.map {
             Denial(try? $0.get())?.text ?? clipped($0.reason)

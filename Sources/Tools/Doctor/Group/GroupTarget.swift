@@ -1,4 +1,5 @@
 import Basics
+import ClusterView
 import Remoting
 import RouteClient
 
@@ -6,6 +7,7 @@ import RouteClient
 struct GroupTarget {
     let name: String
     let topic: String
+    let isFIFO: Bool
     /// Of all NameServers' routes together, sorted.
     let queues: [MessageQueue]
     /// Members know the queues of a static topic under other names.
@@ -18,6 +20,7 @@ struct GroupTarget {
     init?(_ question: Question, _ path: PathFacts) {
         guard let name = question.group, let topic = question.topics.first else { return nil }
         (self.name, self.topic, faultOfName) = (name, topic, question.faultOfGroup)
+        isFIFO = path.configs[topic]?.isFIFO == true
         let routes = faultOfName == nil ? path.servers.compactMap { $0.routes[topic] } : []
         queues = Set(routes.flatMap { QueueDerivation.subscribeQueues(of: topic, in: $0) }).sorted()
         isStatic = routes.contains { $0.topicQueueMappingByBroker?.isEmpty == false }

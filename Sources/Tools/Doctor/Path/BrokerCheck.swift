@@ -67,7 +67,7 @@ struct BrokerCheck {
     private var correctAddress: String {
         path.isBehindProxy(broker)
             ? "set remotingAccessAddr in the proxy's configuration to an address at which clients reach the proxy"
-            : "correct brokerIP1 and listenPort in its broker.conf and restart it, or map its address in a view"
+            : BrokerAdvice.correctAddress
     }
 
     private static func verdict(on denial: Denial) -> Verdict {

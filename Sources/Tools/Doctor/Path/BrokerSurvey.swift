@@ -8,6 +8,8 @@ enum BrokerFacts: Equatable {
     struct Answers: Equatable {
         /// The broker group that is there; nil if no answer has named it.
         var name: String?
+        /// Whether it runs 5.x, whose topics have a message type.
+        var keepsTypes = false
         var missingTopics: Set<String> = []
         /// The refusal of one of the client's topics.
         var denial: Denial?
@@ -133,6 +135,7 @@ struct BrokerSurvey {
             }
             let missing = zip(topics, statistics).filter { $1.code == ResponseCode.topicNotExist }.map(\.0)
             var answers = BrokerFacts.Answers(name: names.first, missingTopics: Set(missing))
+            answers.keepsTypes = first.version >= RemotingVersion.v5_0_0
             for (topic, result) in zip(topics, statistics) { answers.deniedTopics[topic] = Denial(try? result.get()) }
             done(answers, DiskReport(results[0]))
         }

@@ -21,6 +21,8 @@ struct ListedBroker: Hashable, Comparable {
 /// What the NameServers and the brokers of a client have answered.
 struct PathFacts {
     var servers: [ServerFacts]
+    /// By topic, as far as `TypeSurvey` has read them.
+    var configs: [String: TopicConfig] = [:]
     /// The brokers that the client would use, each with the topics that it should have.
     private(set) var used: [ListedBroker: Set<String>] = [:]
     /// These three are by advertised address.
@@ -50,6 +52,7 @@ struct PathFacts {
             servers.map { $0.about(question.topics + [Examination.defaultTopic]) }, [question], fullDisks: fullDisks)
         (part.disks, part.losses) = (disks, losses)
         for broker in part.used.keys { part.brokers[broker.address] = brokers[broker.address]?.about(question.topics) }
+        part.configs = configs
         return part
     }
 

@@ -49,14 +49,19 @@ struct RouteCheck {
             $0.cluster == cluster && $0.brokerName != queues.brokerName && $0.brokerAddrs[0] != nil
         }
         if others.isEmpty { return [] }
-        let command = creation("--cluster", clipped(cluster), "--spread")
+        let risk = "only one of \(others.count + 1) masters has it, so sends fail while that one is down"
+        let config = path.configs[topic]
+        if queues.writeQueueNums < 2 || config?.order == true || config?.attributesAgainstSpread.isEmpty == false {
+            return ["\(risk). Its order or its type rules out more masters, so add \(SpreadAdvice.alternative)"]
+        }
         return [
-            "only one of \(others.count + 1) masters has it, so sends fail while that one is down. Unless the order of its messages "
-                + "matters, create it on \(listed(others.map(\.brokerName))) too: \(command)"
+            "\(risk). Spread it to \(listed(others.map(\.brokerName))) \(SpreadAdvice.condition)"
+                + "\(config == nil ? "; routes do not show its type" : ""). \(SpreadAdvice.price). "
+                + "The dry run only prints the plan: \(creation(["--cluster", clipped(cluster)] + SpreadAdvice.options))"
         ]
     }
 
-    private func creation(_ options: String...) -> String {
+    private func creation(_ options: [String]) -> String {
         let list = servers.filter { $0.groups != nil }.map { "\($0.address)" }.joined(separator: ";")
         return "hearsay admin topic create "
             + shellArguments([topic], options: options + (list.isEmpty ? [] : ["-n", list]))
@@ -191,7 +196,7 @@ struct RouteCheck {
         return .failed(
             text + hint,
             fix:
-                "check its spelling and the client's namespace, and that its broker runs; or create it: \(creation())"
+                "check its spelling and the client's namespace, and that its broker runs; if it is new, this prints the plan to create it: \(creation(["--dry-run"]))"
         )
     }
 }
