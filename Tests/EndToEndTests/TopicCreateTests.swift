@@ -40,19 +40,44 @@ import Testing
         #expect(producer.numbers("sent").count == 16 && producer.numbers("retry").isEmpty)
     }
 
-    @Test(.slow) func doctorsAdviceEndsItsRemark() throws {
+    @Test(.slow) func doctorsAdviceEndsItsRemarkOnlyWithoutTheDryRun() throws {
         let cluster = try [startNode(0), startNode(1), launchBroker("a", "--topic", "Orders"), launchBroker("b")]
         defer { withExtendedLifetime(cluster) {} }
         #expect(try Command(creation("Other", "--json")).output == #"{"complete":["Other"],"problems":[]}"#)
         func advice() throws -> Substring? {
             try Command(["doctor", "Orders", "-n", nameServers]).lines.first { $0.contains("only one of") }?
-                .split(separator: " too: hearsay ").last
+                .split(separator: " plan: hearsay ").last
         }
         let words = try #require(try advice())
-        let shell = try NodeProcess(
-            "/bin/sh", arguments: ["-c", "\"$0\" \(words)", ProductsDirectory.executable("hearsay")])
-        #expect(try shell.waitForExit(within: .seconds(60)) == .exit(0), "\(shell.errorText)")
-        #expect(try advice() == nil)
+        for line in [words, words.replacing(" --dry-run", with: "")] {
+            let shell = try NodeProcess(
+                "/bin/sh", arguments: ["-c", "\"$0\" \(line)", ProductsDirectory.executable("hearsay")])
+            #expect(try shell.waitForExit(within: .seconds(60)) == .exit(0), "\(shell.errorText)")
+            #expect(try advice() == (line == words ? words : nil))
+        }
+    }
+
+    /// It waits for about two minutes, because the client's periods of 30 s cannot be changed.
+    @Test(.slow, .cppClient) func apachesConsumersMissNothingThroughASpread() throws {
+        let cluster = try [
+            startNode(0), startNode(1), launchBroker("a", "--topic", "Orders"),
+            launchBroker("b", "--listen", ports[2].address),
+        ]
+        defer { withExtendedLifetime(cluster) {} }
+        #expect(try Command(creation("Other")).status == .exit(0))
+        let consumers = try (0..<2).map { _ in try CppClient.consumer(self, topics: ["Orders"], group: "billing") }
+        let producer = try CppClient.producer(self, topics: ["Orders"], count: 100_000, pause: 0.2)
+        try expectReceived(by: consumers, 0..<1, within: .seconds(90))
+        let command = try launch(creation("Orders", "--spread"))
+        #expect(try command.waitForExit(within: .seconds(300)) == .exit(0), "\(command.errorText)")
+        #expect(command.outputLines.contains("Orders: stored offset 0 for billing"))
+
+        let connection = try RawConnection(port: ports[2].port)
+        let isUsed = try poll(within: .seconds(90), every: .milliseconds(500)) {
+            try connection.call(30, ["topic": "Orders", "queueId": "0"]).fields?["offset"].flatMap { Int($0) } ?? 0 > 1
+        }
+        #expect(isUsed)
+        try expectReceived(by: consumers, 0..<producer.numbers("sent").count, within: .seconds(90))
     }
 
     /// Request 106 does not show that broker.

@@ -6,7 +6,7 @@ import Remoting
 /// The network and the clock of a `TopicCreation`. Every call blocks until it has its result.
 package protocol ClusterAccess: AnyObject {
     /// Finds the NameServers again, because their names may not have resolved before.
-    func findNameServers() throws -> [(name: String, isHearsay: Bool)]
+    func findNameServers() throws -> [(name: String, address: Address, isHearsay: Bool)]
     /// Asks the NameServers at these positions. A list of results may end with the first request that has no answer.
     func askNameServers(_ requests: [RemotingCommand], at positions: [Int]) throws -> [[CallResult]]
     /// Runs a task until it has called back.
@@ -19,6 +19,11 @@ package protocol ClusterAccess: AnyObject {
 struct Master: Hashable {
     var name: String
     var address: Address
+}
+
+extension [Master] {
+    /// Without duplicates, sorted by name.
+    var distinct: [Master] { Set(self).sorted { $0.name < $1.name } }
 }
 
 /// How requests are sent to one master.

@@ -9,6 +9,10 @@ struct ClusterReading {
     private(set) var shortage: Fault?
     private(set) var facts: [TopicFacts] = []
     private(set) var warnings: [String] = []
+    /// The cluster's masters that have answered.
+    private(set) var masters: [Master] = []
+    /// The masters that run RocketMQ 4.x.
+    private(set) var oldReleases = Set<Master>()
 
     init(_ topics: [String], _ request: TopicRequest, _ access: any ClusterAccess) throws {
         servers = try NameServerSurvey(topics: topics, access)
@@ -16,11 +20,12 @@ struct ClusterReading {
         let own = servers.groups.filter { $0.cluster == cluster }
         let lost = servers.lost.filter { $0.cluster == cluster }.map(\.name)
         if !lost.isEmpty { warnings = ["warning: this leaves out \(listed(lost)), which disappeared in the last hour"] }
-        // A group without a master counts here, because it stops every plan by its own fault.
+        // A group without a master counts here, because each plan names it.
         if own.count < request.masters {
             shortage = Fault(reason: shortage(in: cluster, own, wanted: request.masters), isTemporary: true)
         } else {
             facts = try read(topics, in: cluster, request, access)
+            try addConsumerGroups(request, access)
         }
     }
 
@@ -31,7 +36,9 @@ struct ClusterReading {
             : "--masters is \(wanted), but \(clipped(cluster)) has only \(listed(own.map(\.name)))"
     }
 
-    private func read(_ topics: [String], in cluster: String?, _ request: TopicRequest, _ access: any ClusterAccess)
+    private mutating func read(
+        _ topics: [String], in cluster: String?, _ request: TopicRequest, _ access: any ClusterAccess
+    )
         throws -> [TopicFacts]
     {
         let routed = servers.routes.mapValues { Set($0.flatMap(\.brokerDatas).map(\.brokerName)) }
@@ -42,14 +49,30 @@ struct ClusterReading {
             )
         }
         let orderEntries = request.spreads ? try servers.orderEntries(of: topics) : [:]
-        let holdings = try CopySurvey(wanted.filter { !$0.topics.isEmpty }, access).holdings
+        let survey = try CopySurvey(wanted.filter { !$0.topics.isEmpty }, access)
+        let (holdings, own) = (survey.holdings, Set(servers.groups.filter { $0.cluster == cluster }.map(\.name)))
+        (masters, oldReleases) = (survey.answering.filter { own.contains($0.name) }, survey.oldReleases)
+        let departures = try servers.departures(
+            of: topics.filter { Array(holdings[$0, default: [:]].values).copies.isEmpty })
         return topics.map { topic in
             func of(own: Bool) -> [Holding] {
                 servers.groups.filter { ($0.cluster == cluster) == own }.compactMap { holdings[topic]?[$0.name] }
             }
             return TopicFacts(
                 name: topic, own: of(own: true), foreign: of(own: false), routes: servers.routes[topic] ?? [],
-                hasOrderEntry: orderEntries[topic] ?? .success(false))
+                hasOrderEntry: orderEntries[topic] ?? .success(false), departure: departures[topic])
         }
+    }
+
+    /// A spread copies them. Otherwise they only show whether a topic without messages is in use.
+    private mutating func addConsumerGroups(_ request: TopicRequest, _ access: any ClusterAccess) throws {
+        let wanted = facts.filter {
+            request.spreads
+                ? $0.own.copies.count(where: \.isWritable) < $0.own.count
+                : !$0.own.missing.isEmpty && !$0.copies.contains(where: \.isUsed)
+        }
+        let groups = try access.consumerGroups(
+            of: Dictionary(uniqueKeysWithValues: wanted.map { ($0.name, $0.copies.map(\.master)) }))
+        for index in facts.indices { facts[index].groups = groups[facts[index].name] ?? [:] }
     }
 }

@@ -2,40 +2,26 @@ import ClusterView
 import Doctor
 import Remoting
 
-/// A topic as one master has it.
-struct Copy: Hashable {
-    var master: Master
-    var config: TopicConfig
-    /// Whether any queue has ever had a message.
-    var isUsed = false
-    /// False for a 4.x broker, whose copy may belong to a topic of any type.
-    var keepsAttributes = true
-    var isStatic = false
-
-    /// Nil if the broker keeps none.
-    var type: String? { keepsAttributes ? config.attributes[TopicRequest.MessageType.key] ?? "NORMAL" : nil }
-    var isWritable: Bool { config.perm & PermissionBits.write != 0 && config.writeQueueNums > 0 }
-}
-
-/// What one broker group has of one topic.
-enum Holding {
-    case missing(Master)
-    case copy(Copy)
-    case unknown(Fault)
-}
-
 /// Reads topics at their masters. Routes cannot replace this: they have no type, and a drain changes their permission.
 struct CopySurvey {
     private typealias Subject = (master: Master, topic: String)
 
     private let access: any ClusterAccess
+    private let role: String
     /// The protocol versions of the masters that have answered the greeting.
     private var versions: [Master: Int32] = [:]
     /// By topic, and then by broker group.
     private(set) var holdings: [String: [String: Holding]] = [:]
 
-    init(_ wanted: [(group: BrokerGroup, topics: [String])], _ access: any ClusterAccess) throws {
-        self.access = access
+    var answering: [Master] { Array(versions.keys).distinct }
+    var oldReleases: Set<Master> { Set(versions.filter { $1 < RemotingVersion.v5_0_0 }.keys) }
+
+    /// - Parameter role: what messages call the brokers.
+    init(_ wanted: [(group: BrokerGroup, topics: [String])], role: String = "master", _ access: any ClusterAccess)
+        throws
+    {
+        (self.access, self.role) = (access, role)
+        if wanted.isEmpty { return }
         var subjects: [Subject] = []
         for ((group, topics), greeted) in zip(wanted, try greet(wanted.map(\.group))) {
             switch greeted {
@@ -70,25 +56,26 @@ struct CopySurvey {
         }
         var faults: [String: Fault] = [:]
         for (master, outcome) in zip(masters, outcomes) {
-            (versions[master], faults[master.name]) = (try? outcome.get().version, Self.fault(of: master, outcome))
+            faults[master.name] = fault(of: master, outcome)
+            if faults[master.name] == nil { versions[master] = try? outcome.get().version }
         }
         return groups.map { faults[$0.name].map { .failure($0) } ?? $0.master }
     }
 
-    private static func fault(of master: Master, _ greeting: Result<RemotingCommand, PortFailure>) -> Fault? {
+    private func fault(of master: Master, _ greeting: Result<RemotingCommand, PortFailure>) -> Fault? {
         let reason: String
         switch (greeting, Denial(try? greeting.get())) {
-        case (.failure(let failure), _): reason = failure.text
+        case (.failure(let failure), _): reason = "\(failure.text); \(BrokerAdvice.fix(for: failure))"
         // An account may have rights on its own topics only.
         case (_, .lacks): return nil
         case (_, let denial?): return Fault(server: master.name, reason: denial.text)
         case (.success(let answer), nil):
             let name = LooseJSON(answer.body)["offsetTable"].entries?.first?.key["brokerName"].text
             guard let name, name != master.name else { return nil }
-            reason = "another broker answers there: \(clipped(name))"
+            reason = "another broker answers there: \(clipped(name)); \(BrokerAdvice.correctAddress)"
         }
         return Fault(
-            server: master.name, reason: "cannot reach its master at \(master.address): \(reason)", isTemporary: true)
+            server: master.name, reason: "cannot reach its \(role) at \(master.address): \(reason)", isTemporary: true)
     }
 
     /// Returns the copies that exist, still without their configuration.

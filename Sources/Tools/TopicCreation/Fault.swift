@@ -10,6 +10,14 @@ struct Fault: Error, Hashable {
     var reason: String
     /// Whether it can end by itself, so that `--wait` tries again.
     var isTemporary = false
+    /// Whether the server does not allow or know the request. A check that needs it is then left out.
+    var isDenied = false
+
+    /// The same fault, where the command cannot do without the request.
+    var required: Fault { Fault(server: server, reason: reason, isTemporary: isTemporary) }
+    var unchecked: Fault {
+        Fault(server: server, reason: "not checked: \(reason)", isTemporary: isTemporary, isDenied: isDenied)
+    }
 
     /// One line for each reason. It names every server, and some of the topics.
     static func lines(_ faults: [String: [Fault]]) -> [String] {
@@ -31,9 +39,10 @@ extension Fault {
     ///   - task: completes "cannot".
     ///   - right: what the request needs under ACL 2.0.
     init(_ result: CallResult, at server: String, task: String, right: String = "Get") {
-        let cause = Denial(try? result.get(), action: right)?.text ?? clipped(result.reason)
+        let denial = Denial(try? result.get(), action: right)
         self.init(
-            server: server, reason: "cannot \(task): \(cause)",
-            isTemporary: result.code == nil || result.code == ResponseCode.systemBusy)
+            server: server, reason: "cannot \(task): \(denial?.text ?? clipped(result.reason))",
+            isTemporary: result.code == nil || result.code == ResponseCode.systemBusy,
+            isDenied: denial != nil || result.code == ResponseCode.requestCodeNotSupported)
     }
 }

@@ -4,6 +4,7 @@ import Doctor
 import NodeReport
 import Remoting
 import RouteClient
+import TerminalText
 
 /// A broker group that any NameServer knows.
 struct BrokerGroup {
@@ -11,6 +12,10 @@ struct BrokerGroup {
     var cluster: String
     /// From request 106 only. Routes also give id 0 to a slave that acts as master, and its master would erase a new topic.
     var masterAddresses: Set<String> = []
+    /// Of all its replicas in request 106.
+    var addresses: Set<String> = []
+
+    var slaves: [String] { addresses.subtracting(masterAddresses).sorted() }
 
     var master: Result<Master, Fault> {
         let reason: String
@@ -24,6 +29,10 @@ struct BrokerGroup {
         }
         return .failure(Fault(server: name, reason: reason, isTemporary: true))
     }
+}
+
+extension BrokerGroup {
+    init(_ master: Master) { self.init(name: master.name, cluster: "", masterAddresses: ["\(master.address)"]) }
 }
 
 /// What the NameServers know about the broker groups and the topics.
@@ -40,8 +49,9 @@ struct NameServerSurvey {
     private let access: any ClusterAccess
     private let names: [String]
     private var answering: [Int] = []
-
-    var count: Int { names.count }
+    /// The answering NameServers that are Hearsay's.
+    private var nodes: [(position: Int, address: Address)] = []
+    private var outages: [TopicReport.Outage] = []
 
     init(topics: [String], _ access: any ClusterAccess) throws {
         let servers = try access.findNameServers()
@@ -51,11 +61,15 @@ struct NameServerSurvey {
             if table[name] == nil { table[name] = BrokerGroup(name: name, cluster: cluster) }
             if let master { table[name]?.masterAddresses.insert(master) }
         }
-        for group in try listGroups() { add(group.brokerName, group.cluster, master: group.brokerAddrs[0]) }
+        for group in try listGroups() {
+            add(group.brokerName, group.cluster, master: group.brokerAddrs[0])
+            table[group.brokerName]?.addresses.formUnion(group.brokerAddrs.values)
+        }
+        nodes = answering.filter { servers[$0].isHearsay }.map { ($0, servers[$0].address) }
 
         // Request 106 omits a broker that Hearsay has excluded, or that a view does not map.
         let statuses = try access.askNameServers(
-            [RemotingCommand(request: RequestCode.getNodeStatus)], at: answering.filter { servers[$0].isHearsay }
+            [RemotingCommand(request: RequestCode.getNodeStatus)], at: nodes.map(\.position)
         ).compactMap { $0[0].document(NodeStatus.self) }
         for broker in statuses.flatMap(\.brokers) { add(broker.name, broker.cluster) }
         for (topic, _, result) in try ask(about: topics, RemotingCommand.init(inspectingRouteOf:)) {
@@ -65,6 +79,7 @@ struct NameServerSurvey {
             for group in route.brokerDatas { add(group.brokerName, group.cluster) }
         }
         groups = table.values.sorted { $0.name < $1.name }
+        outages = statuses.flatMap { $0.topics?.outages ?? [] }
         lost = statuses.flatMap { $0.lost ?? [] }.filter { table[$0.name] == nil }
     }
 
@@ -90,6 +105,30 @@ struct NameServerSurvey {
         return zip(answering, try access.askNameServers(topics.map(request), at: answering)).flatMap { index, results in
             topics.enumerated().map { ($1, names[index], results[min($0, results.count - 1)]) }
         }
+    }
+
+    /// For the topics whose last broker has left Hearsay's nodes, and has not returned.
+    func departures(of topics: [String]) throws -> [String: Fault] {
+        if topics.isEmpty || nodes.isEmpty { return [:] }
+        let answers = try access.askNameServers(topics.map(TopicState.request), at: nodes.map(\.position))
+        let options = ["-n", nodes.map { "\($0.address)" }.joined(separator: ";")]
+        var faults: [String: Fault] = [:]
+        for (index, topic) in topics.enumerated() {
+            let latest = answers.compactMap { $0.dropFirst(index).first?.document(TopicState.self) }
+                .filter { [.brokerLeft, .deleted].contains($0.state) }.max { $0.wallMillis ?? 0 < $1.wallMillis ?? 0 }
+            // A node that has restarted since reports only the outage.
+            guard latest?.state != .deleted,
+                let broker = latest?.broker ?? outages.first(where: { $0.topics.contains(topic) })?.broker,
+                !broker.isEmpty, !groups.contains(where: { $0.name == broker })
+            else { continue }
+            faults[topic] = Fault(
+                server: broker,
+                reason:
+                    "it had the topic and has left; start it. A new topic would lack its messages, type and offsets. "
+                    + "If the broker is gone for good, retire the topic first: hearsay admin topic delete "
+                    + shellArguments([topic], options: options), isTemporary: true)
+        }
+        return faults
     }
 
     /// Whether each topic has an entry in ORDER_TOPIC_CONFIG. Routes usually omit it, and 4.x brokers do not keep `order`.

@@ -5,11 +5,17 @@ import Remoting
 struct RouteProgress {
     /// By topic: the NameServers whose route lacks a copy.
     private(set) var faults: [String: [Fault]] = [:]
-    /// By topic: the masters whose copy is writable, although a route says otherwise.
-    private(set) var readOnly: [String: [Master]] = [:]
+    /// By topic: what does not stop the command.
+    private(set) var warnings: [String: [Fault]] = [:]
+    /// By topic: how many NameServers have all copies.
+    private(set) var counts: [String: Int] = [:]
+    private let perm: Int32
 
-    /// - Parameter plans: their missing copies have been created.
-    init(_ plans: [TopicPlan], _ servers: NameServerSurvey) throws {
+    /// - Parameters:
+    ///   - plans: their missing copies have been created.
+    ///   - perm: the bits that the new copies must have in the routes.
+    init(_ plans: [TopicPlan], perm: Int32, _ servers: NameServerSurvey) throws {
+        self.perm = perm
         let byName = Dictionary(uniqueKeysWithValues: plans.map { ($0.name, $0) })
         let lookups = try servers.ask(about: plans.map(\.name), RemotingCommand.init(inspectingRouteOf:))
         for (topic, server, result) in lookups {
@@ -20,18 +26,22 @@ struct RouteProgress {
                 var fault = Fault(result, at: server, task: "look up the route")
                 // A NameServer that has just started refuses lookups with code 1.
                 fault.isTemporary = result.code != ResponseCode.noPermission
-                faults[topic, default: []].append(fault)
+                add(fault, to: topic, isWarning: byName[topic]?.isInService == true)
             }
         }
     }
 
+    private mutating func add(_ fault: Fault, to topic: String, isWarning: Bool) {
+        if isWarning { warnings[topic, default: []].append(fault) } else { faults[topic, default: []].append(fault) }
+    }
+
     private mutating func compare(_ route: [QueueData], at server: String, with plan: TopicPlan) {
         let queues = Dictionary(route.map { ($0.brokerName, $0) }) { $1 }
-        let new = plan.staged + plan.missing.map { Copy(master: $0, config: plan.firstConfig) }
+        let new = plan.staged + plan.creations
         var lacking: [Copy] = []
         for (index, copy) in (new + plan.kept).enumerated() {
             // Consumers learn only of readable queues. Other counts are left over from a deleted topic.
-            let needed = plan.spreads && index < new.count ? copy.config.perm : 0
+            let needed = index < new.count ? perm & plan.config.perm : 0
             guard let entry = queues[copy.master.name], entry.perm & needed == needed,
                 (entry.readQueueNums, entry.writeQueueNums) == (copy.config.readQueueNums, copy.config.writeQueueNums)
             else {
@@ -39,11 +49,17 @@ struct RouteProgress {
                 continue
             }
             if copy.isWritable, entry.perm & PermissionBits.write == 0 {
-                readOnly[plan.name, default: []].append(copy.master)
+                let reason = "routes list it as read-only; hearsay route shows why"
+                add(Fault(server: copy.master.name, reason: reason), to: plan.name, isWarning: true)
             }
         }
-        if lacking.isEmpty { return }
-        faults[plan.name, default: []].append(
-            Fault(server: server, reason: "the route lacks the queues of \(lacking.names)", isTemporary: true))
+        if lacking.isEmpty {
+            counts[plan.name, default: 0] += 1
+            return
+        }
+        // Clients leave a NameServer that is down, but believe one that has no writable queue.
+        add(
+            Fault(server: server, reason: "the route lacks the queues of \(lacking.names)", isTemporary: true),
+            to: plan.name, isWarning: plan.isInService && route.contains { $0.perm & PermissionBits.write != 0 })
     }
 }

@@ -1,9 +1,10 @@
 // Works in rounds. Each round reads the NameServers and the masters, makes a plan for each topic, and takes its next steps:
 //
-//   missing, topic unused ─────────────────────────────────────────────────────────────▶ create ─▶ routes
-//   missing, --spread ─▶ read-only copy ─▶ groups, offsets ─▶ routes ─▶ wait ┄▶ groups, offsets ─▶ final perm
+//   missing, topic unused    consumer groups ─▶ create ─▶ routes
+//   missing, --spread        consumer groups ─▶ one stage of `Spread`
+//   nothing to write         consumer groups ─▶ routes ─▶ slaves ─▶ complete
 //
-// A topic is complete when a round finds nothing to write, and all routes. No state is stored, so a later run continues the work.
+// No state is stored, so a later run continues the work.
 
 import ClusterView
 import Doctor
@@ -13,40 +14,30 @@ import TerminalText
 /// Creates topics on all masters of a cluster.
 package final class TopicCreation {
     package struct Outcome: Encodable {
-        /// The topics that every master and every NameServer has. Empty after a dry run.
+        /// The topics that are ready for use. Empty after a dry run.
         package var complete: [String]
         /// Why the others are not complete, one line for each reason.
         package var problems: [String]
-    }
-
-    private enum State {
-        /// It needs another round.
-        case open
-        case complete
-        case failed([Fault])
     }
 
     /// The next registration, at most 30 s later, brings a route that a NameServer has missed.
     private static let routeTimeout = Duration.seconds(35)
     /// Routes get this much time even after the end of `--wait`.
     private static let shortestRouteTimeout = Duration.seconds(3)
-    /// Consumers rebalance every 20 s.
-    private static let rebalancing = Duration.seconds(30)
 
     private let request: TopicRequest
     private let access: any ClusterAccess
-    private let output: (String) -> Void
-    private var states: [String: State] = [:]
-    /// By topic: the masters whose read-only queues all running consumers know.
-    private var settled: [String: Set<Master>] = [:]
-    /// The writes that masters have confirmed. None is repeated, so that the rounds end.
-    private var written = Set<Copy>()
-    private var announced = Set<String>()
-    private var printed = Set<String>()
+    private let progress: Progress
+    private let tables: GroupTables
+    private let spread: Spread
+    /// By topic: the plan that this run is carrying out. A spread keeps its first plan.
+    private var begun: [String: TopicPlan] = [:]
 
-    /// - Parameter output: gets the plans and the progress, line by line.
+    /// - Parameter output: gets the plans, the progress and the warnings, line by line.
     package init(_ request: TopicRequest, access: any ClusterAccess, output: @escaping (String) -> Void) {
-        (self.request, self.access, self.output) = (request, access, output)
+        (self.request, self.access) = (request, access)
+        (progress, tables) = (Progress(access, output: output), GroupTables(access))
+        spread = Spread(pollPeriod: request.pollPeriod, access, progress, tables)
     }
 
     /// - Throws: a `TopicRequest.Mistake`, or an error of the access.
@@ -55,158 +46,121 @@ package final class TopicCreation {
         var topics = request.names
         while !topics.isEmpty {
             try round(topics)
-            let retried = faults.filter { timeLeft > .zero && $0.value.allSatisfy(\.isTemporary) }
-            for line in Fault.lines(retried) { print("waiting: \(line)") }
-            if !retried.isEmpty { access.sleep(min(.seconds(1), timeLeft)) }
-            topics = topics.filter { isOpen($0) || retried[$0] != nil }
+            let retried = progress.faults.filter { timeLeft > .zero && $0.value.allSatisfy(\.isTemporary) }
+            for line in Fault.lines(retried) { progress.print("waiting: \(line)") }
+            if !retried.isEmpty {
+                access.sleep(min(.seconds(1), timeLeft))
+                tables.forget()
+            }
+            topics = topics.filter { progress.isOpen($0) || retried[$0] != nil }
         }
-        let failed = faults
+        let failed = progress.faults
+        let unfinished = failed.keys.sorted().compactMap { begun[$0] }
+        if !unfinished.isEmpty {
+            progress.print(
+                "\(listed(unfinished.map(\.name))): stopped. What was created stays, and the same command resumes")
+        }
         return Outcome(
-            complete: request.names.filter { !request.isDryRun && failed[$0] == nil }, problems: Fault.lines(failed))
+            complete: request.names.filter { !request.isDryRun && failed[$0] == nil },
+            problems: Fault.lines(failed) + Fault.lines(try spread.abandon(unfinished.filter(\.spreads))))
     }
 
     private var timeLeft: Duration { max(.zero, (request.wait ?? .zero) - access.elapsed) }
-    private var settling: Duration { request.pollPeriod + Self.rebalancing }
-    private var faults: [String: [Fault]] {
-        states.compactMapValues { if case .failed(let faults) = $0 { faults } else { nil } }
-    }
-
-    private func isOpen(_ topic: String) -> Bool { if case .open = states[topic] { true } else { false } }
-
-    private func fail(_ topic: String, _ new: [Fault]) {
-        if new.isEmpty { return }
-        if case .failed(let old) = states[topic] {
-            states[topic] = .failed(old + new)
-        } else {
-            states[topic] = .failed(new)
-        }
-    }
-
-    /// Prints a line unless an earlier round has printed it.
-    private func print(_ line: String) { if printed.insert(line).inserted { output(line) } }
 
     private func round(_ topics: [String]) throws {
         let reading = try ClusterReading(topics, request, access)
-        let plans = reading.facts.map { TopicPlan($0, request) }
-        var open: [TopicPlan] { plans.filter { isOpen($0.name) } }
-        reading.warnings.forEach(print)
-        for topic in topics { states[topic] = reading.shortage.map { .failed([$0]) } ?? .open }
-        plans.forEach(announce)
+        let servers = reading.servers
+        topics.forEach(progress.begin)
+        reading.warnings.forEach(progress.print)
+        if let shortage = reading.shortage {
+            for topic in topics { progress.fail(topic, [shortage] + servers.faults) }
+            return
+        }
+        let drafts = reading.facts.map { TopicPlan($0, request, after: begun[$0.name]) }
+        let facts = try SpreadFacts(
+            drafts.filter(\.spreads), oldReleases: reading.oldReleases, named: request.groups, tables, access)
+        let plans = drafts.map { $0.checked(against: facts) }
+        var open: [TopicPlan] { progress.open(plans) }
+        announce(plans)
+        try createGroups(for: plans, on: reading.masters)
+        var routed: [String: Int] = [:]
         if !request.isDryRun {
-            try create(open)
-            try open.filter(\.spreads).forEach(copyGroups)
-            try awaitRoutes(of: open, reading.servers)
-            try finishSpreads(open.filter(\.spreads))
+            for plan in open where !plan.targets.isEmpty && begun[plan.name]?.spreads != true {
+                begun[plan.name] = plan
+            }
+            // Each write follows its reading at once, so all writes come before any wait.
+            try progress.write(open.filter { !$0.spreads }.flatMap(\.creations), result: "created")
+            try spread.advance(open.filter(\.spreads), facts) { _ = try awaitRoutes(of: $0, perm: $1, servers) }
+            routed = try awaitRoutes(of: open.filter { !$0.spreads }, perm: 0, servers)
         }
-        for topic in topics { fail(topic, reading.servers.faults) }
-        for plan in open where request.isDryRun || plan.targets.isEmpty {
-            states[plan.name] = .complete
-            if request.isDryRun { continue }
-            let (masters, servers) = (counted(plan.kept.count, "master"), counted(reading.servers.count, "NameServer"))
-            print("\(plan.name): ready on \(masters) and \(servers)")
+        report(plans) { _ in servers.faults }
+        if request.isDryRun { return open.map(\.name).forEach(progress.complete) }
+        try awaitSlaves(of: open.filter(\.targets.isEmpty), servers)
+        for plan in open where plan.targets.isEmpty {
+            progress.complete(plan.name)
+            let (masters, servers) = (
+                counted(plan.finished.count, "master"), counted(routed[plan.name] ?? 0, "NameServer")
+            )
+            progress.print("\(plan.name): ready on \(masters) and \(servers)")
         }
     }
 
-    private func announce(_ plan: TopicPlan) {
-        guard plan.faults.isEmpty else { return fail(plan.name, plan.faults) }
-        let isNews = announced.insert(plan.name).inserted || !plan.missing.isEmpty
-        for line in (isNews ? plan.lines(settling: settling) : []) + plan.remarks { print("\(plan.name): \(line)") }
-    }
-
-    private func create(_ plans: [TopicPlan]) throws {
-        for plan in plans { settled[plan.name]?.subtract(plan.missing) }
-        let created = try write(
-            plans.flatMap { plan in plan.missing.map { Copy(master: $0, config: plan.firstConfig) } })
+    private func announce(_ plans: [TopicPlan]) {
         for plan in plans {
-            guard let masters = created[plan.name] else { continue }
-            print("\(plan.name): created \(plan.spreads ? "read-only " : "")on \(masters.names)")
-        }
-    }
-
-    /// Sends request 17 for each copy. Returns the masters that have confirmed it, by topic.
-    private func write(_ copies: [Copy]) throws -> [String: [Master]] {
-        for copy in copies where written.contains(copy) {
-            let fault = Fault(server: copy.master.name, reason: "it confirmed the change, but did not keep it")
-            fail(copy.config.topicName, [fault])
-        }
-        let copies = copies.filter { isOpen($0.config.topicName) }
-        var confirmed: [String: [Master]] = [:]
-        for (copy, result) in zip(copies, try access.send(copies.map { ($0.master, $0.config.update) }, .slow)) {
-            let topic = copy.config.topicName
-            if result.code == ResponseCode.success {
-                written.insert(copy)
-                confirmed[topic, default: []].append(copy.master)
-            } else {
-                fail(topic, [Fault(result, at: copy.master.name, task: "write the topic", right: "Create")])
+            progress.fail(plan.name, plan.faults)
+            let isNews = begun[plan.name] == nil || !plan.missing.isEmpty
+            for line in (isNews ? plan.lines(request) : []) + plan.remarks(on: request) {
+                progress.print("\(plan.name): \(line)")
             }
         }
-        return confirmed
+        progress.warn(Dictionary(uniqueKeysWithValues: plans.map { ($0.name, $0.warnings) }))
+        if progress.open(plans).contains(where: \.spreads) { TopicPlan.priceOfSpread.forEach(progress.print) }
     }
 
-    private func copyGroups(_ plan: TopicPlan) throws {
-        do {
-            let groups = try GroupCopy(plan: plan, access: access).run()
-            let text = groups.isEmpty ? "it has no consumer group" : "stored offset 0 for \(listed(groups))"
-            print("\(plan.name): \(text)")
-        } catch let fault as Fault {
-            fail(plan.name, [fault])
-        }
+    /// The faults of NameServers and slaves are only warnings for a topic that is in service.
+    private func report(_ plans: [TopicPlan], _ faults: (TopicPlan) -> [Fault]) {
+        for plan in plans where !plan.isInService { progress.fail(plan.name, faults(plan)) }
+        progress.warn(Dictionary(uniqueKeysWithValues: plans.filter(\.isInService).map { ($0.name, faults($0)) }))
     }
 
-    private func awaitRoutes(of plans: [TopicPlan], _ servers: NameServerSurvey) throws {
-        let start = access.elapsed
-        let limit =
-            request.wait == nil ? Self.routeTimeout : max(Self.shortestRouteTimeout, min(Self.routeTimeout, timeLeft))
-        var waiting = plans
-        while !waiting.isEmpty {
-            let (progress, waited) = (try RouteProgress(waiting, servers), access.elapsed - start)
-            let retried = progress.faults.filter { waited < limit && $0.value.allSatisfy(\.isTemporary) }
-            for plan in waiting where retried[plan.name] == nil {
-                fail(plan.name, progress.faults[plan.name] ?? [])
-                guard let masters = progress.readOnly[plan.name] else { continue }
-                print("\(plan.name): routes list \(masters.names) as read-only; hearsay route shows why")
+    private func createGroups(for plans: [TopicPlan], on masters: [Master]) throws {
+        let open = progress.open(plans)
+        if request.groups.isEmpty || open.isEmpty { return }
+        let plan = GroupPlan(request.groups, on: masters, plans, try tables.read(at: masters, for: request.groups))
+        var faults = plan.faults
+        if faults.isEmpty { plan.lines.forEach(progress.print) }
+        if faults.isEmpty, !request.isDryRun {
+            faults = try tables.create(plan.missing)
+            for group in request.groups {
+                let names = tables.created.filter { $1.contains(group) }.keys
+                if !names.isEmpty { progress.print("group \(group): created on \(listed(names))") }
             }
-            waiting = waiting.filter { retried[$0.name] != nil }
-            let isLate = waited >= .seconds(1)
-            for line in Fault.lines(retried) where isLate { print("waiting: \(line)") }
-            if !waiting.isEmpty { access.sleep(.milliseconds(isLate ? 1_000 : 100)) }
         }
+        for topic in open { progress.fail(topic.name, faults) }
     }
 
-    /// Makes the copies writable that consumers know, and waits until they know the others.
-    private func finishSpreads(_ plans: [TopicPlan]) throws {
-        func isSettled(_ plan: TopicPlan) -> Bool { settled[plan.name]?.isSuperset(of: plan.targets) == true }
-        let opened = try write(plans.filter(isSettled).flatMap(\.openings))
-        for (topic, masters) in opened.sorted(by: { $0.key < $1.key }) {
-            print("\(topic): writable on \(masters.names)")
+    /// Returns how many NameServers have each topic's whole route.
+    private func awaitRoutes(of plans: [TopicPlan], perm: Int32, _ servers: NameServerSurvey) throws -> [String: Int] {
+        // A spread outlasts most values of --wait.
+        let isLimited = request.wait != nil && !plans.contains(where: \.spreads)
+        let limit = isLimited ? max(Self.shortestRouteTimeout, min(Self.routeTimeout, timeLeft)) : Self.routeTimeout
+        var counts: [String: Int] = [:]
+        let faults = try progress.wait(for: plans, upTo: limit) { waiting in
+            let routes = try RouteProgress(waiting, perm: perm, servers)
+            counts.merge(routes.counts) { $1 }
+            progress.warn(routes.warnings.filter { routes.faults[$0.key] == nil })
+            return routes.faults
         }
-
-        let waiting = plans.filter { !isSettled($0) }
-        if waiting.isEmpty { return }
-        let (topics, end) = (listed(waiting.map(\.name)), access.elapsed + settling)
-        output("\(topics): every NameServer has the route. After Ctrl-C, the same command resumes")
-        while case let left = end - access.elapsed, left > .zero {
-            output(
-                "\(topics): waiting \(Int((left / .seconds(1)).rounded(.up))) s for consumers to find the new queues")
-            access.sleep(min(left, .seconds(15)))
-        }
-        for plan in waiting { settled[plan.name] = Set(plan.targets) }
+        for (topic, faults) in faults { progress.fail(topic, faults) }
+        return counts
     }
-}
 
-extension TopicConfig {
-    /// Request 17, which creates or overwrites the topic.
-    fileprivate var update: RemotingCommand {
-        var request = RemotingCommand(
-            request: RequestCode.updateAndCreateTopic,
-            fields: [
-                "topic": topicName, "defaultTopic": "TBW102", "readQueueNums": "\(readQueueNums)",
-                "writeQueueNums": "\(writeQueueNums)", "perm": "\(perm)", "topicFilterType": topicFilterType.rawValue,
-                "topicSysFlag": "\(topicSysFlag)", "order": "\(order)",
-            ])
-        if !attributes.isEmpty {
-            request["attributes"] = attributes.map { "+\($0)=\($1)" }.sorted().joined(separator: ",")
+    private func awaitSlaves(of plans: [TopicPlan], _ servers: NameServerSurvey) throws {
+        let slaves = try SlaveProgress(plans, servers, access)
+        progress.warn(slaves.unread.mapValues { $0.filter(\.isDenied) })
+        let faults = try progress.wait(for: plans, upTo: SlaveProgress.timeout) {
+            try slaves.check($0, groups: tables.created)
         }
-        return request
+        report(plans) { faults[$0.name, default: []] + slaves.unread[$0.name, default: []].filter { !$0.isDenied } }
     }
 }

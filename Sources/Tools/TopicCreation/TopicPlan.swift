@@ -1,69 +1,152 @@
+import ClusterView
 import Doctor
 import Remoting
 
-/// All that was read about one topic.
-struct TopicFacts {
-    var name: String
-    /// Of each group of the cluster, in the order of their names.
-    var own: [Holding]
-    /// Of the groups of other clusters that its routes list. Clients use those as part of the same topic.
-    var foreign: [Holding] = []
-    var routes: [TopicRouteData] = []
-    /// Whether a NameServer has it in ORDER_TOPIC_CONFIG.
-    var hasOrderEntry: Result<Bool, Fault> = .success(false)
-}
-
 /// What to do about one topic: a pure function of the request and the facts.
 struct TopicPlan {
+    private(set) var facts: TopicFacts
     /// The final configuration of new copies.
     private(set) var config: TopicConfig
     /// The cluster's copies that stay as they are.
-    private(set) var kept: [Copy]
+    private(set) var kept: [Copy] = []
     /// The masters that get a copy.
-    private(set) var missing: [Master]
-    /// The read-only copies of an unfinished spread, which become writable.
+    private(set) var missing: [Master] = []
+    /// The closed or read-only copies of an unfinished spread, which become writable.
     private(set) var staged: [Copy] = []
     /// The masters whose consumer groups are copied. Empty unless the topic is spread.
     private(set) var sources: [Master] = []
     /// Why nothing may be written.
-    private(set) var faults: [Fault]
-    private(set) var remarks: [String] = []
+    private(set) var faults: [Fault] = []
+    private(set) var warnings: [Fault] = []
+    /// The result of each condition of a spread.
+    private(set) var checks: [(name: String, faults: [Fault])] = []
+    /// Whether this run has nothing to write, and clients can send. An outage must then not stop an application's start.
+    private(set) var isInService = false
 
     var name: String { config.topicName }
     var spreads: Bool { !sources.isEmpty }
     /// The masters that get a write.
-    var targets: [Master] { (missing + staged.map(\.master)).sorted { $0.name < $1.name } }
+    var targets: [Master] { (missing + staged.map(\.master)).distinct }
+    var masters: [Master] { sources + targets }
+    /// The topic's consumer groups, sorted.
+    var groups: [String] { Set(facts.groups.values.flatMap { $0.value ?? [] }).sorted() }
+    var finished: [Copy] { kept.filter { !looksStaged($0) } }
+    var readOnlyPerm: Int32 { config.perm & PermissionBits.read }
 
     /// What the missing masters get first.
-    var firstConfig: TopicConfig {
+    var creations: [Copy] {
         var first = config
-        if spreads { first.perm &= PermissionBits.read }
-        return first
+        if spreads { first.perm = 0 }
+        return missing.map { Copy(master: $0, config: first) }
     }
 
-    /// The last step of a spread. It names no attribute: those stay, and some cannot be set twice.
-    var openings: [Copy] {
-        staged.map { copy in
-            var copy = copy
-            (copy.config.perm, copy.config.attributes) = (config.perm, [:])
-            return copy
+    /// The writes that give all staged copies this permission.
+    func changes(to perm: Int32) -> [Copy] { staged.filter { $0.config.perm != perm }.map { $0.with(perm: perm) } }
+
+    /// The plan of a spread is complete only after `checked(against:)`.
+    ///
+    /// - Parameter earlier: the plan that this run has begun.
+    init(_ found: TopicFacts, _ request: TopicRequest, after earlier: TopicPlan?) {
+        (facts, config) = (found, Self.model(of: found.name, after: found.copies, request))
+        if let earlier, earlier.spreads { keep(earlier.masters.map(\.name)) }
+        let own = facts.own.copies
+        (kept, missing) = (own, facts.own.missing)
+        if request.spreads { (staged, kept) = (own.filter(looksStaged), finished) }
+        faults = own.compactMap { Self.contradiction(of: $0, request) } + (earlier.map(deviations) ?? [])
+        if faults.isEmpty, facts.own.faults.isEmpty, let loss = loss(request) { faults = [loss] }
+
+        let takesSends =
+            faults.isEmpty && finished.count >= request.masters
+            && kept.contains { $0.isWritable && facts.routesSends(to: $0.master.name) }
+        let obstacles = obstacles(request)
+        if takesSends, earlier == nil, !obstacles.isEmpty, mayLeaveOutMasters(request) {
+            (warnings, missing) = (warnings + obstacles, [])
+        } else {
+            faults += obstacles
+        }
+        isInService = takesSends && earlier == nil && faults.isEmpty && targets.isEmpty
+        if faults.isEmpty, !targets.isEmpty, isUsed {
+            sources = facts.copies.filter { !staged.contains($0) }.map(\.master)
+        }
+        if earlier == nil { warnings += own.filter(looksStaged).map(\.leftover) }
+    }
+
+    func checked(against cluster: SpreadFacts) -> TopicPlan {
+        guard spreads else { return self }
+        var plan = self
+        plan.checks = SpreadConditions(plan: self, cluster: cluster).table
+        for fault in plan.checks.flatMap(\.faults) {
+            if fault.isDenied { plan.warnings.append(fault.unchecked) } else { plan.faults.append(fault) }
+        }
+        return plan
+    }
+
+    /// Whether a spread that has stopped early would have left this copy.
+    func looksStaged(_ copy: Copy) -> Bool {
+        !copy.isUsed && config.perm & PermissionBits.write != 0 && [0, readOnlyPerm].contains(copy.config.perm)
+            && (copy.config.readQueueNums, copy.config.writeQueueNums) == (config.readQueueNums, config.writeQueueNums)
+    }
+
+    private var isUsed: Bool { !staged.isEmpty || !groups.isEmpty || facts.copies.contains(where: \.isUsed) }
+
+    private mutating func keep(_ names: [String]) {
+        warnings += facts.own.filter { !names.contains($0.group) }.map {
+            Fault(server: $0.group, reason: "it has appeared during the spread; repeat the command to include it")
+        }
+        facts.own.removeAll { !names.contains($0.group) }
+    }
+
+    /// Why a plan that was begun cannot be finished.
+    private func deviations(from earlier: TopicPlan) -> [Fault] {
+        let done = kept.filter { $0.isWritable || !earlier.config.isWritable }.map(\.master.name)
+        let unfinished = Set(earlier.targets.map(\.name)).subtracting(done)
+        if unfinished.isEmpty || !(facts.own + facts.foreign).faults.isEmpty { return [] }
+        let gone = Set(earlier.masters.map(\.name)).subtracting((facts.own + facts.foreign).map(\.group))
+        guard gone.isEmpty else {
+            return gone.sorted().map {
+                Fault(server: $0, reason: "it has left the NameServers during this run; start it", isTemporary: true)
+            }
+        }
+        return unfinished.subtracting(targets.map(\.name)).sorted().map {
+            Fault(server: $0, reason: "the topic was changed during this run, and is not writable there")
         }
     }
 
-    init(_ facts: TopicFacts, _ request: TopicRequest) {
-        let (own, all) = (facts.own.copies, (facts.own + facts.foreign).copies)
-        (config, kept, missing) = (Self.model(of: facts.name, after: all, request), own, facts.own.missing)
-        // A group that was not read may have the topic, with messages and other settings.
-        faults = facts.own.faults + own.compactMap { Self.contradiction(of: $0, request) }
-        if request.spreads { (staged, kept) = (own.filter(looksStaged), own.filter { !looksStaged($0) }) }
-        remarks = remarks(on: request)
-        if request.spreads || !missing.isEmpty { faults += facts.foreign.faults }
-        if !faults.isEmpty || targets.isEmpty { return }
+    /// Why the topic's messages seem to be on a broker that is gone.
+    private func loss(_ request: TopicRequest) -> Fault? {
+        let copies = facts.copies
+        if copies.isEmpty { return facts.departure }
+        let perms = request.spreads ? [0, PermissionBits.read] : [0]
+        guard copies.allSatisfy({ !$0.isUsed && perms.contains($0.config.perm) }) else { return nil }
+        return Fault(
+            reason: "it is empty and not writable on \(copies.names), and no other master has it. Start the master "
+                + "that has its messages; if there is none, set perm 6 with \(topicUpdate(name))", isTemporary: true)
+    }
 
-        faults = obstaclesToCopying(all, facts)
-        guard !staged.isEmpty || all.contains(where: \.isUsed) else { return }
-        sources = all.filter { !staged.contains($0) }.map(\.master)
-        if faults.isEmpty, let fault = obstacleToSpreading(all, facts, request) { faults = [fault] }
+    /// Why the topic cannot be brought to every master.
+    private func obstacles(_ request: TopicRequest) -> [Fault] {
+        // A broker group that was not read may have the topic, with messages and other settings.
+        let unread = facts.own.faults + (request.spreads || !missing.isEmpty ? facts.foreign.faults : [])
+        if !unread.isEmpty || !faults.isEmpty || targets.isEmpty { return unread }
+        let obstacles = obstaclesToCopying + facts.copies.compactMap { facts.groups[$0.master]?.fault }
+        guard obstacles.isEmpty, isUsed, !request.spreads else { return obstacles }
+        if let obstacle = facts.obstacleToSpreading {
+            return [Fault(reason: "it is not added to \(targets.names): \(obstacle.reason)")]
+        }
+        let used = facts.copies.filter(\.isUsed)
+        let use = used.isEmpty ? "consumer groups" : "messages on \(used.names)"
+        return [
+            Fault(reason: "it has \(use), so only --spread adds it to \(targets.names); see --spread --dry-run first")
+        ]
+    }
+
+    /// Wrong credentials are no outage. `--spread` asks for all masters, so the routes must show that it has no work.
+    private func mayLeaveOutMasters(_ request: TopicRequest) -> Bool {
+        let unread = facts.own.faults
+        guard unread.allSatisfy(\.isTemporary) else { return false }
+        return !request.spreads
+            || targets.isEmpty && facts.foreign.faults.isEmpty
+                && unread.allSatisfy { facts.routesSends(to: $0.server ?? "") }
     }
 
     /// The configuration of the first writable copy, preferring used ones, with the options applied.
@@ -92,60 +175,27 @@ struct TopicPlan {
             server: copy.master.name, reason: "the topic exists with \(difference); omit the option to keep it")
     }
 
-    /// Whether the first step of a spread would have made this copy.
-    private func looksStaged(_ copy: Copy) -> Bool {
-        !copy.isUsed && config.perm & PermissionBits.write != 0 && copy.config.perm == config.perm & PermissionBits.read
-            && (copy.config.readQueueNums, copy.config.writeQueueNums) == (config.readQueueNums, config.writeQueueNums)
-    }
-
-    private func remarks(on request: TopicRequest) -> [String] {
-        var remarks: [String] = []
-        let (unfinished, untyped) = (kept.filter(looksStaged), kept.filter { $0.type == nil })
-        if !unfinished.isEmpty {
-            remarks.append("it is read-only and empty on \(unfinished.names); --spread makes it writable there")
-        }
-        if !untyped.isEmpty, request.type ?? .normal != .normal {
-            remarks.append("--type has no effect on \(untyped.names), because 4.x brokers keep no type")
-        }
-        return remarks
-    }
-
-    private func obstaclesToCopying(_ copies: [Copy], _ facts: TopicFacts) -> [Fault] {
+    private var obstaclesToCopying: [Fault] {
+        let copies = facts.copies
         if copies.contains(where: \.isStatic)
             || facts.routes.contains(where: { $0.topicQueueMappingByBroker?.isEmpty == false })
         {
             return [Fault(reason: "it is a static topic; add masters with mqadmin remappingStaticTopic")]
         }
         guard [config.readQueueNums, config.writeQueueNums].allSatisfy(TopicRequest.queueCounts.contains) else {
-            return [Fault(reason: "it has \(config.queuesText), which this command does not copy")]
+            return [
+                Fault(
+                    reason:
+                        "it has \(config.queuesText), which this command does not copy; give it 1 to \(TopicRequest.queueCounts.upperBound) first"
+                )
+            ]
         }
         let wanted = config.attributes[TopicRequest.MessageType.key] ?? "NORMAL"
         return copies.compactMap { copy in
             guard let type = copy.type, type != wanted else { return nil }
-            let reason = "the topic has type \(clipped(type)) there, but new copies would have \(clipped(wanted))"
+            let reason =
+                "the topic has type \(clipped(type)) there, but new copies would have \(clipped(wanted)); give all copies one type first"
             return Fault(server: copy.master.name, reason: reason)
         }
     }
-
-    private func obstacleToSpreading(_ copies: [Copy], _ facts: TopicFacts, _ request: TopicRequest) -> Fault? {
-        let isFIFO = config.attributes[TopicRequest.MessageType.key] == TopicRequest.MessageType.fifo.attribute
-        if isFIFO || copies.contains(where: \.config.order) || facts.hasOrderEntry == .success(true)
-            || facts.routes.contains(where: { $0.orderTopicConf?.isEmpty == false })
-        {
-            let kind = isFIFO ? "a FIFO" : "an ordered"
-            return Fault(reason: "it is \(kind) topic, and new queues on \(targets.names) would break its order")
-        }
-        guard request.spreads else {
-            let used = copies.filter(\.isUsed).names
-            return Fault(reason: "it has messages on \(used), so only --spread adds it to \(targets.names)")
-        }
-        if case .failure(let fault) = facts.hasOrderEntry { return fault }
-        return nil
-    }
-}
-
-extension [Holding] {
-    fileprivate var copies: [Copy] { compactMap { if case .copy(let copy) = $0 { copy } else { nil } } }
-    fileprivate var missing: [Master] { compactMap { if case .missing(let master) = $0 { master } else { nil } } }
-    fileprivate var faults: [Fault] { compactMap { if case .unknown(let fault) = $0 { fault } else { nil } } }
 }

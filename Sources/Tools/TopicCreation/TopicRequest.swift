@@ -22,13 +22,15 @@ package struct TopicRequest {
 
     /// Without duplicates, in the given order.
     let names: [String]
+    /// The consumer groups that every master must have, likewise.
+    let groups: [String]
     /// Nil if the NameServers must know only one cluster.
     package var cluster: String?
     /// Nil accepts the counts of existing copies.
     package var queues: Int?
     /// Nil accepts the type of existing copies.
     package var type: MessageType?
-    /// Nothing is written while the cluster has fewer masters.
+    /// Nothing is written while the cluster has fewer masters, and a topic on fewer is not ready.
     package var masters = 1
     /// For how long temporary faults are retried.
     package var wait: Duration?
@@ -37,21 +39,31 @@ package struct TopicRequest {
     package var spreads = false
     package var isDryRun = false
 
-    package init(names: [String]) {
+    package init(names: [String], groups: [String] = []) {
+        (self.names, self.groups) = (Self.tidy(names), Self.tidy(groups))
+    }
+
+    /// A name from a file with Windows line ends has a carriage return.
+    private static func tidy(_ names: [String]) -> [String] {
         var seen = Set<String>()
-        self.names = names.filter { seen.insert($0).inserted }
+        return names.map { $0.last == "\r" ? String($0.dropLast()) : $0 }.filter { seen.insert($0).inserted }
+    }
+
+    private static func validate(_ name: String, as kind: String, limit: Int) throws(Mistake) {
+        guard (1...limit).contains(name.utf8.count),
+            name.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "%|_-".contains($0)) })
+        else {
+            throw Mistake(
+                description: "'\(clipped(name))' is not a \(kind) name: "
+                    + "use 1 to \(limit) of the characters a-z, A-Z, 0-9, %, |, - and _")
+        }
     }
 
     /// Checks what can be checked without a request.
     func validate() throws(Mistake) {
+        for group in groups { try Self.validate(group, as: "group", limit: 255) }
         for name in names {
-            guard (1...127).contains(name.utf8.count),
-                name.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "%|_-".contains($0)) })
-            else {
-                throw Mistake(
-                    description: "'\(clipped(name))' is not a topic name: "
-                        + "use 1 to 127 of the characters a-z, A-Z, 0-9, %, |, - and _")
-            }
+            try Self.validate(name, as: "topic", limit: 127)
             // Brokers let administrators create retry and dead-letter topics.
             if !name.hasPrefix("%"), Array(name.utf8).withUnsafeBytes(SystemTopicNames.contains) {
                 throw Self.reserved(name)

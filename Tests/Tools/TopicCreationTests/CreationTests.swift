@@ -12,7 +12,7 @@ import TopicCreation
 
     @Test func everyMasterGetsOneWrite() throws {
         #expect(try site.create { $0.isDryRun = true } == "" && !site.hasWrites)
-        for _ in 1...2 { #expect(try site.create(["T", "T"]) == "") }
+        for _ in 1...2 { #expect(try site.create(["T", "T\r"]) == "") }
         #expect(a.codes == [17] && b.codes == [17])
         #expect(
             site.output == """
@@ -110,12 +110,14 @@ import TopicCreation
     }
 
     @Test func anotherClusterIsOnlyRead() throws {
-        let other = try site.add("x", cluster: "D")
+        let other = try site.add("x", cluster: "D", release: .v4)
         #expect(throws: TopicRequest.Mistake.self) { try site.create() }
         #expect(try site.create { $0.cluster = "E" } == "T: no NameServer lists the cluster E, only C and D")
         other.put()
         other.use()
-        #expect(try site.create { $0.cluster = "C" } == "T: it has messages on x, so only --spread adds it to a and b")
+        #expect(
+            try site.create { $0.cluster = "C" }.hasPrefix(
+                "T: it has messages on x, so only --spread adds it to a and b"))
         #expect(try site.spread() == "" && a.topic == other.topic)
         other.isHung = true
         #expect(try site.create(["T", "U"]) { $0.cluster = "C" } == "" && other.writes.isEmpty)

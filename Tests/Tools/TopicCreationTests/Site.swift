@@ -16,6 +16,10 @@ final class Broker: RemotingServerHandler {
     /// Answers by request code, in place of the core's.
     var fixed: [Int32: (code: Int32, text: String)] = [:]
     var isHung = false
+    /// False leaves it out of all answers of the NameServers.
+    var isRegistered = true
+    /// How often it has received each request code.
+    private(set) var counts: [Int32: Int] = [:]
     var delayOfWrites = Duration.zero
     /// The `totalGroupNum` of its fixed answers.
     var groupCount = 0
@@ -31,6 +35,7 @@ final class Broker: RemotingServerHandler {
     }
 
     var topic: TopicConfig? { core.topics["T"] }
+    var perms: [String] { writes.compactMap { $0.request["perm"] } }
     var codes: [Int32] { writes.map(\.request.code) }
 
     /// Creates or replaces the topic T.
@@ -46,12 +51,35 @@ final class Broker: RemotingServerHandler {
     func use(by group: String = "billing") {
         let send: KeyValuePairs = ["a": "P", "b": "T", "c": "TBW102", "d": "2", "e": "1", "f": "0", "g": "1", "h": "0"]
         handle(RemotingCommand(request: 310, fields: send, body: [1]))
-        handle(
-            RemotingCommand(
-                request: 15, fields: ["consumerGroup": group, "topic": "T", "queueId": "1", "commitOffset": "1"]))
+        commit(group)
     }
 
-    @discardableResult private func handle(_ request: RemotingCommand) -> RemotingCommand? {
+    func commit(_ group: String, topic: String = "T") {
+        handle(
+            RemotingCommand(
+                request: 15, fields: ["consumerGroup": group, "topic": topic, "queueId": "1", "commitOffset": "1"]))
+    }
+
+    /// Creates or replaces the group billing.
+    func putGroup(_ members: String) {
+        handle(RemotingCommand(request: 200, body: Array(#"{"groupName":"billing",\#(members)}"#.utf8)))
+    }
+
+    func setting(_ key: String, of group: String = "billing") -> String? {
+        let table = LooseJSON(handle(RemotingCommand(request: 201, fields: ["hearsayInspects": "true"]))?.body)
+        return table["subscriptionGroupTable"][group][key].text
+    }
+
+    /// The heartbeat of a member of billing. Without a topic, it uses `assign()`.
+    func join(_ id: String = "m1", topic: String? = "T", model: String = "CLUSTERING") {
+        let body = """
+            {"clientID":"\(id)","consumerDataSet":[{"groupName":"billing","messageModel":"\(model)",
+            "consumeType":"CONSUME_ACTIVELY","subscriptionDataSet":[\(topic.map { #"{"topic":"\#($0)"}"# } ?? "")]}]}
+            """
+        handle(RemotingCommand(request: 34, body: Array(body.utf8)))
+    }
+
+    @discardableResult func handle(_ request: RemotingCommand) -> RemotingCommand? {
         var directives: [BrokerCore.Directive] = []
         let address = core.identity.address
         core.handle(
@@ -61,7 +89,8 @@ final class Broker: RemotingServerHandler {
     }
 
     func received(_ request: RemotingCommand, from peer: RemotingPeer) {
-        if [15, 17, 18, 200].contains(request.code) { writes.append((world.time / 1_000_000_000, request)) }
+        counts[request.code, default: 0] += 1
+        if [15, 17, 18, 200, 401].contains(request.code) { writes.append((world.time / 1_000_000_000, request)) }
         let given = fixed[request.code].map {
             RemotingCommand.response(
                 to: request, code: $0, remark: $1, fields: ["totalGroupNum": "\(groupCount)"], body: Array($1.utf8))
@@ -95,7 +124,7 @@ final class Site: ClusterAccess {
         var identity = BrokerIdentity(
             cluster: cluster, name: name, brokerID: 0, address: Address(host: ip, port: 10_911))
         identity.release = release
-        let broker = try Broker(identity, SimulatedPlatform(on: world.makeHost(name, ip: ip), seed: 1), world)
+        let broker = try Broker(identity, SimulatedPlatform(on: world.makeHost(ip, ip: ip), seed: 1), world)
         brokers.append(broker)
         return broker
     }
@@ -103,8 +132,10 @@ final class Site: ClusterAccess {
     func at(second: Int64, _ task: @escaping () -> Void) { world.at(second * 1_000_000_000, task) }
 
     /// Runs the command, and returns its problems.
-    func create(_ names: [String] = ["T"], _ options: (inout TopicRequest) -> Void = { _ in }) throws -> String {
-        var request = TopicRequest(names: names)
+    func create(_ names: [String] = ["T"], groups: [String] = [], _ options: (inout TopicRequest) -> Void = { _ in })
+        throws -> String
+    {
+        var request = TopicRequest(names: names, groups: groups)
         options(&request)
         return try TopicCreation(request, access: self) { self.output += $0 + "\n" }.run().problems.joined(
             separator: "\n")
@@ -116,7 +147,9 @@ final class Site: ClusterAccess {
     var elapsed: Duration { .nanoseconds(world.time) }
 
     func sleep(_ duration: Duration) { world.run(for: duration) }
-    func findNameServers() -> [(name: String, isHearsay: Bool)] { [("ns-1", false), ("ns-2", false)] }
+    func findNameServers() -> [(name: String, address: Address, isHearsay: Bool)] {
+        [1, 2].map { ("ns-\($0)", Address(host: "10.0.2.\($0)", port: 9_876), $0 == 2) }
+    }
 
     func askNameServers(_ requests: [RemotingCommand], at positions: [Int]) -> [[CallResult]] {
         positions.map { position in requests.map { (position == 1 ? fixed[$0.code] : nil) ?? answer($0) } }
@@ -137,7 +170,7 @@ final class Site: ClusterAccess {
 
     private func answer(_ request: RemotingCommand) -> CallResult {
         var (info, route) = (ClusterInfo(), TopicRouteData())
-        for broker in brokers {
+        for broker in brokers where broker.isRegistered {
             let (name, identity) = (broker.core.identity.name, broker.core.identity)
             info.brokerAddrTable[name] = broker.listing
             guard let topic = broker.core.topics[request["topic"] ?? ""] else { continue }

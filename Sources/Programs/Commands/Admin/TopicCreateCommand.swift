@@ -13,25 +13,29 @@ struct TopicCreateCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "create", abstract: "Create topics on every master of a cluster.",
         discussion: """
-            Existing copies are not changed. Exits with 0 when every master has the topics and every NameServer has \
-            their routes. After status 1, the same command completes the work.
+            Existing topics and consumer groups are not changed. Exits with 0 when the masters have the topics and the \
+            NameServers have their routes. If there is nothing to write and a topic is writable, a lost or new server is only \
+            a warning. After status 1, the same command completes the work. See docs/topics.md.
 
-              hearsay admin topic create Orders Payments --wait 2m
+              hearsay admin topic create Orders Payments --group billing --wait 2m
             """)
 
     @Argument(help: "The topics.") var names: [String]
     @Option(help: "The RocketMQ cluster. Required if there are several.") var cluster: String?
     @Option(help: "Queues on each master. Default: as in existing copies, or 8.") var queues: Int?
     @Option(help: "The message type. Default: as in existing copies, or normal.") var type: TopicRequest.MessageType?
+    @Option(help: "A consumer group to create on every master; ordered for a FIFO topic. Can be repeated.")
+    var group: [String] = []
     @Option(help: "How long to wait for NameServers and masters to start.") var wait: TimeArgument?
-    @Option(help: "Create nothing while there are fewer masters.") var masters = 1
-    @Flag(help: "Also add masters to a topic that has messages. This takes a minute.") var spread = false
-    @Flag(help: "Only print the plan.") var dryRun = false
+    @Option(help: "Fail with fewer masters, and create nothing.") var masters = 1
+    @Flag(help: "Also add masters to a topic that is in use. This cannot be undone, and breaks the order of keys.")
+    var spread = false
+    @Flag(help: "Only check the conditions and print the plan.") var dryRun = false
     @OptionGroup var polling: PollPeriodOption
     @OptionGroup var admin: AdminOptions
 
     func run() throws {
-        var request = TopicRequest(names: names)
+        var request = TopicRequest(names: names, groups: group)
         (request.cluster, request.queues, request.type, request.masters) = (cluster, queues, type, masters)
         (request.wait, request.pollPeriod) = (wait?.duration, polling.pollPeriod.duration)
         (request.spreads, request.isDryRun) = (spread, dryRun)
@@ -53,7 +57,10 @@ struct TopicCreateCommand: ParsableCommand {
     }
 }
 
-extension TopicRequest.MessageType: ExpressibleByArgument {}
+extension TopicRequest.MessageType: ExpressibleByArgument {
+    /// RocketMQ writes the types in capitals.
+    package init?(argument: String) { self.init(rawValue: argument.lowercased()) }
+}
 
 /// Reaches the NameServers as the other admin commands do, and the brokers as `doctor` does.
 private final class TargetAccess: ClusterAccess {
@@ -69,10 +76,10 @@ private final class TargetAccess: ClusterAccess {
 
     func sleep(_ duration: Duration) { usleep(UInt32(clamping: duration.wholeNanoseconds / 1_000 + 1)) }
 
-    func findNameServers() throws -> [(name: String, isHearsay: Bool)] {
+    func findNameServers() throws -> [(name: String, address: Address, isHearsay: Bool)] {
         let found = try ClusterTarget(admin.nodes, timeout: admin.timeout, willWiden: true, named: named).widened()
         target = found
-        return found.nodes.map { ($0.name, $0.introduction != nil) }
+        return found.nodes.map { ($0.name, $0.address, $0.introduction != nil) }
     }
 
     func askNameServers(_ requests: [RemotingCommand], at positions: [Int]) throws -> [[CallResult]] {
