@@ -38,7 +38,7 @@ import Testing
         let (cluster, routes) = try read(
             layout(["A": [0, 1, 2, 3], "B": [0, 1, 2, 3], "F": [0, 1, 2, 3], "C": [0, 1], "D": [2, 3], "E": [2]]))
         #expect(cluster.scenario.topics.map(\.name) == ["A", "E", "D"])
-        #expect(routes.command == "hearsay admin topic create E --spread -n 'a;b'")
+        #expect(routes.command == "hearsay admin topic create E --spread --dry-run -n 'a;b'")
         #expect(
             cluster.words.sites[1].parties.map(cluster.scenario.name).joined(separator: " ")
                 == "ns-3 g0:1 g1:0 g2:1 g3:0 producer-2 producer-4 producer-6 consumer-2 consumer-4 consumer-6")
@@ -59,7 +59,9 @@ import Testing
     @Test func spreadingIsOfferedOnlyWhereItHelps() throws {
         var ordered = layout(["A": [0]])
         ordered.topics["A"]?.isFixed = true
-        for layout in [ordered, layout(groups: 1, ["A": [0]])] {
+        var single = layout(["A": [0]])
+        single.topics["A"]?.queues = 1
+        for layout in [ordered, single, layout(groups: 1, ["A": [0]])] {
             let routes = try read(layout).routes
             #expect(routes.command == nil && !routes.singlePoints.isEmpty && !routes.limits.isEmpty)
         }
@@ -76,7 +78,8 @@ import Testing
             #expect(routes.assumptions.joined().contains(part))
         }
         #expect(routes.topicsToSpread.count == 100)
-        #expect(routes.command == "xargs hearsay admin topic create --spread -n 'a;b' -- < out/topics-to-spread.txt")
+        #expect(routes.command == "hearsay admin topic create T0 --spread --dry-run -n 'a;b'")
+        #expect(routes.condition?.contains(/only if the order.*Apache's routes.*out.topics-to-spread.txt/) == true)
     }
 
     @Test(arguments: [
@@ -120,6 +123,42 @@ import Testing
         #expect(error?.description.contains(reason) == true)
     }
 
+    @Test(.slow) func pastingTheAdviceChangesNothing() throws {
+        let (node, program) = (try NameServerProcess(), ProductsDirectory.executable("hearsay"))
+        func launch(_ line: String) throws -> NodeProcess {
+            try NodeProcess(
+                program, arguments: "\(line) -n 127.0.0.1:\(node.port)".split(separator: " ").map(String.init))
+        }
+        @discardableResult func finish(_ process: NodeProcess) throws -> [String] {
+            #expect(try process.waitForExit(within: .seconds(300)) == .exit(0), "\(process.errorText)")
+            return process.outputLines
+        }
+        let a = try launch("broker --name a --listen 127.0.0.1:0 --topic Binlog:1:1 --topic Refunds")
+        try finish(launch("admin topic create Ledger --type FIFO --wait 4m"))
+        try finish(launch("produce Refunds --count 4"))
+        let b = try launch("broker --name b --listen 127.0.0.1:0")
+        defer { withExtendedLifetime((node, a, b)) {} }
+        try finish(launch("admin topic create Orders --masters 2 --wait 4m"))
+        let reading = "admin topic create Refunds --dry-run"
+        let before = try finish(launch(reading))
+
+        let survey = try launch("experiment survey --timeout 60s --runs 1000 --jobs 1")
+        try survey.line(within: .seconds(300)) { $0.hasPrefix("scenario: ") ? () : nil }
+        survey.signal(SIGINT)
+        #expect(try survey.waitForExit(within: .seconds(300)) == .exit(130))
+        let text = survey.outputLines.joined(separator: " ").split(separator: " ").joined(separator: " ")
+        #expect(
+            text.contains("Binlog and Ledger. Give each of their masters a slave") && !text.contains("Apache's routes"))
+        let commands = survey.outputLines.filter { $0.contains("hearsay admin") }
+        #expect(commands.count == 2)
+        for command in commands {
+            let shell = try NodeProcess(
+                "/bin/sh", arguments: ["-c", command.replacing("hearsay", with: "\"$0\""), program])
+            #expect(try finish(shell).contains { $0.hasPrefix("Refunds: plan: spread to b") })
+        }
+        #expect(try finish(launch(reading)) == before)
+    }
+
     @Test(.slow) func aRunningClusterIsReadAndCtrlCPrintsWhatIsKnown() throws {
         let nodes = try [NameServerProcess(), NameServerProcess()]
         // The first node lacks broker b, which must not make Orders look as if it had one master.
@@ -143,8 +182,9 @@ import Testing
         process.signal(SIGINT)
         #expect(try process.waitForExit(within: .seconds(300)) == .exit(130))
         let output = process.outputLines.joined(separator: "\n")
-        for part in ["master a: Refunds\n", "create Refunds --spread -n '\(list)'", "Interrupted", "1. Spread 1 topic"]
-        {
+        for part in [
+            "master a: Refunds\n", "create Refunds --spread --dry-run -n '\(list)'", "Interrupted", "1. Spread 1 topic",
+        ] {
             #expect(output.contains(part), "\(output)")
         }
         #expect(

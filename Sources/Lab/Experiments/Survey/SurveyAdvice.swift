@@ -1,4 +1,5 @@
 import ClusterConfiguration
+import ClusterView
 import TerminalText
 
 /// "What to change": the steps that help this cluster, each with its effect and its price.
@@ -9,6 +10,8 @@ struct SurveyAdvice {
         }
 
         let kind: Kind, title: String
+        /// What to read before the command.
+        var condition: String?
         var command: String?
         var effect: String
         let price: String
@@ -46,11 +49,12 @@ struct SurveyAdvice {
         let points = routes.singlePoints.filter { $0.hasSurvivor && !spread.isDisjoint(with: $0.topics) }
         steps.append(
             Step(
-                kind: .spread, title: "Spread \(counted(spread.count, "topic")) over all masters.", command: command,
+                kind: .spread, title: "Spread \(counted(spread.count, "topic")) over all masters.",
+                condition: routes.condition, command: command,
                 effect:
                     "Sends go on after the death of any one of \(listed(points.map { "\($0.kind.rawValue) \($0.name)" })).",
-                price: "Keys change their queue once, which can break their order, and stopped broadcasting consumers "
-                    + "skip messages. Every master's fault then touches these topics. FIFO topics are refused."))
+                price: "\(SpreadAdvice.price), which breaks their order. Stopped broadcasting consumers skip messages. "
+                    + "Every master's fault then touches these topics."))
     }
 
     private var scenario: Scenario { survey.cluster.scenario }

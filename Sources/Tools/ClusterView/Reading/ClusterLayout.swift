@@ -10,7 +10,7 @@ package struct ClusterLayout {
         package var groups: Set<String>
         /// The most queues for writing on one group.
         package var queues: Int
-        /// Whether it is ordered or static, so that its queues must stay as they are.
+        /// Whether it is ordered, FIFO or static, so that its queues must stay as they are.
         package var isFixed: Bool
 
         package init(groups: Set<String> = [], queues: Int = 0, isFixed: Bool = false) {
@@ -23,6 +23,8 @@ package struct ClusterLayout {
     package var groups: [String: BrokerData] = [:]
     /// Without system topics.
     package var topics: [String: Topic] = [:]
+    /// Whether a node has listed the FIFO topics, which Apache's NameServer cannot.
+    package var showsFIFO = false
     /// The gossip mode of each node that has answered.
     package var gossipModes: [String] = []
     /// The IP addresses of hosts that are names.
@@ -53,10 +55,13 @@ package final class LayoutReader {
             let finish: ([Void]) -> Void = { [self] _ in
                 let unread = names.filter { layout.topics[$0] == nil }
                 if !unread.isEmpty { layout.gaps.append("no node gave a route for \(enumeration(shortened(unread)))") }
+                for name in ordered { layout.topics[name]?.isFixed = true }
                 completion(layout)
             }
             gather(readings.indices.filter { readings[$0].isUp }, finish) { node, done in
-                readRoutes(of: names[...], at: node) { done(()) }
+                let groups = Set(readings[node].status?.brokers.map(\.name) ?? []).sorted()
+                readFIFOTopics(of: groups[...], at: node) { [self] in readRoutes(of: names[...], at: node) { done(()) }
+                }
             }
         }
     }
@@ -76,6 +81,17 @@ package final class LayoutReader {
         }
     }
 
+    /// The report on what a drain would do lists them. It changes nothing.
+    private func readFIFOTopics(of groups: ArraySlice<String>, at node: Int, _ done: @escaping () -> Void) {
+        guard let group = groups.first else { return done() }
+        client.call(RemotingCommand(request: RequestCode.getDrain, fields: ["brokerName": group]), at: node) { [self] in
+            guard let topics = $0.document(NodeDrain.self)?.fifo else { return done() }
+            ordered.formUnion(topics)
+            if groups.count == 1 { layout.showsFIFO = true }
+            readFIFOTopics(of: groups.dropFirst(), at: node, done)
+        }
+    }
+
     private func readRoutes(of topics: ArraySlice<String>, at node: Int, _ done: @escaping () -> Void) {
         guard !topics.isEmpty else { return done() }
         let batch = topics.prefix(Self.batchSize)
@@ -92,7 +108,7 @@ package final class LayoutReader {
     }
 
     private func take(_ route: TopicRouteData, of name: String) {
-        var topic = layout.topics[name] ?? .init(isFixed: ordered.contains(name))
+        var topic = layout.topics[name] ?? ClusterLayout.Topic()
         if route.topicQueueMappingByBroker?.isEmpty == false { topic.isFixed = true }
         for data in route.queueDatas where data.perm & PermissionBits.write != 0 && data.writeQueueNums > 0 {
             topic.groups.insert(data.brokerName)

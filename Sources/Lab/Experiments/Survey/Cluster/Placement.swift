@@ -25,13 +25,18 @@ struct Placement {
         /// Ascending indices of `groups`; never empty.
         var groups: [Int]
         var queues: Int
-        /// Whether `admin topic create --spread` is known to refuse it.
+        /// Whether it is known to be ordered, FIFO, static or invalid.
         var isFixed = false
+
+        /// False if `admin topic create --spread` is known to refuse it.
+        var maySpread: Bool { !isFixed && groups.count * queues > 1 }
     }
 
     var nodes: [Place] = []
     var groups: [Group] = []
     var topics: [Topic] = []
+    /// Whether NameServers were read that do not show which topics are FIFO.
+    var hidesFIFO = false
 
     var places: [Place] { nodes + groups.flatMap(\.replicas) }
     var sites: [String] { Set(places.compactMap(\.site)).sorted() }

@@ -59,7 +59,7 @@ struct Reduction {
         return Shape(
             masters: Dictionary(grouping: masters, by: \.site).mapValues { min($0.count, Self.manyMasters) },
             hasSlaves: Set(topic.groups.map { whole.groups[$0].replicas.count > 1 }),
-            isOnOneMachine: Set(masters.map(\.machine)).count == 1, isFixed: topic.isFixed)
+            isOnOneMachine: Set(masters.map(\.machine)).count == 1, isFixed: !topic.maySpread)
     }
 
     /// Takes the commonest shape and those with the fewest masters, and keeps the groups that they need.

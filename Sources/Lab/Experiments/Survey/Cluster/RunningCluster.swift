@@ -21,6 +21,7 @@ package struct RunningCluster {
         try addGroups(elections: elections)
         try addNodes()
         try addTopics()
+        placement.hidesFIFO = !layout.showsFIFO
     }
 
     /// The mode that protects the cluster today; nil unless every node that answered has one.

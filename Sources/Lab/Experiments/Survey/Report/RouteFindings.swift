@@ -1,16 +1,17 @@
+import ClusterView
 import TerminalText
 
-/// What a survey knows before it simulates: the topics that one death stops, and the command that spreads them.
+/// What a survey knows before it simulates: the topics that one death stops, and which of them may be spread.
 package struct RouteFindings: Encodable {
     /// In the directory of the results. It has `topicsToSpread`, one on each line.
     package static let listName = "topics-to-spread.txt"
-    /// A command with more names takes them from that file.
-    private static let namesInCommand = 20
 
     let summary: String
     let singlePoints: [SinglePoint]
     package let topicsToSpread: [String]
-    /// Nil if there is nothing to spread.
+    /// What to read before the command. Nil if there is nothing to spread.
+    let condition: String?
+    /// The dry run for one topic, because each needs its own decision.
     let command: String?
     /// Where spreading is no remedy, a sentence each.
     let limits: [String]
@@ -26,19 +27,23 @@ package struct RouteFindings: Encodable {
             + "\(counted(max(1, placement.sites.count), "site"))."
         (singlePoints, assumptions) = (placement.singlePoints, cluster.assumptions)
         let curable = Set(singlePoints.filter(\.hasSurvivor).flatMap(\.topics))
-        let fixed = placement.topics.filter { $0.isFixed && curable.contains($0.name) }.map(\.name)
+        let fixed = placement.topics.filter { !$0.maySpread && curable.contains($0.name) }.map(\.name)
         topicsToSpread = curable.subtracting(fixed).sorted()
-        command = topicsToSpread.isEmpty ? nil : Self.command(topicsToSpread, ["--spread"] + options, folder)
+        command = topicsToSpread.first.map {
+            "hearsay admin topic create " + shellArguments([$0], options: SpreadAdvice.options + options)
+        }
+        let types = placement.hidesFIFO ? "Apache's routes do not show a topic's type, so it may be FIFO. " : ""
+        let list = topicsToSpread.count > 1 ? "The candidates are in \(folder)/\(Self.listName). " : ""
+        condition =
+            topicsToSpread.isEmpty
+            ? nil : "Spread a topic \(SpreadAdvice.condition). \(types)\(list)This checks one, and changes nothing:"
+        let remedy =
+            "Do not spread topics that have one write queue, or are ordered, FIFO, static or invalid: \(listed(fixed)). "
+            + "Give each of their masters \(SpreadAdvice.alternative)."
         limits =
             singlePoints.filter { !$0.hasSurvivor }.map {
                 "No master survives \($0.kind.rawValue) \($0.name); only a new broker elsewhere can help."
-            } + (fixed.isEmpty ? [] : ["Ordered, static and invalid topics cannot be spread: \(listed(fixed))."])
-    }
-
-    private static func command(_ topics: [String], _ options: [String], _ folder: String) -> String {
-        let create = "hearsay admin topic create"
-        guard topics.count > namesInCommand else { return "\(create) \(shellArguments(topics, options: options))" }
-        return "xargs \(create) \(shellArguments([], options: options)) -- < \(shellWord("\(folder)/\(listName)"))"
+            } + (fixed.isEmpty ? [] : [remedy])
     }
 
     var answer: String {
@@ -51,9 +56,7 @@ package struct RouteFindings: Encodable {
     package var lines: [String] {
         var lines = [summary, "", "What routes show"] + paragraph(answer)
         lines += singlePoints.flatMap { paragraph("  \($0.kind.rawValue) \($0.name): \(listed($0.topics))") }
-        if let command {
-            lines += ["  This command puts topics on every master, and can break the order of keys:", "    " + command]
-        }
+        if let condition, let command { lines += paragraph(condition) + ["    " + command] }
         lines += limits.flatMap(paragraph)
         if !assumptions.isEmpty { lines += ["", "Assumptions"] + assumptions.flatMap(paragraph) }
         return lines

@@ -32,7 +32,7 @@ extension SurveyReport {
     private var adviceSection: HTML {
         let steps = advice.map { step -> HTML in
             """
-            <li><p><b>\(step.title)</b></p>\(HTML.when(step.command != nil, "<pre>\(step.command ?? "")</pre>"))
+            <li><p><b>\(step.title)</b> \(step.condition ?? "")</p>\(HTML.when(step.command != nil, "<pre>\(step.command ?? "")</pre>"))
             <p>Effect: \(step.effect)</p><p>Price: \(step.price)</p></li>
             """
         }

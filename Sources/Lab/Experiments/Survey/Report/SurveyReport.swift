@@ -87,7 +87,8 @@ package struct SurveyReport: Encodable {
         if let command = repetition(in: folder + "/") { lines.append("timeline: \(command)") }
         lines += ["report: \(folder)/survey.html", "", "What to change"]
         for (index, step) in advice.enumerated() {
-            lines += ["  \(index + 1). \(step.title)"] + (step.command.map { ["       " + $0] } ?? [])
+            lines += ["  \(index + 1). \(step.title)"] + (step.condition.map { paragraph("   " + $0) } ?? [])
+            if let command = step.command { lines.append("       " + command) }
             lines += paragraph("   Effect: \(step.effect)") + paragraph("   Price: \(step.price)")
         }
         return lines + adviceNotes.flatMap(paragraph)
