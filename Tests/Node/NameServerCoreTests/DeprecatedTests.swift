@@ -65,14 +65,13 @@ import Testing
     }
 
     @available(*, deprecated)
-    @Test("processHeard keeps a broker that was asked after a pause of the node", arguments: [1, 2] as [UInt64])
-    func processHeard(connection: UInt64) {
+    @Test("processHeard has no effect, because the node asks nothing on that connection") func processHeard() {
         let node = node()
         node.pass(.seconds(200))
         node.core.stoodStill(for: .seconds(200), now: node.now)
         #expect(isListed(node, after: .zero))
-        node.core.processHeard(on: connection, now: node.now, wallTime: node.wallTime, directives: &node.directives)
-        #expect(isListed(node, after: .seconds(2)) == (connection == 1))
+        node.core.processHeard(on: 1, now: node.now, wallTime: node.wallTime, directives: &node.directives)
+        #expect(!isListed(node, after: .seconds(2)))
     }
 
     @available(*, deprecated)
