@@ -147,7 +147,7 @@ import Testing
             Verdict: critical, because clients fail in 5 of 6 checks
             """
         #expect(lines.filter { $0.contains(":") && !$0.contains("Fix:") }.joined(separator: "\n") == expected)
-        #expect(lines.contains { $0.hasSuffix("hearsay admin topic create TOPIC -n 10.0.0.3:9876") })
+        #expect(lines.contains { $0.hasSuffix("hearsay admin topic create TOPIC --dry-run -n 10.0.0.3:9876") })
 
         let text = try site.examine(.producer(of: ["Refunds", "Orders"])).text
         #expect(text.contains("of Orders: no fault found\n") && text.hasSuffix("producers of Refunds keep failing"))
