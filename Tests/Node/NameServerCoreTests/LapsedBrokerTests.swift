@@ -62,7 +62,7 @@ import Testing
         #expect(answers(node) == answers(steady))
     }
 
-    /// A heartbeat that waited in a socket is as old as the node's pause, although it has only just been read.
+    /// A heartbeat that waited in a socket during the node's pause counts from when it is read.
     @Test func theDefaultTimeoutIsFinalAlsoAfterAPause() {
         let node = CoreNode()
         node.register()
@@ -70,6 +70,9 @@ import Testing
         node.pass(.seconds(300))
         node.detect(.resumed(pausedSince: start))
         node.register()
+        node.pass(.seconds(120))
+        node.scan()
+        #expect(node.group()[0] != nil)
         lapse(node)
         beat(node)
         #expect(node.group().isEmpty)
