@@ -105,6 +105,8 @@ import Testing
             (7_710_076, .protect, nil, 385),
             // A node loses its last broker while `needWaitForService` holds.
             (7_710_108, .protect, nil, 765),
+            // An excluded master stops while the node's host is suspended, so the close is lost. Its slave acts for it.
+            (11_311_122, .replicate, [16, 22, 178], 360),
         ] as [(UInt64, GossipMode, Set<Int>?, Int)])
     func holdsInItsSurroundings(seed: UInt64, mode: GossipMode, faults: Set<Int>?, until end: Int) {
         var cluster = ClusterOptions(seed: seed)
