@@ -2,6 +2,9 @@ import NodeReport
 
 /// Tells the topics that RocketMQ makes for itself from those of its users (protocol.md 6.8).
 public struct SystemTopics: Sendable {
+    /// A cluster proxy creates it on every master, with the request that creates a user's topic.
+    private static let ofProxies = "DefaultHeartBeatSyncerTopic"
+
     /// Every broker makes one named after its cluster, one after its group, and one for replies.
     private let own: Set<String>
 
@@ -14,6 +17,6 @@ public struct SystemTopics: Sendable {
 
     /// Whether nobody but RocketMQ itself uses it.
     public func contains(_ topic: String) -> Bool {
-        Array(topic.utf8).withUnsafeBytes(SystemTopicNames.contains) || own.contains(topic)
+        Array(topic.utf8).withUnsafeBytes(SystemTopicNames.contains) || own.contains(topic) || topic == Self.ofProxies
     }
 }

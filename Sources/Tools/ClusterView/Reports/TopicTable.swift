@@ -103,7 +103,7 @@ package struct TopicTable: Encodable, Sendable {
             for name in names { rows[name] = Row(name: name, clients: isComplete ? 0 : nil) }
             func count(_ name: String, age: Int64?) {
                 // Clients ask for RocketMQ's own topics whether they exist or not.
-                if rows[name] == nil, system.contains(name) || name == "DefaultHeartBeatSyncerTopic" { return }
+                if rows[name] == nil, system.contains(name) { return }
                 var row = rows[name] ?? Row(name: name)
                 row.clients = (row.clients ?? 0) + 1
                 if let age { row.lastAskedMillis = min(age, row.lastAskedMillis ?? age) }
