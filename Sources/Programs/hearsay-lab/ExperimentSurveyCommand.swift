@@ -3,6 +3,7 @@ import Basics
 import ClusterConfiguration
 import Commands
 import Experiments
+import Glibc
 
 /// `hearsay experiment survey`: the single faults of one cluster, and what to change.
 struct ExperimentSurveyCommand: ParsableCommand {
@@ -37,12 +38,19 @@ struct ExperimentSurveyCommand: ParsableCommand {
         help: ArgumentHelp("The lengths of the faults, separated by commas. Default: 5m.", valueName: "durations"))
     var lengths: String?
     @OptionGroup var changes: ScenarioChanges
-    @Option(help: "Runs of each fault. Default: one, and up to 10 of the harmful ones.") var runs: Int?
+    @Flag(
+        help:
+            "Try every fault, and repeat the harmful ones up to 10 times. Default: up to six faults, with five runs each."
+    )
+    var all = false
+    @Option(help: "Runs of each fault. Implies --all.") var runs: Int?
     @Option(help: "Simulated runs in parallel. Default: one per CPU.") var jobs: Int?
     @Option(help: ArgumentHelp("The directory for results.", valueName: "dir"), completion: .directory)
     var output = "experiment-results"
-    @Flag(help: "Print the result as one JSON object.") var json = false
+    @Flag(help: "Print the result as one JSON object. Implies --all.") var json = false
     @Flag(help: "Print no progress lines.") var quiet = false
+
+    private var scope: Survey.Scope { all || json || runs != nil ? .all : .brief }
 
     func validate() throws {
         if running.namesCluster, scenario != nil {
@@ -83,13 +91,19 @@ struct ExperimentSurveyCommand: ParsableCommand {
             try writeFile("\(folder)/\(ResultFiles.scenarioName)", subject.scenario.yaml ?? "")
             try writeFile("\(folder)/\(RouteFindings.listName)", routes.topicsToSpread.map { $0 + "\n" }.joined())
             Interruption.catchSignals()
-            for line in routes.lines + ["scenario: \(folder)/\(ResultFiles.scenarioName)", ""] where !json {
-                printLine(line)
-            }
-            var study = try SurveyStudy(Survey(subject, lengths: durations()), routes: routes, runs: runs)
+            let screen = SurveyScreen(routes, scope: scope, folder: folder)
+            for line in screen.opening where !json { printLine(line) }
+            let survey = try Survey(subject, lengths: durations(), scope: scope)
+            var study = try SurveyStudy(survey, routes: routes, runs: runs)
             let parts = ExperimentParts(kind: .simulated, folder: folder, watchesNodes: false)
             let interruption = try simulate(&study, parts)
-            try report(study, of: subject.scenario, parts)
+            let replacesPage = access("\(folder)/survey.html", F_OK) == 0
+            let report = try writeReport(study, of: subject.scenario, parts)
+            if json {
+                printJSON(report)
+            } else {
+                for line in screen.closing(report, of: survey, replacesPage: replacesPage) { printLine(line) }
+            }
             if let interruption { throw ExitCode(interruption.exitStatus) }
         } catch {
             throw error as? ExitCode ?? failUsage("\(error)")
@@ -102,18 +116,22 @@ struct ExperimentSurveyCommand: ParsableCommand {
         }
         let sites = try site.map(SiteRule.init)
         let read = try RunningCluster(
-            running.layout(resolves: !sites.isEmpty), cluster: cluster, sites: sites, elections: elections)
+            running.layout(resolving: sites.isEmpty ? nil : sites.flatMap(\.hostNames)), cluster: cluster, sites: sites,
+            elections: elections)
         return try SurveyedCluster(read, changes: changes.settings)
     }
 
     private func simulate(_ study: inout SurveyStudy, _ parts: ExperimentParts) throws -> Interruption? {
-        let runner = SweepRunner(parts: parts, logName: "survey.jsonl", changes: [], jobs: jobs, isQuiet: quiet)
+        let runner = SweepRunner(parts: parts, logName: "survey.jsonl", changes: [], jobs: jobs)
+        var progress = RunProgress(isQuiet: quiet)
+        defer { progress.end() }
         do {
             try study.run { batch, take in
                 for (one, number) in batch.runs where number == 1 {
                     try writeFile("\(parts.folder)/\(one.file)", one.scenario.yaml ?? "")
                 }
-                try runner.run(batch.runs.map { ($0.point, $0.scenario, $1) }, label: "\(batch.title): ", take: take)
+                progress.phase = (batch.title, batch.later)
+                try runner.run(batch.runs.map { ($0.point, $0.scenario, $1) }, &progress, take: take)
             }
             return nil
         } catch let interruption as Interruption {
@@ -121,14 +139,17 @@ struct ExperimentSurveyCommand: ParsableCommand {
         }
     }
 
-    private func report(_ study: SurveyStudy, of scenario: Scenario, _ parts: ExperimentParts) throws {
+    private func writeReport(_ study: SurveyStudy, of scenario: Scenario, _ parts: ExperimentParts) throws
+        -> SurveyReport
+    {
+        let extent = scope == .all && runs == nil ? ["--all"] : option("--runs", runs)
         let report = SurveyReport(study, folder: parts.folder)
         let page = report.page(
             of: scenario, facts: ["seed \(scenario.seed)"] + parts.environment(scenario),
-            command: experimentCommand("survey", option("--for", lengths) + changes.words + option("--runs", runs)))
+            command: experimentCommand("survey", option("--for", lengths) + changes.words + extent))
         try writeFile("\(parts.folder)/survey.html", page)
         try writeFile("\(parts.folder)/survey.csv", study.sweep.csv(of: scenario.clientFigures))
-        if json { printJSON(report) } else { for line in report.lines { printLine(line) } }
+        return report
     }
 }
 

@@ -51,8 +51,8 @@ struct ExperimentSweepCommand: ParsableCommand {
             let grid = try sweep.points.map { (point: $0, scenario: try changes.load(path, at: $0)) }
             let parts = ExperimentParts(kind: driver, folder: "\(output)/\(written.name)-sweep")
             try makeDirectories(parts.folder)
-            try SweepRunner(parts: parts, logName: "sweep.jsonl", changes: changes.words, jobs: jobs, isQuiet: quiet)
-                .fill(&sweep, grid)
+            try SweepRunner(parts: parts, logName: "sweep.jsonl", changes: changes.words, jobs: jobs)
+                .fill(&sweep, grid, isQuiet: quiet)
             try report(sweep, of: written, parts)
         } catch {
             throw failUsage("\(error)")

@@ -9,19 +9,17 @@ struct SweepRunner {
     /// The words of the command line that change a scenario beyond its `yaml` and its point.
     let changes: [String]
     let jobs: Int?
-    let isQuiet: Bool
 
     typealias Job = (point: [Scenario.Setting], scenario: Scenario, run: Int)
 
-    private static let progressInterval = Duration.seconds(5)
-
-    func fill(_ sweep: inout Sweep, _ grid: [(point: [Scenario.Setting], scenario: Scenario)]) throws {
+    func fill(_ sweep: inout Sweep, _ grid: [(point: [Scenario.Setting], scenario: Scenario)], isQuiet: Bool) throws {
         let all = grid.flatMap { place in sweep.missingRuns(at: place.point).map { (place.point, place.scenario, $0) } }
-        try run(all) { sweep.add($0) }
+        var progress = RunProgress(isQuiet: isQuiet)
+        try run(all, &progress) { sweep.add($0) }
     }
 
-    /// Hands over a record for each job, the saved ones first. `label` begins the progress lines.
-    func run(_ all: [Job], label: String = "", take: (Sweep.Record) -> Void) throws {
+    /// Hands over a record for each job, the saved ones first.
+    func run(_ all: [Job], _ progress: inout RunProgress, take: (Sweep.Record) -> Void) throws {
         let log = try RunLog<Sweep.Record>("\(parts.folder)/\(logName)")
         let saved = Dictionary(grouping: log.records, by: \.run)
         let due = all.filter { job in
@@ -30,18 +28,14 @@ struct SweepRunner {
             if let record { take(record) }
             return record == nil
         }
-        // A run takes time in proportion to its scenario's duration.
-        let (began, total) = (ContinuousClock.now, due.reduce(Duration.zero) { $0 + $1.scenario.duration })
-        var (nextLine, done) = (began, Duration.zero)
+        // A run takes time in proportion to its scenario's duration and arms.
+        let costs = due.map { $0.scenario.duration * $0.scenario.arms.count }
+        var left = costs.reduce(Duration.zero, +)
         try perform(due) { number, result in
             try log.add(result.get())
             try take(result.get())
-            done += due[number].scenario.duration
-            guard !isQuiet, ContinuousClock.now >= nextLine || done == total else { return }
-            nextLine = .now + Self.progressInterval
-            let left = (began.duration(to: .now) * ((total - done) / done)).components.seconds + 1
-            let time = left < 120 ? "\(left) s" : "\((left + 30) / 60) min"
-            printError("\(label)\(number + 1) of \(due.count) runs" + (done == total ? "" : ", about \(time) left"))
+            left -= costs[number]
+            progress.finished(number + 1, of: due.count, cost: costs[number], left: left)
         }
     }
 

@@ -56,6 +56,45 @@ import Testing
         #expect(points.map { "\($0.kind) \($0.name): \($0.topics.joined())" } == expected)
     }
 
+    @Test func aRepresentativeHasTheCommonestQueueCount() throws {
+        var layout = layout(["A": [0, 1], "B": [0, 1], "C": [0, 1], "D": [0, 1]])
+        for (name, queues) in ["A": 1, "B": 3, "C": 3] { layout.topics[name]?.queues = queues }
+        #expect(try read(layout).cluster.scenario.topics.map(\.queues) == [3])
+    }
+
+    @Test func theFirstScreenNamesWhatIsSharedOrLeftOut() throws {
+        var layout = layout(["A": [0, 1, 2, 3]])
+        layout.groups["g0"]?.brokerAddrs[1] = "127.1.0.1:10921"
+        layout.groups["g1"]?.brokerAddrs = [0: "127.3.0.1:10911"]
+        layout.groups["g3"]?.brokerAddrs[0] = nil
+        layout.knownGroups = ["Shop": ["g0", "dead"], "Other": ["foreign"]]
+        let routes = try read(layout, sites: Self.sites + ["west=typo"]).routes
+        let text = SurveyScreen(routes, scope: .brief, folder: "out").opening.joined().replacing("  ", with: " ")
+        for part in [
+            "unreadable: 127.1.0.1 (g0).", "left out: g3.", "left out: dead.", "in no site: g1:0.", "resolved: typo.",
+            "Each address is a machine.", "without keys",
+        ] {
+            #expect(text.contains(part), "\(text)")
+        }
+    }
+
+    @Test(.slow, arguments: [(4, 5), (40, 60)]) func anyClusterFitsOneScreen(groups: Int, nameLength: Int) throws {
+        let padding = String(repeating: "x", count: nameLength)
+        var layout = layout(groups: groups, [:])
+        layout.groups["g2"]?.brokerAddrs[1] = "127.1.2.1:10921"
+        layout.groups = Dictionary(uniqueKeysWithValues: layout.groups.map { (padding + $0, $1) })
+        for number in 0..<200 {
+            layout.topics["T\(padding.prefix(30))\(number)"] = .init(
+                groups: ["\(padding)g\(number % groups)"], queues: 4, isFixed: number % 7 == 0)
+        }
+        let options = ["-n", (1...3).map { "127.0.0.\($0):9876" }.joined(separator: ";")]
+        let lines = try BriefSurveyTests.screen(of: read(layout).cluster, options: options) { _ in [1300, 700] }
+        let text = lines.joined(separator: "\n")
+        #expect(lines.count <= 50 && lines.allSatisfy { $0.count <= 100 }, "\(text)")
+        #expect(text.replacing(/\\\n +/, with: "").contains("--spread --dry-run -n '\(options[1])'\n"), "\(text)")
+        #expect(text.contains("site east: T") && text.contains("undone"), "\(text)")
+    }
+
     @Test func spreadingIsOfferedOnlyWhereItHelps() throws {
         var ordered = layout(["A": [0]])
         ordered.topics["A"]?.isFixed = true
@@ -74,7 +113,10 @@ import Testing
         layout.nodes += (1...9).map { Address(host: "127.1.200.\($0)", port: 9876) }
         let (cluster, routes) = try read(layout)
         #expect(cluster.scenario.replicas.count == 64 && cluster.scenario.topics.map(\.groups.count) == [1, 1, 16])
-        for part in ["16 of 100 broker groups", "9 of 12 nodes", "4 of 5 replicas", "4 of 8 queues"] {
+        for part in [
+            "16 of 100 broker groups", "9 of 12 nodes", "4 of 5 replicas", "4 of 8 queues",
+            "Masters left out of the simulation: g",
+        ] {
             #expect(routes.assumptions.joined().contains(part))
         }
         #expect(routes.topicsToSpread.count == 100)
@@ -105,12 +147,13 @@ import Testing
 
     @Test(arguments: [
         ("127.1.2.3:1", "wide"), ("127.0.0.9:1", "narrow"), ("127.0.0.1:1", "host"), ("127.0.0.1:2", "port"),
-        ("[::1]:1", "host"), ("name:1", "host"), ("other:1", "none"),
+        ("[::1]:1", "host"), ("name:1", "host"), ("other:1", "none"), ("127.0.0.7:1", "host"), ("alias:1", "host"),
     ])
     func theMostExactSiteWins(address: String, site: String) throws {
         let rules = try ["wide=127.0.0.0/8", "port=127.0.0.1:2", "narrow=127.0.0.0/24", "host=127.0.0.1,0::1,name"].map(
             SiteRule.init)
-        let found = try SiteRule.site(of: #require(Address(address)), aliases: [], by: rules) ?? "none"
+        let resolved = ["name": ["127.0.0.7"], "alias": ["127.0.0.7"]]
+        let found = try SiteRule.site(of: #require(Address(address)), resolved: resolved, by: rules) ?? "none"
         #expect(found == site)
     }
 
@@ -164,7 +207,8 @@ import Testing
         // The first node lacks broker b, which must not make Orders look as if it had one master.
         let connections = try [(0, "a"), (1, "a"), (1, "b")].map { node, name in
             let connection = try nodes[node].connect()
-            let topics = name == "a" ? ["Orders", "Refunds", "%RETRY%g", "a"] : ["Orders", "b"]
+            let topics =
+                name == "a" ? ["Orders", "Refunds", "%RETRY%g", "a", "DefaultHeartBeatSyncerTopic"] : ["Orders", "b"]
             try connection.register(
                 .replica(0, "127.0.0.\(name == "a" ? 2 : 3):10911") {
                     ($0.broker, $0.topics) = (name, topics.map { RegisteredTopic($0) })
@@ -175,7 +219,10 @@ import Testing
         let list = nodes.map { "127.0.0.1:\($0.port)" }.joined(separator: ";")
         let process = try NodeProcess(
             ProductsDirectory.executable("hearsay"),
-            arguments: ["experiment", "survey", "-n", list, "--timeout", "60s", "--runs", "1000", "--jobs", "1"])
+            arguments: [
+                "experiment", "survey", "-n", list, "--timeout", "60s", "--runs", "1000", "--jobs", "1", "--site",
+                "here=localhost",
+            ])
         let path = try process.line(within: .seconds(300)) {
             $0.hasPrefix("scenario: ") ? String($0.dropFirst(10)) : nil
         }

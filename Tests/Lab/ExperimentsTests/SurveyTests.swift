@@ -95,7 +95,7 @@ import Testing
     @Test(arguments: [
         (
             5,
-            "is better than Apache's rule in 1, worse in 1, mixed in 1 and equal in 1, with too few runs to tell in 1."
+            "is better than Apache's rule in 1, worse in 1, mixed in 1 and about equal in 1, with too few runs to tell in 1."
         ),
         (4, "there are too few runs to tell gossip (protect) from Apache's rule."),
     ])
@@ -110,7 +110,23 @@ import Testing
         #expect(
             report.answer.hasPrefix("Of 30 faults, 25 harmed no simulated client; ") && report.answer.hasSuffix(end))
         #expect(report.harmful.map(\.name) == [1, 2, 4, 0, 3].map { names[$0] })
-        #expect(report.lines.contains { $0.hasPrefix("ns-1 is killed") && $0.contains("1 : 30 !") } == (runs == 5))
+        #expect(report.lines.contains { $0.contains(/gossip +0 +30 worse/) } == (runs == 5))
+    }
+
+    /// The duplicates of five runs under Apache's rule and with gossip, the cell, and the verdict that programs read.
+    @Test(
+        arguments: [
+            ([1316], 1282, "1282", "better"), ([238], 4, "4 better", "better"), ([4], 238, "238 worse", "worse"),
+            ([0], 1, "1", "worse"), ([595, 4], 4, "4 better?", "unknown"), ([90, 10], 30, "30", "unknown"),
+        ] as [([Int], Int, String, String)])
+    func onlyALargeDifferenceIsMarked(apache: [Int], gossip: Int, cell: String, verdict: String) throws {
+        let report = try report(runs: 5) { name, run in
+            name == "node-kill-5m" ? [0, apache[run % apache.count], 0, gossip] : nil
+        }
+        #expect(report.faults[0].text(of: .consumedTwice, in: "protect") == cell)
+        #expect(report.faults[0].verdicts["protect"]?.rawValue == verdict)
+        #expect(report.advice.map(\.kind) == (cell.hasSuffix("better") ? [.gossip] : []))
+        #expect(report.adviceNotes.joined().contains("Gossip is not advised") == cell.hasSuffix("worse"))
     }
 
     @Test func everyFaultRunsOnceBeforeTheHarmfulOnesAreRepeated() throws {
@@ -154,7 +170,7 @@ import Testing
         ("brokers.1.replicas=2", "asynchronous"),
     ])
     func whatIsNotMeasuredIsNamed(change: String, words: String) throws {
-        #expect(try cluster([change]).assumptions.joined().contains(words) && cluster().assumptions.isEmpty)
+        #expect(try cluster([change]).assumptions.joined().contains(words) && cluster().assumptions.count == 1)
     }
 
     @Test func aFileMayHaveMoreTopicsThanARun() throws {

@@ -15,16 +15,27 @@ package struct Survey {
         package var file: String { "faults/\(scenario.name).yaml" }
     }
 
+    package enum Scope: Sendable {
+        /// One fault of each main kind, with an answer on one screen.
+        case brief
+        case all
+    }
+
     private static let axis = "fault"
 
     let cluster: SurveyedCluster
     let lengths: [Duration]
+    let scope: Scope
+    /// How many of the cluster's faults have no case.
+    let leftOut: Int
     /// The likeliest fault is first.
     package private(set) var cases: [Case] = []
 
-    package init(_ cluster: SurveyedCluster, lengths: [Duration]) throws {
-        (self.cluster, self.lengths) = (cluster, lengths)
-        let faults = SurveyFaults(cluster.scenario, cluster.words).all
+    package init(_ cluster: SurveyedCluster, lengths: [Duration], scope: Scope = .all) throws {
+        (self.cluster, self.lengths, self.scope) = (cluster, lengths, scope)
+        let all = SurveyFaults(cluster.scenario, cluster.words).all
+        let faults = scope == .all ? all : Exposure(cluster.scenario).mainFaults(of: all)
+        leftOut = all.count - faults.count
         guard faults.count * lengths.count < Sweep.pointLimit else {
             throw ExperimentError(
                 "the survey has over \(Sweep.pointLimit) faults; use fewer lengths or a smaller cluster")
@@ -36,6 +47,11 @@ package struct Survey {
                 cases.append(try makeCase(name, fault, length, in: cluster.document))
             }
         }
+    }
+
+    /// The arm that the cluster runs today, or the first one if `--arms` leaves that out.
+    var comparedArm: Arm {
+        cluster.scenario.arms.contains(cluster.present) ? cluster.present : cluster.scenario.arms[0]
     }
 
     /// The same fault in a changed cluster.

@@ -24,9 +24,10 @@ struct SurveyAdvice {
         var helps: Bool { zip(before, after).allSatisfy { $1 < $0 } }
 
         var text: String {
-            let means = [before, after].map { meanText(Distribution($0).mean ?? 0) }
-            return
-                "\(fault), \(means[1]) of \(sends) sends fail instead of \(means[0]) (\(counted(before.count, "run")))."
+            let (old, new) = (Distribution(before).mean ?? 0, Distribution(after).mean ?? 0)
+            return "\(fault), \(meanText(new)) sends (\(shareText(new, of: sends))) fail instead of "
+                + "\(meanText(old)) (\(shareText(old, of: sends)))"
+                + (before.count < Difference.minimumRuns ? ", in \(counted(before.count, "run"))." : ".")
         }
     }
 
@@ -47,17 +48,22 @@ struct SurveyAdvice {
         guard let command = routes.command else { return }
         let spread = Set(routes.topicsToSpread)
         let points = routes.singlePoints.filter { $0.hasSurvivor && !spread.isDisjoint(with: $0.topics) }
+        let names = listed(points.map { "\($0.kind.rawValue) \($0.name)" })
+        // The routes' findings have the whole list, which would push the price off the screen.
+        let places = names.count <= SurveyScreen.width ? names : "the masters, machines and sites that now stop them"
         steps.append(
             Step(
                 kind: .spread, title: "Spread \(counted(spread.count, "topic")) over all masters.",
                 condition: routes.condition, command: command,
-                effect:
-                    "Sends go on after the death of any one of \(listed(points.map { "\($0.kind.rawValue) \($0.name)" })).",
+                effect: "Sends go on after the death of \(points.count > 1 ? "any one of " : "")\(places).",
                 price: "\(SpreadAdvice.price), which breaks their order. Stopped broadcasting consumers skip messages. "
                     + "Every master's fault then touches these topics."))
     }
 
     private var scenario: Scenario { survey.cluster.scenario }
+
+    /// The most runs that `measure` makes. Each has one arm.
+    var mostRuns: Int { (routes.command == nil ? 2 : 4) * runs }
 
     /// - Parameter rows: one for each case of the survey.
     mutating func measure(_ rows: [SurveyRow], _ simulate: SurveyStudy.Simulate) throws {
@@ -77,9 +83,9 @@ struct SurveyAdvice {
             switch point.kind {
             case .master: .masterPowerLoss
             case .machine: .machinePowerLoss
-            case .site: .sitePowerLoss
+            case .site: survey.scope == .all ? .sitePowerLoss : .siteIsolated
             }
-        if let trial = try trial("spread", of: worst(kind, rows), spreading, in: arm, simulate) {
+        if let trial = try trial("spread", of: worst(kind, rows), spreading, in: arm, laterRuns: 2 * runs, simulate) {
             steps[0].effect += " When \(trial.text)"
         }
         changes = spreading
@@ -92,25 +98,29 @@ struct SurveyAdvice {
             return open.append("Gossip was not tried; add protect to --arms.")
         }
         func judged(_ verdicts: SurveyRow.Verdict...) -> [SurveyRow] {
-            rows.filter { $0.harm > 0 && verdicts.contains($0.verdicts[gossip.rawValue] ?? .unknown) }
+            rows.filter { $0.harm > 0 && verdicts.contains($0.marks[gossip.rawValue] ?? .unknown) }
         }
         func gain(_ row: SurveyRow) -> Double { row.harm(in: arm) - row.harm(in: gossip) }
         let (wins, losses) = (judged(.better), judged(.worse, .both))
         guard let best = wins.max(by: { gain($0) < gain($1) }), (wins + losses).reduce(0, { $0 + gain($1) }) > 0 else {
-            if !judged(.unknown).isEmpty {
+            if let worst = losses.min(by: { gain($0) < gain($1) }) {
+                open.append(
+                    "Gossip is not advised: it is worse in \(counted(losses.count, "fault")). "
+                        + change(in: worst, to: gossip, .worse))
+            } else if !judged(.unknown).isEmpty {
                 open.append("There are too few runs to tell whether gossip helps; raise --runs.")
             }
             return
         }
         let loss = losses.min { gain($0) < gain($1) }.map {
-            " Here a figure is worse in \(counted(losses.count, "fault")). \(change(in: $0, to: gossip, .worse))"
+            " Gossip is worse in \(counted(losses.count, "fault")). \(change(in: $0, to: gossip, .worse))"
         }
         steps.append(
             Step(
                 kind: .gossip,
                 title: "Turn on gossip: Hearsay's nodes with gossip.mode: \(gossip.rawValue) (docs/gossip-modes.md).",
                 effect:
-                    "Clients suffer less in \(counted(wins.count, "fault")). \(change(in: best, to: gossip, .better))",
+                    "Gossip is better in \(counted(wins.count, "fault")). \(change(in: best, to: gossip, .better))",
                 price: "A silent master leaves the routes sooner, so messages can wait when it returns." + (loss ?? ""))
         )
         arm = gossip
@@ -118,7 +128,7 @@ struct SurveyAdvice {
 
     private func change(in row: SurveyRow, to other: Arm, _ verdict: SurveyRow.Verdict) -> String {
         let clauses = Figure.ofClients.compactMap { figure -> String? in
-            guard let old = row[arm, figure], let new = row[other, figure], new.verdict == verdict else { return nil }
+            guard let old = row[arm, figure], let new = row[other, figure], new.mark == verdict else { return nil }
             return "\(figure.surveyName) \(meanText(old.mean)) → \(meanText(new.mean))"
         }
         return "When \(row.title): \(clauses.joined(separator: ", "))."
@@ -158,26 +168,27 @@ struct SurveyAdvice {
     /// The fault of a kind with the most failed sends; nil if it fails none.
     private func worst(_ kind: SurveyFault.Kind, _ rows: [SurveyRow]) -> Survey.Case? {
         let failed = rows.map { $0[scenario.arms[0], .sendsFailed]?.mean ?? 0 }
-        return zip(survey.cases, failed).filter { $0.fault.kind == kind && $1 > 0 }.max { $0.1 < $1.1 }?.0
+        return zip(survey.cases, failed).filter { $0.fault.subjects[kind] != nil && $1 > 0 }.max { $0.1 < $1.1 }?.0
     }
 
     private func trial(
-        _ name: String, of fault: Survey.Case?, _ step: [Scenario.Setting], in newArm: Arm,
+        _ name: String, of fault: Survey.Case?, _ step: [Scenario.Setting], in newArm: Arm, laterRuns: Int = 0,
         _ simulate: SurveyStudy.Simulate
     ) throws -> Trial? {
         guard let fault else { return nil }
         var sweep = try survey.sweep(runs: runs)
-        let sides = try [("before", arm, changes), ("after", newArm, changes + step)].map { side, arm, changes in
+        var sides = try [("before", arm, changes), ("after", newArm, changes + step)].map { side, arm, changes in
             try survey.variant(
                 of: fault, named: "\(side)-\(name)", changes + [.init(key: "arms", value: "[\(arm.rawValue)]")])
         }
-        try simulate(.init(title: "trying \(name)", runs: sides.flatMap { side in (1...runs).map { (side, $0) } })) {
-            sweep.add($0)
-        }
-        let failed = sides.map { side in
-            sweep.records(at: side.point).map {
-                $0.figures[side.scenario.arms[0].rawValue]?[Figure.sendsFailed.rawValue] ?? 0
-            }
+        // A brief survey has saved these runs of the unchanged cluster already.
+        if survey.scope == .brief, changes.isEmpty, scenario.arms.contains(arm) { sides[0] = fault }
+        let batch = SurveyStudy.Batch(
+            title: "trying \(name)", runs: sides.flatMap { side in (1...runs).map { (side, $0) } },
+            later: fault.scenario.duration * laterRuns)
+        try simulate(batch) { sweep.add($0) }
+        let failed = zip(sides, [arm, newArm]).map { side, arm in
+            sweep.records(at: side.point).map { $0.figures[arm.rawValue]?[Figure.sendsFailed.rawValue] ?? 0 }
         }
         return Trial(
             fault: fault.fault.title, before: failed[0], after: failed[1], sends: SurveyRow(sides[0], in: sweep).sends)

@@ -27,4 +27,6 @@ struct SurveyFault {
     let entry: String
     /// The other parties of the interchangeable faults that it stands for.
     var also: [String] = []
+    /// For each kind that it stands for, the parties that it is about. With two sites, the cut between them also isolates each.
+    var subjects: [Kind: [Party]] = [:]
 }

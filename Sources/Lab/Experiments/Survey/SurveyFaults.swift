@@ -101,24 +101,31 @@ struct SurveyFaults {
     }
 
     private mutating func cut(_ kind: Kind, _ side: String, _ otherSide: String, _ title: String) {
-        disturb(kind, "cut", "\(side) <-> \(otherSide)", title)
+        disturb(
+            kind, "cut", "\(side) <-> \(otherSide)", title,
+            about: otherSide == PartyWords.others ? side : "\(side), \(otherSide)")
     }
 
-    private mutating func disturb(_ kind: Kind, _ action: String, _ links: String, _ title: String) {
-        add(kind, title, "\(action): \"\(links)\"", (try? words.links(links)) ?? [], action: action)
+    private mutating func disturb(_ kind: Kind, _ action: String, _ links: String, _ title: String, about: String = "")
+    {
+        add(kind, title, "\(action): \"\(links)\"", (try? words.links(links)) ?? [], action: action, about: about)
     }
 
     private mutating func hit(_ kind: Kind, _ action: String, _ target: String, _ title: String) {
         let loops = ((try? words.parties(target)) ?? []).map { Link(from: $0, to: $0) }
-        add(kind, title, "\(action): \"\(target)\"", loops, action: action)
+        add(kind, title, "\(action): \"\(target)\"", loops, action: action, about: target)
     }
 
     /// A fault without links does not exist in this cluster, such as a cut between the nodes if there is only one.
-    private mutating func add(_ kind: Kind, _ title: String, _ entry: String, _ links: [Link], action: String) {
+    private mutating func add(
+        _ kind: Kind, _ title: String, _ entry: String, _ links: [Link], action: String, about: String = ""
+    ) {
         guard !links.isEmpty else { return }
         // The loss of a site keeps its own row, even if the site is one machine.
         let signature = symmetry.signature(of: links, action: kind == .sitePowerLoss ? kind.name : action)
+        let subjects = [kind: (try? words.parties(about)) ?? []]
         if let index = known[signature] {
+            all[index].subjects.merge(subjects) { first, _ in first }
             guard all[index].kind == kind else { return }
             let named = all[index].title.split(separator: " ").map(String.init) + all[index].also
             all[index].also += title.split(separator: " ").map(String.init).filter { !named.contains($0) }
@@ -127,7 +134,9 @@ struct SurveyFaults {
         let count = all.count { $0.kind == kind } + 1
         known[signature] = all.count
         all.append(
-            SurveyFault(kind: kind, name: kind.name + (count == 1 ? "" : "-\(count)"), title: title, entry: entry))
+            SurveyFault(
+                kind: kind, name: kind.name + (count == 1 ? "" : "-\(count)"), title: title, entry: entry,
+                subjects: subjects))
     }
 }
 

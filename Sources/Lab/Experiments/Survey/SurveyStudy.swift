@@ -4,6 +4,8 @@ package struct SurveyStudy {
     package struct Batch {
         package let title: String
         package let runs: [(case: Survey.Case, number: Int)]
+        /// The most simulated time that later batches can have, summed over their runs and arms.
+        package var later = Duration.zero
     }
 
     /// Makes the runs, and hands each record over when it is finished.
@@ -21,8 +23,9 @@ package struct SurveyStudy {
     private(set) var isComplete = false
     private let isExhaustive: Bool
 
-    /// - Parameter runs: of every fault. Nil repeats the harmful ones, with a limited effort.
+    /// - Parameter runs: of every fault. Nil is five in a brief survey; otherwise it repeats the harmful ones, with a limited effort.
     package init(_ survey: Survey, routes: RouteFindings, runs: Int?) throws(ExperimentError) {
+        let runs = runs ?? (survey.scope == .brief ? Difference.minimumRuns : nil)
         (self.survey, sweep, isExhaustive) = (survey, try survey.sweep(runs: runs ?? Self.usualRuns), runs != nil)
         advice = SurveyAdvice(survey, routes: routes, runs: min(sweep.runs, Difference.minimumRuns))
     }
@@ -32,9 +35,15 @@ package struct SurveyStudy {
 
     /// If `simulate` throws, the study keeps what has run.
     package mutating func run(_ simulate: Simulate) throws {
-        try simulate(Batch(title: "every fault once", runs: survey.cases.map { ($0, 1) })) { sweep.add($0) }
         let size = survey.cluster.scenario.replicas.count + survey.cluster.scenario.clients.count
-        var left = isExhaustive ? .max : Self.effort * survey.lengths.count / size
+        var left = min(
+            isExhaustive ? .max : Self.effort * survey.lengths.count / size, survey.cases.count * (sweep.runs - 1))
+        let length = survey.cases.reduce(Duration.zero) { $0 + $1.scenario.duration } / survey.cases.count
+        let (arms, trials) = (sweep.arms.count, advice.mostRuns)
+        func batch(_ title: String, _ runs: [(case: Survey.Case, number: Int)]) -> Batch {
+            Batch(title: title, runs: runs, later: length * (left * arms + trials))
+        }
+        try simulate(batch("every fault once", survey.cases.map { ($0, 1) })) { sweep.add($0) }
         let stages = [
             (true, Difference.minimumRuns), (false, isExhaustive ? sweep.runs : Self.runsOfHarmless),
             (true, sweep.runs),
@@ -47,7 +56,7 @@ package struct SurveyStudy {
                 left -= missing.count
                 runs += missing.map { (one, $0) }
             }
-            try simulate(Batch(title: "\(isHarmful ? "harmful" : "other") faults again", runs: runs)) { sweep.add($0) }
+            try simulate(batch("\(isHarmful ? "harmful" : "other") faults again", runs)) { sweep.add($0) }
         }
         try advice.measure(rows, simulate)
         isComplete = true

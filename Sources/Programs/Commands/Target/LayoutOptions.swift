@@ -32,17 +32,18 @@ package struct LayoutOptions: ParsableArguments {
 
     /// Reads the named nodes and those that they report.
     ///
-    /// - Parameter resolves: whether to look up hosts that are names.
-    package func layout(resolves: Bool) throws -> ClusterLayout {
+    /// - Parameter names: hosts to look up besides those of nodes and brokers. Nil looks up none at all.
+    package func layout(resolving names: [String]?) throws -> ClusterLayout {
         var options = TargetOptions()
         (options.nameServers.namesrv, options.nameServers.config) = (namesrv, config)
         (options.nameServers.tls, options.nameServers.signing) = (tls, signing)
         let target = try ClusterTarget(options, timeout: timeout, willWiden: true).widened()
         var layout: ClusterLayout = try SurveyRun(target).result { LayoutReader($0).read(completion: $1) }
         layout.gaps += target.notes
-        guard resolves else { return layout }
+        guard let names else { return layout }
         let brokers = layout.groups.values.flatMap(\.brokerAddrs.values).compactMap { Address($0) }
-        layout.resolved = BlockingLookup.addresses(of: (layout.nodes + brokers).filter { !$0.isNumeric }.map(\.host))
+        let hosts = (layout.nodes + brokers).filter { !$0.isNumeric }.map(\.host)
+        layout.resolved = BlockingLookup.addresses(of: Set(hosts + names).sorted())
         return layout
     }
 }

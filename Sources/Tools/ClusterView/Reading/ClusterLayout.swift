@@ -21,6 +21,8 @@ package struct ClusterLayout {
     /// Includes the nodes that have not answered.
     package var nodes: [Address] = []
     package var groups: [String: BrokerData] = [:]
+    /// By cluster, the groups in the status of Hearsay's nodes. Unlike `groups`, it has those that are excluded or recently lost.
+    package var knownGroups: [String: Set<String>] = [:]
     /// Without system topics.
     package var topics: [String: Topic] = [:]
     /// Whether a node has listed the FIFO topics, which Apache's NameServer cannot.
@@ -72,6 +74,10 @@ package final class LayoutReader {
         guard reading.isUp else { return }
         layout.gossipModes.append(reading.gossip?.modeName ?? "off")
         ordered.formUnion((reading.orderTopics ?? [:]).keys)
+        for broker in reading.status?.brokers ?? [] {
+            layout.knownGroups[broker.cluster, default: []].insert(broker.name)
+        }
+        for broker in reading.status?.lost ?? [] { layout.knownGroups[broker.cluster, default: []].insert(broker.name) }
         layout.groups.merge(reading.groups ?? [:]) { known, other in
             var group = known
             // Nodes can differ in a replica's id after an election.

@@ -22,6 +22,8 @@ struct Reduction {
     private(set) var weights: [Int] = []
     /// How the cluster was reduced, a sentence each.
     private(set) var notes: [String] = []
+    /// The masters and topics that are not simulated, a sentence each.
+    private(set) var omissions: [String] = []
     private let whole: Placement
     /// Indices of the whole cluster's groups.
     private var kept: Set<Int> = []
@@ -43,6 +45,8 @@ struct Reduction {
             .init(
                 name: $0.name, groups: $0.groups.compactMap(groups.firstIndex), queues: min($0.queues, Self.queueLimit))
         }
+        let others = whole.groups.indices.filter { !kept.contains($0) }.map { whole.groups[$0].name }
+        if !others.isEmpty { omissions.insert("Masters left out of the simulation: \(listed(others)).", at: 0) }
         noteLimit(Scenario.Limits.nodes, of: [whole.nodes.count], "nodes")
         noteLimit(Scenario.Limits.groups, of: [whole.groups.count], "broker groups, from all sites in turn")
         noteLimit(Scenario.Limits.replicas, of: whole.groups.map(\.replicas.count), "replicas in a group")
@@ -73,9 +77,12 @@ struct Reduction {
         // Representatives share their masters where they can, so that more brokers stay interchangeable.
         var shared: Set<Int> = []
         for alike in [commonest] + shapes {
-            let topic = alike.min {
+            var topic = alike.min {
                 $0.groups.count { !shared.contains($0) } < $1.groups.count { !shared.contains($0) }
             }!
+            topic.queues =
+                Dictionary(grouping: alike, by: \.queues).max { ($0.value.count, $0.key) < ($1.value.count, $1.key) }!
+                .key
             let ranked = alternating(topic.groups.filter(kept.contains) + topic.groups.filter { !kept.contains($0) })
             let needed = kept.union(
                 ranked.prefix(min(shape(of: topic).masters.values.reduce(0, +), Scenario.Limits.groups / 2)))
@@ -89,7 +96,7 @@ struct Reduction {
             weights.append(alike.count)
         }
         if !leftOut.isEmpty {
-            notes.append(
+            omissions.append(
                 "The simulation is reduced to \(chosen.count) of \(shapes.count + 1) shapes of placement: the commonest, and "
                     + "those with the fewest masters. Nothing stands for \(listed(leftOut)).")
         }

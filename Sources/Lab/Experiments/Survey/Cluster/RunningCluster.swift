@@ -9,14 +9,16 @@ import TerminalText
 package struct RunningCluster {
     let name: String
     private(set) var placement = Placement()
-    /// What was left out or assumed, a sentence each.
-    private(set) var notes: [String]
+    /// What was left out, a sentence each.
+    private(set) var omissions: [String]
+    /// What was assumed, a sentence each.
+    private(set) var notes: [String] = []
     private let layout: ClusterLayout
     private let rules: [SiteRule]
 
     /// - Parameter cluster: nil if the NameServers list only one.
     package init(_ layout: ClusterLayout, cluster: String?, sites: [SiteRule], elections: Scenario.Elections?) throws {
-        (self.layout, rules, notes) = (layout, sites, layout.gaps.map { "Not read: \($0)." })
+        (self.layout, rules, omissions) = (layout, sites, layout.gaps.map { "Not read: \($0)." })
         name = try Self.select(cluster, in: layout)
         try addGroups(elections: elections)
         try addNodes()
@@ -48,7 +50,7 @@ package struct RunningCluster {
         let aliases = layout.resolved[address.host] ?? []
         return .init(
             machine: aliases.first ?? address.host,
-            site: try SiteRule.site(of: address, aliases: aliases, by: rules) ?? site)
+            site: try SiteRule.site(of: address, resolved: layout.resolved, by: rules) ?? site)
     }
 
     private mutating func addGroups(elections: Scenario.Elections?) throws {
@@ -62,6 +64,8 @@ package struct RunningCluster {
             placement.groups.append(.init(name: name, replicas: replicas, elections: canElect ? elections : nil))
         }
         note("Groups without a master are left out", all.filter { $0.value.brokerAddrs[0] == nil }.map(\.key))
+        let absent = layout.knownGroups[name, default: []].filter { layout.groups[$0] == nil }
+        note("Masters that are lost or unreachable now are left out", absent.sorted())
         if let elections {
             let tooSmall = placement.groups.filter { $0.elections == nil }.map(\.name)
             note("Groups with fewer than \(elections.fewestReplicas) replicas elect no master", tooSmall)
@@ -76,6 +80,12 @@ package struct RunningCluster {
             let beside = brokers.first { $0.machine == address.host }?.site
             return try place(of: address, otherwise: zones.isEmpty ? nil : beside ?? zones[index % zones.count])
         }
+        let hosts = (layout.nodes + layout.groups.values.flatMap(\.brokerAddrs.values).compactMap { Address($0) }).map(
+            \.host)
+        let unknown = rules.flatMap(\.hostNames).filter {
+            layout.resolved[$0, default: []].isEmpty && !hosts.contains($0)
+        }
+        note("Hosts of --site that could not be resolved", unknown)
         if let empty = rules.first(where: { !placement.sites.contains($0.name) }) {
             throw ExperimentError(
                 "--site \(empty.name) has no node or broker; the hosts are \(listed(placement.machines))")
@@ -114,7 +124,7 @@ package struct RunningCluster {
     }
 
     private mutating func note(_ text: String, _ names: [String]) {
-        if !names.isEmpty { notes.append("\(text): \(listed(names)).") }
+        if !names.isEmpty { omissions.append("\(text): \(listed(names)).") }
     }
 }
 

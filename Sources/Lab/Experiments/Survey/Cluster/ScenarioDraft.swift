@@ -6,6 +6,8 @@ struct ScenarioDraft {
     private(set) var yaml = ""
     /// What the file assumes, a sentence each.
     private(set) var notes: [String]
+    /// What the file leaves out, a sentence each.
+    let omissions: [String]
     private var placement: Placement
     private let weights: [Int]
     /// Groups, machines and sites share their names with nodes, clients and the collective words.
@@ -16,6 +18,7 @@ struct ScenarioDraft {
     init(_ cluster: RunningCluster) {
         let reduction = Reduction(cluster.placement)
         (placement, weights, notes) = (reduction.placement, reduction.weights, reduction.notes)
+        omissions = reduction.omissions
         for number in 1...Scenario.Limits.clients {
             taken.formUnion(["ns", "producer", "consumer"].map { "\($0)-\(number)" })
         }
@@ -44,7 +47,7 @@ struct ScenarioDraft {
             : "a Java producer and a consumer group of two members"
         return [
             "One topic stands for all that are placed alike: \(enumeration(topics)). System topics are left out.",
-            "Each has \(clients). A producer sends once a second, and clients list all nodes.",
+            "Each simulated topic has \(clients). A producer sends once a second, and clients list all nodes.",
             "Timings are RocketMQ's defaults, without fast failover; --set changes that.",
         ]
     }

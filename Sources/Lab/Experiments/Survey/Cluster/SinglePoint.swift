@@ -9,7 +9,19 @@ struct SinglePoint: Encodable {
     let hasSurvivor: Bool
 }
 
+/// A machine that has all replicas of groups with slaves. Sends may go on without it, but its messages cannot be read.
+struct SharedMachine: Encodable {
+    let name: String, groups: [String]
+}
+
 extension Placement {
+    var sharedMachines: [SharedMachine] {
+        machines.compactMap { name in
+            let whole = groups.filter { $0.replicas.count > 1 && $0.replicas.allSatisfy { $0.machine == name } }
+            return whole.isEmpty ? nil : SharedMachine(name: name, groups: whole.map(\.name))
+        }
+    }
+
     /// Masters, then machines, then sites. A machine is left out if it only repeats what its masters stop.
     var singlePoints: [SinglePoint] {
         let masters = groups.indices.filter { !groups[$0].survives([0]) }.map { point(.master, groups[$0].name, [$0]) }

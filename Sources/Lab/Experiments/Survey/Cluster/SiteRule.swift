@@ -38,11 +38,22 @@ package struct SiteRule {
         }
     }
 
+    /// The hosts that are not IP addresses.
+    package var hostNames: [String] {
+        members.compactMap { member in
+            guard case .address(let address) = member, IPAddress(host: address.host) == nil else { return nil }
+            return address.host
+        }
+    }
+
     /// The site that names an address most exactly: with its port, by its host, or by the smallest network.
     ///
-    /// - Parameter aliases: the IP addresses of a host that is a name.
-    static func site(of address: Address, aliases: [String], by rules: [SiteRule]) throws(ExperimentError) -> String? {
-        let ranks = rules.map { $0.exactness(hosts: [address.host] + aliases, port: address.port) }
+    /// - Parameter resolved: the IP addresses of each host that is a name.
+    static func site(of address: Address, resolved: [String: [String]], by rules: [SiteRule]) throws(ExperimentError)
+        -> String?
+    {
+        let hosts = [address.host] + (resolved[address.host] ?? [])
+        let ranks = rules.map { $0.exactness(hosts: hosts, port: address.port, resolved) }
         guard let best = ranks.compactMap(\.self).max() else { return nil }
         let names = Set(zip(rules, ranks).filter { $1 == best }.map(\.0.name)).sorted()
         guard names.count == 1 else {
@@ -51,18 +62,22 @@ package struct SiteRule {
         return names[0]
     }
 
-    private func exactness(hosts: [String], port: UInt16) -> Int? {
-        members.compactMap { member -> Int? in
+    private func exactness(hosts: [String], port: UInt16, _ resolved: [String: [String]]) -> Int? {
+        func matches(_ host: String) -> Bool {
+            let ip = IPAddress(host: host)
+            return hosts.contains { ip == nil ? $0 == host : IPAddress(host: $0) == ip }
+        }
+        return members.compactMap { member -> Int? in
             switch member {
             case .network(let block):
                 let prefix = block.description.split(separator: "/").last.flatMap { Int($0) }
                 return hosts.contains { block.contains($0) } ? prefix : nil
             case .address(let address):
-                let ip = IPAddress(host: address.host)
-                guard hosts.contains(where: { ip == nil ? $0 == address.host : IPAddress(host: $0) == ip }) else {
-                    return nil
-                }
-                return address.port == port ? .max : address.port == 0 ? .max - 1 : nil
+                guard address.port == port || address.port == 0 else { return nil }
+                let rank = address.port == port ? Int.max : Int.max - 2
+                if matches(address.host) { return rank }
+                // Two names can have one IP address, so a host as it is written is more exact.
+                return resolved[address.host]?.contains(where: matches) == true ? rank - 1 : nil
             }
         }.max()
     }

@@ -31,8 +31,11 @@ package struct SurveyedCluster {
     private(set) var placement: Placement
     /// The arm that the cluster runs today. For a file, that is the first one.
     private(set) var present: Arm
-    /// A sentence each.
-    private(set) var assumptions: [String] = []
+    /// What every figure depends on, what is left out of this cluster, and the other assumptions.
+    private var premises: [String] = [], omissions: [String] = [], details: [String] = []
+
+    /// A sentence each. The most important is first, because one screen may not have room for all.
+    var assumptions: [String] { premises + omissions + details }
 
     /// - Parameter path: a scenario file; nil for three sites.
     package init(path: String?, changes: [Scenario.Setting]) throws {
@@ -46,7 +49,9 @@ package struct SurveyedCluster {
         (placement, present) = (running.placement, running.gossip ?? present)
         let today =
             running.gossip == nil ? "\(present.surveyName) stands for the cluster as it is" : "the nodes gossip already"
-        assumptions = running.notes + draft.notes + assumptions + ["For the advice, \(today)."]
+        premises.insert("Each address is a machine.", at: 0)
+        omissions = running.omissions + draft.omissions + omissions
+        details = running.notes + draft.notes + details + ["For the advice, \(today)."]
     }
 
     private init(_ bytes: [UInt8], name: String, _ changes: [Scenario.Setting]) throws {
@@ -65,7 +70,9 @@ package struct SurveyedCluster {
         }
         (document, placement, present) = (root, Placement(scenario, words), scenario.arms[0])
         scenario.yaml = String(decoding: bytes, as: UTF8.self)
-        assumptions = blindSpots
+        let hasKeys = scenario.clients.contains(where: \.isKeyed)
+        premises = ["Sends are synchronous" + (hasKeys ? "." : " and without keys; keyed sends fail more often.")]
+        (omissions, details) = (blindSpots, assumptionsOnReplicas)
         if document["clients"]?["firstNodes"] == nil { try document.set(["clients", "firstNodes"], to: "even") }
         try dropIdleTopics()
     }
@@ -104,12 +111,17 @@ package struct SurveyedCluster {
         if !outside.isEmpty {
             found.append("No cut between sites touches what is in no site: \(enumeration(outside)).")
         }
+        return found
+    }
+
+    private var assumptionsOnReplicas: [String] {
+        var found: [String] = []
         if scenario.replicas.contains(where: { $0.id != 0 && $0.elections != .dledger }) {
             found.append("Slaves are asynchronous. With SYNC_MASTER, the fault of a slave can also fail sends.")
         }
         if case let slaves = scenario.passiveSlaves, slaves.count > 1 {
             found.append(
-                "Of the \(slaves.count) slaves that no client reads from, only \(slaves[0].name) gets faults of its own."
+                "Of the \(slaves.count) slaves that no client reads from, --all tries faults only on \(slaves[0].name)."
             )
         }
         if scenario.replicas.contains(where: { $0.elections == .controller }) {

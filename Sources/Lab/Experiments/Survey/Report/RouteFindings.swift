@@ -8,6 +8,7 @@ package struct RouteFindings: Encodable {
 
     let summary: String
     let singlePoints: [SinglePoint]
+    let sharedMachines: [SharedMachine]
     package let topicsToSpread: [String]
     /// What to read before the command. Nil if there is nothing to spread.
     let condition: String?
@@ -26,6 +27,7 @@ package struct RouteFindings: Encodable {
             + "\(counted(slaves, "slave")), \(counted(placement.topics.count, "topic")), "
             + "\(counted(max(1, placement.sites.count), "site"))."
         (singlePoints, assumptions) = (placement.singlePoints, cluster.assumptions)
+        sharedMachines = placement.sharedMachines
         let curable = Set(singlePoints.filter(\.hasSurvivor).flatMap(\.topics))
         let fixed = placement.topics.filter { !$0.maySpread && curable.contains($0.name) }.map(\.name)
         topicsToSpread = curable.subtracting(fixed).sorted()
@@ -52,10 +54,19 @@ package struct RouteFindings: Encodable {
             + " \(count > 1 ? "stop" : "stops") taking sends when one master, machine or site dies."
     }
 
+    /// One sentence for all of `sharedMachines`; nil if there is none.
+    var machineWarning: String? {
+        guard !sharedMachines.isEmpty else { return nil }
+        let places = sharedMachines.map { "\($0.name) (\($0.groups.joined(separator: ", ")))" }
+        return
+            "One machine has all replicas of a group, so its death makes their messages unreadable: \(listed(places))."
+    }
+
     /// For the terminal.
-    package var lines: [String] {
+    var lines: [String] {
         var lines = [summary, "", "What routes show"] + paragraph(answer)
         lines += singlePoints.flatMap { paragraph("  \($0.kind.rawValue) \($0.name): \(listed($0.topics))") }
+        lines += machineWarning.map(paragraph) ?? []
         if let condition, let command { lines += paragraph(condition) + ["    " + command] }
         lines += limits.flatMap(paragraph)
         if !assumptions.isEmpty { lines += ["", "Assumptions"] + assumptions.flatMap(paragraph) }

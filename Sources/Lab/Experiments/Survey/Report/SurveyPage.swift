@@ -17,10 +17,11 @@ extension SurveyReport {
             <header>
             <p class="eyebrow">Hearsay survey · \(routes.summary)</p>
             <h1>Which faults hurt this cluster?</h1>
-            <p id="findings">\(routes.answer) \(answer)</p>
+            <p id="findings">\(routes.answer) \(answer) \(coverage ?? "")</p>
             </header>
             <main>
             \(adviceSection)\(routeSection)
+            \(HTML.when(routes.machineWarning != nil, "<p>\(routes.machineWarning ?? "")</p>"))
             \(HTML.when(!assumptions.isEmpty, "<h2>Assumptions</h2><ul>\(assumptions)</ul>"))
             \(simulationSection)
             <p class="facts">\(facts.joined(separator: " · "))</p>
@@ -57,7 +58,7 @@ extension SurveyReport {
         }
         return """
             <h2>What the simulation shows</h2>
-            \(HTML.when(!harmful.isEmpty, "<p class=\"note\">\(legend) A stronger colour is more harm.</p>\(heatMap)"))
+            \(HTML.when(!harmful.isEmpty, "<p class=\"note\">\(method) A stronger colour is more harm.</p>\(heatMap)"))
             <p id="realism">\(realism)</p>\(notes.map { note -> HTML in "<p class=\"note\">\(note)</p>" })
             <p>Each fault links to its scenario file. This repeats one with a timeline:</p>
             <pre>\(repetition)</pre>
@@ -79,8 +80,8 @@ extension SurveyReport {
                 arms.map { arm -> HTML in
                     guard let value = row.figures[arm]?[figure.rawValue] else { return "<td>–</td>" }
                     let colour = HTML.heat(value.mean, of: top ?? 0)
-                    let kind = arm == arms[0] ? "baseline" : value.verdict?.rawValue ?? ""
-                    return "<td class=\"\(kind)\" \(colour)>\(value.text)</td>"
+                    let kind = arm == arms[0] ? "baseline" : value.mark?.rawValue ?? ""
+                    return "<td class=\"\(kind)\" \(colour)>\(row.text(of: figure, in: arm))</td>"
                 }
             }
             return "<tr><th scope=\"row\">\(link(row))</th><td>\(row.runs)</td><td>\(row.sends)</td>\(cells)</tr>\n"

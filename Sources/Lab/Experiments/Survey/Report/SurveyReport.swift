@@ -13,6 +13,8 @@ package struct SurveyReport: Encodable {
     let faults: [SurveyRow]
     /// The names of the faults that an interrupted survey has not reached.
     let notRun: [String]
+    /// How many faults a brief survey does not try.
+    let leftOut: Int
     private(set) var answer = ""
     let realism: String
     /// What the figures leave out or distort, a sentence each.
@@ -26,7 +28,9 @@ package struct SurveyReport: Encodable {
         (name, self.folder, seed, runs) = (cluster.name, folder, cluster.seed, sweep.runs)
         (arms, figures, complete) = (sweep.arms.map(\.rawValue), cluster.clientFigures, study.isComplete)
         (routes, advice) = (study.advice.routes, study.advice.steps)
-        faults = study.rows.sorted { $0.harm > $1.harm }
+        let present = study.survey.comparedArm
+        func harm(_ row: SurveyRow) -> Double { study.survey.scope == .brief ? row.harm(in: present) : row.harm }
+        (faults, leftOut) = (study.rows.sorted { harm($0) > harm($1) }, study.survey.leftOut)
         notRun = study.survey.cases.filter { sweep.records(at: $0.point).isEmpty }.map(\.scenario.name)
         realism = cluster.realism(of: sweep.arms, driver: .simulated).replacing("stock is ", with: "")
         let distortions = study.survey.cases.flatMap { one in
@@ -52,24 +56,28 @@ package struct SurveyReport: Encodable {
             + "Of \(counted(faults.count, "fault")), \(faults.count - harmful.count) harmed no simulated client"
         guard arms.count > 1, !harmful.isEmpty else { return start + "." }
         let clauses = zip(arms, armNames).dropFirst().map { arm, name in
-            func count(_ verdict: SurveyRow.Verdict) -> Int { harmful.count { $0.verdicts[arm] == verdict } }
+            func count(_ verdict: SurveyRow.Verdict) -> Int { harmful.count { $0.marks[arm] == verdict } }
             guard count(.unknown) < harmful.count else {
                 return "; there are too few runs to tell \(name) from \(armNames[0])"
             }
             return "; \(name) is better than \(armNames[0]) in \(count(.better)), worse in \(count(.worse)), "
-                + "mixed in \(count(.both)) and equal in \(count(.same)), with too few runs to tell in \(count(.unknown))"
+                + "mixed in \(count(.both)) and about equal in \(count(.same)), with too few runs to tell in \(count(.unknown))"
         }
         return start + clauses.joined() + "."
     }
 
-    /// How to read the table.
-    var legend: String {
+    /// Nil if every fault has a case.
+    var coverage: String? { leftOut == 0 ? nil : "Left out: \(counted(leftOut, "more fault")), which --all tries." }
+
+    /// How the table was computed.
+    var method: String {
         let means =
-            "Means under \(armNames.joined(separator: " : ")). Sends are summed over all producers; the other figures are "
+            "Figures are means. Sends are summed over all producers; the other figures are "
             + "the worst consumer group's. Rows are ranked by failed + duplicates + late."
         guard arms.count > 1 else { return means }
-        return means + " + is better and ! is worse than \(armNames[0]), by the paired 95 % interval, which takes "
-            + "\(Difference.minimumRuns) runs. Among so many comparisons, a few marks are chance."
+        return means
+            + " A figure is better or worse than under \(armNames[0]) if the difference is large and its paired "
+            + "95 % interval, which takes \(Difference.minimumRuns) runs, excludes 0. With a question mark, it may be chance."
     }
 
     /// The command that repeats the worst fault with a timeline.
@@ -80,36 +88,17 @@ package struct SurveyReport: Encodable {
     }
 
     /// For the terminal, after the lines of `routes`.
-    package var lines: [String] {
+    var lines: [String] {
         var lines = ["What the simulation shows"] + paragraph(answer) + [""]
-        if !harmful.isEmpty { lines += table.lines + [""] + paragraph(legend) }
+        if !harmful.isEmpty { lines += SurveyTable(self).whole + [""] + paragraph(method) }
         lines += ([realism] + notes).flatMap(paragraph)
         if let command = repetition(in: folder + "/") { lines.append("timeline: \(command)") }
-        lines += ["report: \(folder)/survey.html", "", "What to change"]
+        lines += ["", "What to change"]
         for (index, step) in advice.enumerated() {
             lines += ["  \(index + 1). \(step.title)"] + (step.condition.map { paragraph("   " + $0) } ?? [])
             if let command = step.command { lines.append("       " + command) }
             lines += paragraph("   Effect: \(step.effect)") + paragraph("   Price: \(step.price)")
         }
         return lines + adviceNotes.flatMap(paragraph)
-    }
-
-    private var table: TextTable {
-        let titles: [Figure: String] = [
-            .sendsFailed: "FAILED SENDS", .consumedTwice: "DUPLICATES", .lateMessages: "LATE (>10 s)",
-            .longestWait: "MAX WAIT (s)",
-        ]
-        let columns: [TextTable.Column] = figures.map { .left(titles[$0] ?? "") }
-        var table = TextTable(
-            [.left("FAULT"), .right("RUNS"), .right("SENDS")] + columns + [.left("SCENARIO"), .left("ALSO")])
-        for row in harmful {
-            let cells = figures.map { figure in
-                let values = arms.map { row.figures[$0]?[figure.rawValue]?.text ?? "–" }
-                return String(repeating: " ", count: max(0, 4 - values[0].count)) + values.joined(separator: " : ")
-            }
-            let also = row.also.count > 3 ? row.also.prefix(2) + ["\(row.also.count - 2) more"] : row.also[...]
-            table.add([row.title, "\(row.runs)", "\(row.sends)"] + cells + [row.name, also.joined(separator: ", ")])
-        }
-        return table
     }
 }
