@@ -15,7 +15,9 @@ package func commandList(
             Brokers and clients of RocketMQ 4.x and 5.x use it unchanged: give them the addresses of all nodes, for \
             example namesrvAddr=host1:9876;host2:9876;host3:9876.
 
-            The program hearsay-bench measures the throughput of any NameServer.
+              hearsay admin topic create Orders   creates a topic on every master
+              hearsay experiment survey -n host1  simulates which faults hurt your cluster
+              hearsay-bench                       measures the throughput of any NameServer
             """,
         version: softwareVersion,
         groupedSubcommands: [
@@ -40,7 +42,7 @@ package func commandList(
                 ]),
             // Apart from `experiment`, for which users mistake it.
             CommandGroup(name: "Develop", subcommands: [simulate]),
-        ], otherWords: mqadmin)
+        ], otherWords: mqadmin.merging(labCommands) { first, _ in first })
 }
 
 /// RocketMQ's words for what the commands do.
@@ -49,15 +51,18 @@ private let mqadmin = [
     "getNamesrvConfig": "admin config get", "updateNamesrvConfig": "admin config set",
     "updateKvConfig": "admin kv put", "deleteKvConfig": "admin kv delete", "wipeWritePerm": "admin perm wipe",
     "addWritePerm": "admin perm add", "deleteTopic": "admin topic delete", "sendMessage": "produce",
-    "consumeMessage": "consume", "topicList": "topics",
+    "consumeMessage": "consume", "topicList": "topics", "updateTopic": "admin topic create",
 ]
+
+/// `hearsay` does not contain the commands below `experiment`, so it cannot find them by itself.
+private let labCommands = ["survey", "sweep", "agree", "detection", "compare"].map { ($0, "experiment \($0)") }
 
 /// The summaries of the lab's commands. Help and completions need them also when `hearsay-lab` is not built.
 package enum LabAbstract {
     package static let simulate =
         "Simulate a cluster under random faults and check its safety invariants."
     package static let experiment =
-        "Run a fault scenario with and without gossip, and report the effects."
+        "Run a fault scenario with and without gossip, or survey which faults hurt a cluster."
 }
 
 /// `hearsay version`, as other programs have it.

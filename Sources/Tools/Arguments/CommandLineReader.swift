@@ -147,10 +147,7 @@ private struct CommandLineReader {
             }
         }
         guard let first = words.first else { return }
-        let configuration = path.type.configuration
-        let near =
-            configuration.otherWords[first] ?? nearestName(to: first, among: configuration.subcommands.map { $0.name })
-        throw ValidationError("Unexpected argument '\(first)'" + didYouMean(near))
+        throw ValidationError("Unexpected argument '\(first)'" + didYouMean(path.command(meantBy: words)))
     }
 
     // MARK: Messages

@@ -1,3 +1,5 @@
+import Basics
+
 /// A command with those above it, the program first.
 struct CommandPath {
     var types: [any ParsableCommand.Type]
@@ -17,6 +19,23 @@ struct CommandPath {
             words.removeFirst()
         }
         return wantsHelp
+    }
+
+    /// The subcommand that a user probably meant, if the first of these words names none.
+    ///
+    /// A deeper command is found by its last two names in either order, or by its own name if no other command has that.
+    func command(meantBy words: ArraySlice<String>) -> String? {
+        func paths(below parent: any ParsableCommand.Type) -> [[String]] {
+            parent.configuration.subcommands.flatMap { child in ([[]] + paths(below: child)).map { [child.name] + $0 } }
+        }
+        let all = paths(below: type)
+        func endingIn(_ count: Int) -> String? {
+            let found = all.filter { $0.count >= count && $0.suffix(count).sorted() == words.prefix(count).sorted() }
+            return found.count == 1 ? found[0].joined(separator: " ") : nil
+        }
+        guard let first = words.first else { return nil }
+        if let exact = endingIn(2) ?? type.configuration.otherWords[first] { return exact }
+        return nearestName(to: first, among: type.configuration.subcommands.map { $0.name }) ?? endingIn(1)
     }
 
     /// The flags that every command has, as the help lists them.

@@ -50,6 +50,8 @@ import Testing
         ("--count 3 send", "Unknown option '--count'"),
         ("sned", "Unexpected argument 'sned'. Did you mean 'send'?"),
         ("st", "Unexpected argument 'st'. Did you mean 'store'?"),
+        ("get store key", "Unexpected argument 'get'. Did you mean 'store get'?"),
+        ("add file", "Unexpected argument 'add'. Did you mean 'store add'?"),
         ("fetch -x", "Unexpected argument 'fetch'. Did you mean 'store get'?"),
         ("store get", "Missing expected argument '<key>'"), ("store get a b", "Unexpected argument 'b'"),
         ("store add", "Missing expected argument '<files> ...'"), ("store help get", "Unexpected argument 'help'"),

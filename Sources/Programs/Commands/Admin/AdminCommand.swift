@@ -8,7 +8,7 @@ import TerminalText
 struct AdminCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "admin",
-        abstract: "Manage key-values, write permissions, topics and settings on all nodes.",
+        abstract: "Create and delete topics; manage key-values, write permissions and settings.",
         discussion: """
             Each command is sent to all given nodes at the same time, and prints the result of each. It also works \
             with Apache's NameServers. By default a node accepts changes to key-values, permissions and topics from \
