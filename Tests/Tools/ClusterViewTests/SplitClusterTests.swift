@@ -17,6 +17,16 @@ import Testing
         #expect(narrow[1].contains("new:1") && narrow[2].contains("old:1"))
     }
 
+    @Test(arguments: [("Shop", false), ("Logs", true)])
+    func clustersAreNamedIfThereAreSeveral(second: String, areNamed: Bool) {
+        let brokers = [broker("a", 0, age: 1_000, cluster: "Shop"), broker("b", 1, age: 1_000, cluster: second)]
+        let model = ClusterModel(cluster: "", readings: [ours(1, brokers)])
+        for (width, limit) in [(Int.max, 2), (40, 2), (.max, 1)] {
+            let lines = BrokerTable(palette: Palette(isOn: false), width: width).lines(model, limit: limit)
+            #expect(lines[0].contains("CLUSTER") == areNamed && lines[1].contains(second) == areNamed, "\(lines)")
+        }
+    }
+
     /// The second node's queues of the group (nil if it lacks the group), how many it has omitted, and the healthy topics.
     private static let cases: [([String: [Int32]]?, Int, Int)] = [
         (nil, 0, 0), ([:], 0, 0), ([:], 2, 1), (["T": [2, 4, 6, 0]], 1, 0), (["T": [4, 4, 2, 0]], 0, 0),

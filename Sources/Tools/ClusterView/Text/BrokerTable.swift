@@ -17,7 +17,7 @@ struct BrokerTable {
         let calm = all.indices.filter { !all[$0].needsAttention }
         let shown = (all.indices.filter { all[$0].needsAttention } + calm).prefix(limit).sorted()
         let rows = shown.map { all[$0] }
-        if rows.isEmpty { return [table([], model).lines[0], "  no broker is registered"] }
+        if rows.isEmpty { return [table([], model, namesClusters: false).lines[0], "  no broker is registered"] }
         let sights = rows.flatMap(\.sights)
         var legend: [String] = []
         if sights.contains(where: \.isProtected) {
@@ -28,7 +28,7 @@ struct BrokerTable {
         }
         if sights.contains(where: \.isLearned) { legend.append("l: learned from a peer, not registered at this node") }
         if sights.contains(.listed) { legend.append("listed: this NameServer does not report heartbeat times") }
-        let table = table(rows, model)
+        let table = table(rows, model, namesClusters: all.contains { $0.cluster != all[0].cluster })
         var lines = splitsColumns ? table.blocks(width: width, repeating: 2) : table.lines
         if all.count > rows.count { lines.append("  and \(counted(all.count - rows.count, "more broker"))") }
         return lines
@@ -51,19 +51,18 @@ struct BrokerTable {
         return all.prefix(3) + [(all.count > 3 ? "more brokers do that; " : "") + NodeStatus.OtherSource.advice]
     }
 
-    private func table(_ rows: [ClusterModel.BrokerRow], _ model: ClusterModel) -> TextTable {
-        var table = TextTable(
-            [.left("BROKER"), .right("ID"), .left("ROLE"), .left("ADDRESS"), .right("TOPICS")]
-                + model.nodes.map { .right($0.name) })
+    private func table(_ rows: [ClusterModel.BrokerRow], _ model: ClusterModel, namesClusters: Bool) -> TextTable {
+        var columns: [TextTable.Column] = [.left("BROKER"), .right("ID"), .left("ROLE"), .left("ADDRESS")]
+        if namesClusters { columns.append(.left("CLUSTER")) }
+        var table = TextTable(columns + [.right("TOPICS")] + model.nodes.map { .right($0.name) })
         for row in rows {
-            table.add(
-                [
-                    row.name, "\(row.id)", row.id == 0 ? "master" : "slave", row.address,
-                    row.topics.map { "\($0)" } ?? "-",
-                ] + row.sights.indices.map { cell(row.sights[$0], isLate: row.isLate(at: $0)) })
+            var cells = [row.name, "\(row.id)", row.id == 0 ? "master" : "slave", row.address]
+            if namesClusters { cells.append(row.cluster) }
+            cells.append(row.topics.map { "\($0)" } ?? "-")
+            table.add(cells + row.sights.indices.map { cell(row.sights[$0], isLate: row.isLate(at: $0)) })
         }
         let needsAddress = zip(rows, rows.dropFirst()).contains { ($0.name, $0.id) == ($1.name, $1.id) }
-        let optional = ["TOPICS", "ROLE"] + (needsAddress ? [] : ["ADDRESS"])
+        let optional = ["TOPICS", "ROLE"] + (needsAddress ? [] : ["ADDRESS"]) + (splitsColumns ? [] : ["CLUSTER"])
         return width == .max ? table : table.fitted(to: width, dropping: optional)
     }
 
