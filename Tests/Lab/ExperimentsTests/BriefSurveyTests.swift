@@ -63,6 +63,15 @@ import Testing
         }
     }
 
+    /// Gossip cures the cut, and changes nothing about the kill.
+    @Test(arguments: [(100.0, false), (900, true)])
+    func theScreenSaysIfNoStepHelpedWithTheWorstFault(kill: Double, isSaid: Bool) throws {
+        let lines = try Self.screen(of: cluster([])) { name in
+            ["master-node-5m": [500, 0], "master-kill-5m": [kill, kill]][name] ?? [0, 0]
+        }
+        #expect(lines.contains { $0.contains("do not show whether a step helps") } == isSaid, "\(lines)")
+    }
+
     @Test(arguments: [("master-kill-5m", 6), ("master-node-5m", 3)])
     func anInterruptedSurveySaysWhatItLacks(at fault: String, missing: Int) throws {
         let text = try Self.screen(of: cluster([])) { name in

@@ -37,6 +37,8 @@ struct SurveyAdvice {
     private(set) var steps: [Step] = []
     /// What could not be decided, a sentence each.
     private(set) var open: [String] = []
+    /// The titles of the faults in which a step was seen to help.
+    private var eased: Set<String> = []
     private let survey: Survey
     private let runs: Int
     /// The cluster after the steps so far.
@@ -70,6 +72,14 @@ struct SurveyAdvice {
         try measureSpreading(rows, simulate)
         considerGossip(rows)
         try considerFastFailover(rows, simulate)
+        // Readers take the first step for the cure of the first fault.
+        let present = survey.comparedArm
+        if survey.scope == .brief, !steps.isEmpty,
+            let worst = rows.max(by: { $0.harm(in: present) < $1.harm(in: present) }),
+            worst.harm(in: present) > 0, !eased.contains(worst.title)
+        {
+            open.append("These runs do not show whether a step helps with the fault that hurts most.")
+        }
     }
 
     private mutating func measureSpreading(_ rows: [SurveyRow], _ simulate: SurveyStudy.Simulate) throws {
@@ -87,6 +97,7 @@ struct SurveyAdvice {
             }
         if let trial = try trial("spread", of: worst(kind, rows), spreading, in: arm, laterRuns: 2 * runs, simulate) {
             steps[0].effect += " When \(trial.text)"
+            if trial.helps { eased.insert(trial.fault) }
         }
         changes = spreading
     }
@@ -123,6 +134,7 @@ struct SurveyAdvice {
                     "Gossip is better in \(counted(wins.count, "fault")). \(change(in: best, to: gossip, .better))",
                 price: "A silent master leaves the routes sooner, so messages can wait when it returns." + (loss ?? ""))
         )
+        eased.formUnion(wins.map(\.title))
         arm = gossip
     }
 
@@ -153,6 +165,7 @@ struct SurveyAdvice {
         let trial = try trial(
             "fast-failover", of: worst(.masterPowerLoss, rows), settings, in: arm == .stock ? .off : arm, simulate)
         guard let trial, trial.helps else { return }
+        eased.insert(trial.fault)
         let factor = scenario.timings.routePoll / poll
         steps.append(
             Step(

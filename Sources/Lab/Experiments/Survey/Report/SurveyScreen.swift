@@ -41,7 +41,8 @@ package struct SurveyScreen {
         if !harmless.isEmpty {
             lines += fill("  No harm: \(harmless.joined(separator: "; ")).", atMost: 2 * harmless.count)
         }
-        lines += fill("  " + basis(of: report, survey)) + ["", "What to change, in this order"]
+        let doubt = table.contains { $0.contains("?") } ? " A result with ? may be chance." : ""
+        lines += fill("  " + basis(of: report, survey) + doubt) + ["", "What to change, in this order"]
         let used = opening.count + lines.count + end.count - max(0, table.count - Self.tableHeight)
         return lines + advice(report, room: Self.height - used) + end
     }
