@@ -361,6 +361,8 @@ import Testing
         let rates = [Fault.bandwidth([link], bytesPerSecond: 10_000), .bandwidth([link], bytesPerSecond: 900)]
         #expect(on(link, rates).bytesPerSecond == 900)
         #expect(on(link, []).retransmission == .milliseconds(20))
+        let slowBack = Fault.delay([link.reversed], by: .seconds(3), jitter: .zero)
+        #expect(on(link, [.loss([link], perMille: 1), slow, slowBack]).retransmission == .milliseconds(420))
     }
 }
 

@@ -62,6 +62,7 @@ import Testing
             ("{at: 5s, kill: a}", "client: java", .unread, nil),
             ("{at: 5s, for: 2s, pause: a}", "client: java", .unread, nil),
             ("{at: 5s, for: 2s, stop: ns-1}", "client: java", .unread, nil),
+            ("{at: 5s, loss: a <-> others, percent: 30}", "client: java", .sendsFailed, "may be too low"),
             ("", "count: 1", .sendsFailed, "may be too low"),
             ("", "client: java, proxy: true", .sendsFailed, "may be too low"),
             ("", "client: java", .sendLatencyP99, "too low"),

@@ -162,6 +162,28 @@ import Testing
         #expect(pair.client.received == sent)
     }
 
+    /// The delay of each direction in milliseconds, and when a packet arrives that was lost never, once and twice.
+    @Test(arguments: [
+        (0, 0, [0, 210, 630]), (200, 200, [200, 800, 2_000]), (300, 0, [300, 800, 1_800]), (0, 300, [0, 500, 1_500]),
+    ])
+    func aLostPacketIsSentAgainAfterARoundTripAndAMargin(out: Int, back: Int, arrivals: [Int]) throws {
+        let pair = try Pair()
+        pair.world.setConditions(from: pair.here, to: pair.there) {
+            ($0.lossPerMille, $0.latency) = (400, Int64(out) * 1_000_000)
+        }
+        pair.world.setConditions(from: pair.there, to: pair.here) { $0.latency = Int64(back) * 1_000_000 }
+        var seen: Set<Int> = []
+        for count in 1...60 {
+            pair.stream.write("x")
+            let arrival = stride(from: 0, to: 300_000, by: 10).first { _ in
+                pair.world.run(for: .milliseconds(10))
+                return pair.server.received.count == count
+            }
+            seen.insert(try #require(arrival))
+        }
+        #expect(Array(seen.sorted().prefix(3)) == arrivals)
+    }
+
     /// On gossip links whole frames are lost, doubled and overtaken, and never cut.
     @Test func gossipFramesStayWhole() throws {
         let pair = try Pair(gossip: true)

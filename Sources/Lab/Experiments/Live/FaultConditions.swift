@@ -5,12 +5,13 @@ extension ProxyConditions {
     /// What all faults that are going on do to one way.
     ///
     /// - Parameter timeScale: by which delays and the time of retransmission, but not the bandwidth, are divided.
-    static func on(_ link: Link, under faults: some Sequence<Fault>, timeScale: Int) -> ProxyConditions {
-        var conditions = ProxyConditions()
-        conditions.retransmission = retransmission / timeScale
-        for fault in faults {
-            if let one = of(fault, on: link, timeScale) { conditions = conditions.combined(with: one) }
+    static func on(_ link: Link, under faults: some Collection<Fault>, timeScale: Int) -> ProxyConditions {
+        func combined(on way: Link) -> ProxyConditions {
+            faults.compactMap { of($0, on: way, timeScale) }.reduce(ProxyConditions()) { $0.combined(with: $1) }
         }
+        var conditions = combined(on: link)
+        let roundTrip = conditions.lossPerMille > 0 ? conditions.delay + combined(on: link.reversed).delay : .zero
+        conditions.retransmission = roundTrip + retransmission / timeScale
         return conditions
     }
 

@@ -50,8 +50,7 @@ extension LiveSetting {
         if scenario.clients.contains(where: \.isForgiving) {
             found.append("\(sends) (producers without client: java keep their real timeouts)")
         }
-        let hasLoss = scenario.faults.contains { if case .loss = $0.fault { true } else { false } }
-        if hasLoss {
+        if scenario.losesPackets {
             found.append(
                 "\(sends) under loss, several times over (TCP retransmits in real time, and timeouts are shortened)")
         }

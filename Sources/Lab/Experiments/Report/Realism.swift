@@ -48,6 +48,9 @@ extension Scenario {
         case .sendsFailed, .sendFailureRate, .longestSendOutage, .sendTimeLost:
             if producers.contains(where: \.isForgiving) { return "may be too low: a producer lacks client: java" }
             if producers.contains(where: \.isProxy) { return "may be too low: a real proxy fails for longer" }
+            if losesPackets, driver == .simulated || driver == .live && timeScale == 1 {
+                return "may be too low: real TCP recovers from packet loss more slowly"
+            }
         case .sendLatencyMedian, .sendLatencyP99:
             if driver == .simulated { return "too low: the simulator has no CPU time" }
         default: break
@@ -55,6 +58,9 @@ extension Scenario {
         let scaled = environment.first { $0.hasPrefix("timeScale ") }?.split { !$0.isLetter && !$0.isNumber }
         return scaled?.contains(figure.rawValue[...]) == true ? "may be distorted by timeScale \(timeScale)" : nil
     }
+
+    /// Whether a fault drops a share of the packets.
+    var losesPackets: Bool { faults.contains { if case .loss = $0.fault { true } else { false } } }
 
     private var restartsBroker: Bool {
         faults.contains { planned in

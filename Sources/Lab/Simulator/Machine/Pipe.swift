@@ -147,7 +147,8 @@ final class Pipe: EventTarget {
     }
 
     private func orderedArrival(of bytes: Int) -> Int64 {
-        lastArrival = max(lastArrival, link.arrival(of: bytes, now: world.time, random: &world.random) + hesitation())
+        let arrival = link.arrival(of: bytes, back: back, now: world.time, random: &world.random)
+        lastArrival = max(lastArrival, arrival + hesitation())
         return lastArrival
     }
 

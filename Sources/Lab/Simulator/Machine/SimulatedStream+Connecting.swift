@@ -25,7 +25,8 @@ extension SimulatedStream {
 
     func sendSYN() {
         guard phase == .connecting, platform.isAlive, let target else { return }
-        schedule(.synArrives, at: forward(target).arrival(of: 60, now: world.time, random: &world.random))
+        let arrival = forward(target).arrival(of: 60, back: backward(target), now: world.time, random: &world.random)
+        schedule(.synArrives, at: arrival)
     }
 
     /// At the other host's kernel.
@@ -37,7 +38,7 @@ extension SimulatedStream {
         if link.stalledUntil > world.time { return schedule(.synArrives, at: link.stalledUntil) }
         let listener = target.listeners[remoteAddress.port]
         accepter = listener?.isOpen == true ? listener : nil
-        let answer = backward(target).arrival(of: 60, now: world.time, random: &world.random)
+        let answer = backward(target).arrival(of: 60, back: link, now: world.time, random: &world.random)
         schedule(accepter == nil ? .refused : .synAckArrives, at: answer)
     }
 

@@ -45,8 +45,12 @@ final class Link {
 
     init(_ conditions: LinkConditions) { self.conditions = conditions }
 
+    private var meanDelay: Int64 { conditions.latency + conditions.jitter / 2 }
+
     /// When `bytes` sent now arrive.
-    func arrival(of bytes: Int, now: Int64, random: inout SeededGenerator) -> Int64 {
+    ///
+    /// - Parameter back: the link that carries the acknowledgements. The sender notices a loss only when one is overdue.
+    func arrival(of bytes: Int, back: Link, now: Int64, random: inout SeededGenerator) -> Int64 {
         sentBytes += bytes
         let start = max(now, busyUntil)
         busyUntil = start + Int64(bytes) * 1_000_000_000 / conditions.bandwidth
@@ -54,7 +58,7 @@ final class Link {
         var arrival = busyUntil + conditions.latency
         if conditions.jitter > 0 { arrival += Int64(random.next() % UInt64(conditions.jitter + 1)) }
         if conditions.lossPerMille > 0 {
-            var timeout = Retransmission.first
+            var timeout = Retransmission.timeout(roundTrip: meanDelay + back.meanDelay)
             while Int(random.next() % 1_000) < conditions.lossPerMille, timeout < Retransmission.longest {
                 arrival += timeout
                 timeout *= 2
@@ -71,7 +75,9 @@ final class Link {
 
 /// TCP's patience, in nanoseconds, as on Linux 6.18.
 enum Retransmission {
-    /// Until a packet without an acknowledgement is sent again: 200 ms, the round trip and what coarse timers add.
+    /// How much longer than a round trip the kernel waits for an acknowledgement (`TCP_RTO_MIN`).
+    static let margin: Int64 = 200_000_000
+    /// Until a packet is sent again on a local network: the margin, the round trip and what coarse timers add.
     static let first: Int64 = 210_000_000
     /// Between two attempts at most.
     static let longest: Int64 = 120_000_000_000
@@ -87,6 +93,9 @@ enum Retransmission {
     static let delayedAcknowledgement: Int64 = 40_000_000
     /// Bytes of a packet.
     static let packet = 1_448
+
+    /// Until a lost packet is sent again for the first time. Each further loss of that packet doubles the wait.
+    static func timeout(roundTrip: Int64) -> Int64 { max(first, roundTrip + margin) }
 
     /// When TCP tries next, if the first attempt failed at `start`: after as long again, for the second attempt, a probe for lost
     /// tails, does not count as one.
