@@ -18,7 +18,14 @@ WORKLOADS = {
     "lookup, depth 16": "route -c 32 -d 16 -t 100 -b 2 -n look-",
 }
 # Raw files record a commit. These commits are releases.
-RELEASES = {"e762a6d": "0.1.0", "9f20255": "0.2.0", "77383f9": "0.3.0", "51704da": "0.4.0", "17da339": "0.5.0"}
+RELEASES = {
+    "e762a6d": "0.1.0",
+    "9f20255": "0.2.0",
+    "77383f9": "0.3.0",
+    "51704da": "0.4.0",
+    "17da339": "0.5.0",
+    "83c34e9": "0.6.0",
+}
 
 
 def release(commit: str) -> str:
