@@ -9,13 +9,14 @@ struct CapacityCommand: ParsableCommand {
         discussion: """
             Registers 1,000 brokers (fewer if they have more than 1,000 topics), warms the server up, and searches for \
             the highest rate of unchanged registrations at which the p99 of 1,000 lookups per second stays within \
-            --bound. The result is a rate that then passed one long run. From it, a number of brokers is extrapolated: \
-            that rate times the heartbeat period of 30 s. This overloads the server, so do not use a production \
-            server. In a cluster, a registration goes to every node and counts when all have answered. The exit status \
+            --bound. The result is a rate that then passed one long run. It does not show how many brokers a server \
+            can serve, because these brokers answer no probes; for that, measure `run fleet --brokers N`. This \
+            overloads the server, so do not use a production server. \
+            In a cluster, a registration goes to every node and counts when all have answered. The exit status \
             is 1 if a response was wrong, or a server is too slow even for one heartbeat of each broker in 30 s.
 
               hearsay-bench capacity --nodes 3 --gossip protect --tls
-              hearsay-bench capacity --server '127.0.0.1:9876;127.0.0.1:9877;127.0.0.1:9878'
+              hearsay-bench capacity --server '127.0.0.1:9876;127.0.0.1:9886;127.0.0.1:9896'
               hearsay-bench capacity --server 127.0.0.1:9876 --server hearsay
             """)
 

@@ -138,17 +138,26 @@ struct CapacityTests {
         return result
     }
 
-    @Test func sentenceAndExtrapolation() {
+    @Test func theAnswerHasNoNumberOfBrokersThatWasNotMeasured() {
         let found = result([60_000, 51_000, 66_000, 57_000, 63_000])
         #expect(
             found.sentence == """
                 ns handles 1,800 registrations a second (1,000 unchanged topics each) with lookup p99 under 10 ms, \
-                confirmed in one run of 20 s; by extrapolation, that is 54,000 brokers at a 30 s heartbeat.
+                confirmed in one run of 20 s.
                 """)
         #expect(found.notes.count == 3 && found.notes[0] == "In that run, lookup p99 was 1.00 ms.")
-        #expect(found.notes[1].hasPrefix("1,000 brokers registered, 54.0 times as often"))
+        #expect(found.notes[1].hasPrefix("1,000 brokers registered, more often than real ones."))
         #expect(found.notes[2] == "In a short trial at a higher rate, lookup p99 was 12.0 ms.")
-        #expect(result([1_000]).sentence.hasSuffix("; that is the registered 1,000 brokers at a 30 s heartbeat."))
+    }
+
+    @Test func aComparisonShowsRatesAlsoOfAnEarlierFile() {
+        var report = Report(server: "ns", command: [])
+        report.figures = [result([60_000]).figure]
+        var earlier = report
+        earlier.figures[0].detail = "in 20 s; by extrapolation, that is 54,000 brokers at a 30 s heartbeat. A note."
+        let lines = earlier.compared(with: report)
+        #expect(lines[1...2] == ["  /s: A 1,800, B 1,800, B/A 1.00", "    A: in 20 s. A note."])
+        #expect(!lines[0].contains("brokers") && !lines.joined().contains("54,000"))
     }
 
     @Test(arguments: [
@@ -284,12 +293,10 @@ struct CapacityTests {
         let text = run.lines.flatMap { $0.split(separator: " ") }.joined(separator: " ")
         let figures = try Report.read(file).figures.map(\.value)
         try #require(figures.map(\.values.count) == [3, 1])
-        let brokers = Int(figures[0].median)
         #expect(text.contains("hearsay, 2 nodes, gossip protect, TLS handles ") && !text.contains("wrong"), "\(text)")
         #expect(text.contains(" \(figures[1].median.short) registrations a second (3 unchanged topics each)"))
-        #expect(text.contains("by extrapolation, that is \(brokers.grouped) brokers") == (brokers > 4))
+        #expect(!text.contains("extrapolat") && !text.contains("brokers at a"))
         #expect(text.contains("; the slowest node was ns-"))
-        #expect(text.contains("limits.brokers") == (brokers > 10_000))
     }
 
     @Test func aServerWithWrongRoutesCarriesNothing() throws {

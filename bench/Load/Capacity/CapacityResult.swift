@@ -1,5 +1,4 @@
 import Basics
-import NameServerCore
 
 /// What `Capacity` found for one server or cluster, and its wording.
 public struct CapacityResult {
@@ -40,16 +39,14 @@ public struct CapacityResult {
         guard let step = confirmation?.passed?.step else {
             return "\(server) did not carry \(fleet.brokers.grouped) \(brokerCondition)\(slowestNode)."
         }
-        let meaning = confirmed > fleet.brokers ? "by extrapolation, that is" : "that is the registered"
         return "\(server) handles \(isGeneratorLimited ? "at least " : "")\(Capacity.rate(of: confirmed).short) "
-            + "\(rateCondition), confirmed in one run of \(Self.text(step.length / .seconds(1))) s; "
-            + "\(meaning) \(confirmed.grouped) brokers at a \(Capacity.period) s heartbeat\(slowestNode)."
+            + "\(rateCondition), confirmed in one run of \(Self.text(step.length / .seconds(1))) s\(slowestNode)."
     }
 
     /// What a reader must know to interpret the sentence.
     public var notes: [String] { confirmationNotes + clusterNotes + failureNotes + doubts }
 
-    /// The number of brokers, for a file that `compare` reads.
+    /// The rate of each search times the heartbeat period. Result files keep it for programs; people see `asRate`.
     public var figure: LimitFigure {
         let detail = ([sentence] + notes).joined(separator: " ")
         return LimitFigure("capacity: \(brokerCondition)", brokers, "brokers", detail: detail)
@@ -60,6 +57,19 @@ public struct CapacityResult {
         LimitFigure(
             "capacity: confirmed \(rateCondition)", Spread([Capacity.rate(of: confirmed)]), "/s",
             detail: isGeneratorLimited ? GeneratorLoad.warning : "")
+    }
+
+    /// Converts a stored `figure` to registrations a second, which is what was measured. Returns other figures as they are.
+    static func asRate(_ stored: LimitFigure) -> LimitFigure {
+        guard stored.name.hasPrefix("capacity: "), stored.unit == "brokers" else { return stored }
+        var figure = stored
+        figure.name = stored.name.replacing("brokers of", with: "searches for the rate of registrations of")
+            .replacing(" at a \(Capacity.period) s heartbeat", with: "")
+        figure.unit = "/s"
+        figure.value = Spread(stored.value.values.map { $0 / Double(Capacity.period) })
+        // Files of earlier releases have this clause in their sentence.
+        figure.detail.replace(/; by extrapolation, that is [0-9,]+ brokers at a 30 s heartbeat/, with: "")
+        return figure
     }
 
     /// The ratio of two servers' confirmed rates.
@@ -112,15 +122,10 @@ public struct CapacityResult {
                     + "load generator \(generatorTime.short) µs.")
         }
         if confirmed > fleet.brokers {
-            let factor = Double(confirmed) / Double(fleet.brokers)
             let memory = residentBytes.map { " (\((Double($0) / 1_048_576).short) MiB resident)" } ?? ""
             notes.append(
-                "\(fleet.brokers.grouped) brokers registered, \(factor.short) times as often as real ones. "
+                "\(fleet.brokers.grouped) brokers registered, more often than real ones. "
                     + "Memory\(memory), connections and the server's limit on brokers were tested only for these.")
-        }
-        let accepted = NameServerLimits().brokers
-        if server == "hearsay" || server.hasPrefix("hearsay, "), confirmed > accepted {
-            notes.append("A node accepts \(accepted.grouped) brokers unless you raise the setting limits.brokers.")
         }
         return notes
     }

@@ -108,15 +108,16 @@ extension Report {
             }
         }
         lines += others.map { "\($0.name): only in B" }
+        let (figures, otherFigures) = (figures.map(CapacityResult.asRate), other.figures.map(CapacityResult.asRate))
         for figure in figures {
-            guard let second = other.figures.first(where: { $0.name == figure.name }) else {
+            guard let second = otherFigures.first(where: { $0.name == figure.name }) else {
                 lines.append("\(figure.name): only in A")
                 continue
             }
             lines.append("\(figure.name)")
             lines += Comparison.lines(figure, second)
         }
-        lines += other.figures.filter { new in !figures.contains { $0.name == new.name } }.map {
+        lines += otherFigures.filter { new in !figures.contains { $0.name == new.name } }.map {
             "\($0.name): only in B"
         }
         return lines
