@@ -59,6 +59,7 @@ struct CapacityCommand: ParsableCommand {
                 printLine("")
                 printText(prefix + result.sentence)
                 for note in result.notes { printText("  " + note) }
+                printText("  The brokers answered no probes. To include their cost, use `run fleet --brokers N`.")
             }
             if results.count == 2 { printText("\n" + CapacityResult.ratio(of: results[1], to: results[0])) }
             for (index, result) in results.enumerated() { reports[index].figures = [result.figure, result.rateFigure] }

@@ -69,7 +69,8 @@ struct GossipCommand: ParsableCommand {
         var isReached = true
         do {
             for part in parts {
-                for section in try measure(part) {
+                for var section in try measure(part) {
+                    if part == .warmUp || part == .interference { section.notes.append(ProbeAnswers.notListening.text) }
                     show(section, serverVersion: part.startsNodes ? serverVersion : nil)
                     isReached = isReached && section.goals.allSatisfy(\.isReached)
                 }

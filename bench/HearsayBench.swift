@@ -64,6 +64,17 @@ func printText(_ text: String) {
     }
 }
 
+/// Prints figures, each with whether its brokers answered probes.
+func printFigures(_ figures: [LimitFigure]) {
+    for (index, figure) in figures.enumerated() {
+        // Consecutive figures share one heading.
+        if let probes = figure.probes, index == 0 || probes != figures[index - 1].probes {
+            printText("for the following figures, " + probes.text)
+        }
+        printText(figure.line)
+    }
+}
+
 func writeLine(_ descriptor: Int32, _ line: String) {
     let bytes = Array((line + "\n").utf8)
     bytes.withUnsafeBytes { _ = write(descriptor, $0.baseAddress, $0.count) }

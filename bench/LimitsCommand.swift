@@ -38,7 +38,7 @@ struct LimitsCommand: ParsableCommand {
             for part in parts.isEmpty ? Limits.Part.allCases : parts {
                 let measured = try limits.measure(part)
                 report.figures += measured
-                for figure in measured { printText(figure.line) }
+                printFigures(measured)
                 if let json { try report.write(json) }
             }
             if report.hasWrongAnswers || report.figures.contains(where: { $0.isReached == false }) { throw ExitCode(1) }

@@ -33,6 +33,7 @@ struct MeasurementTable {
         }
         let nodes = measurement.nodeMicroseconds.map(\.median.short)
         if !nodes.isEmpty { printText("    CPU US of each node: \(nodes.joined(separator: ", "))") }
+        if let probes = measurement.probes { printText("    " + probes.text) }
         for note in measurement.notes { printText("    " + note) }
     }
 

@@ -21,7 +21,8 @@ struct MicroCommand: ParsableCommand {
             var report = Report(of: nil)
             printText(softwareVersion)
             for part in parts.isEmpty ? MicroBenchmark.allCases : parts {
-                let figure = part.run(size: size, rounds: rounds)
+                var figure = part.run(size: size, rounds: rounds)
+                figure.probes = nil
                 printText(figure.line)
                 report.figures.append(figure)
             }

@@ -42,7 +42,7 @@ struct PairCommand: ParsableCommand {
                 let settings = try fleet.settings(
                     workload == .fleet ? workload.usualFleet : Fleet(spread: workload == .hit ? 2 : 1))
                 let pacing = rate.map { Pacing.open(perSecond: $0) } ?? .closed(depth: depth)
-                let plan = workload.plan(settings).paced(pacing)
+                let plan = workload.plan(settings, for: opened, pinning: try programs.pinning).paced(pacing)
                 let results = try Alternation(rounds: rounds, length: .seconds(seconds)).run([
                     Arm("A", opened[0], plan), Arm("B", opened[1], plan),
                 ])

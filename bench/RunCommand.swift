@@ -14,6 +14,9 @@ struct RunCommand: ParsableCommand {
             load generator may have limited is marked with *. In a cluster, a broker's request goes to every node and counts \
             when all have answered, lookups are spread over the nodes, and CPU US is that of the busiest node. The exit \
             status is 1 if a response was wrong or missing, or p99 is above --bound.
+
+            If all servers are on loopback, the brokers of fleet and idle answer probes. Each result reports whether \
+            its brokers did.
             """)
 
     /// What can be measured.
@@ -50,9 +53,6 @@ struct RunCommand: ParsableCommand {
             printLine("server \(server.label) at \(server.address); load average \(report.machine.loadAverage)")
             printText(report.versions)
             if let start = server.startMilliseconds { printLine("start to first answer: \(tenths(start)) ms") }
-            printLine(
-                "these brokers answer no probes, which take about half of a node's CPU time at rest in protect"
-            )
             let session = try pace.session(server, target.programs)
             var table = MeasurementTable()
             for step in steps {
@@ -65,7 +65,8 @@ struct RunCommand: ParsableCommand {
                     report.figures += try idleFigures(session)
                 default:
                     guard let workload = Workload(rawValue: step.kind.rawValue) else { continue }
-                    let measured = try session.measure(workload.plan(step.settings), try pace.pace)
+                    let plan = workload.plan(step.settings, for: [server], pinning: session.pinning)
+                    let measured = try session.measure(plan, try pace.pace)
                     report.measurements.append(measured.measurement)
                     if let hgrm {
                         try TextFile.write(
@@ -76,7 +77,7 @@ struct RunCommand: ParsableCommand {
                 // After each, since the next one may end the server.
                 if let json { try report.write(json) }
             }
-            for figure in report.figures { printText(figure.line) }
+            printFigures(report.figures)
             if report.hasWrongAnswers || report.measurements.contains(where: { $0.wrong > 0 }) { throw ExitCode(1) }
             try pace.checkBound(report.measurements)
         }

@@ -49,6 +49,7 @@ struct SoakCommand: ParsableCommand {
                 if log.samples.count % Self.workloads.count == 0 || log.answered >= operations { printLine(log.line) }
             }
         }
+        printText(ProbeAnswers.notListening.text)
         printText(log.verdict(growth: growth))
         if !log.isGood(growth: growth) { throw ExitCode(1) }
     }

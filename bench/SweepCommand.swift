@@ -58,7 +58,8 @@ struct SweepCommand: ParsableCommand {
                     report = Report(of: server)
                     printText(report.versions)
                 }
-                try pace.session(server, target.programs).measure(workload.plan(step.settings), at: step.paces) {
+                let plan = workload.plan(step.settings, for: [server], pinning: try target.programs.pinning)
+                try pace.session(server, target.programs).measure(plan, at: step.paces) {
                     measured throws(LoadError) in
                     var found = measured.measurement
                     if over == .connections { found.name += ", \(found.connections) connections" }

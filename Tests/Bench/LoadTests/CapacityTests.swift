@@ -297,6 +297,7 @@ struct CapacityTests {
         #expect(text.contains(" \(figures[1].median.short) registrations a second (3 unchanged topics each)"))
         #expect(!text.contains("extrapolat") && !text.contains("brokers at a"))
         #expect(text.contains("; the slowest node was ns-"))
+        #expect(text.contains("The brokers answered no probes."))
     }
 
     @Test func aServerWithWrongRoutesCarriesNothing() throws {

@@ -46,7 +46,7 @@ struct GeneratorLimitTests {
         for text in texts + Plot.pictures([report], names: ["a"]).map(\.svg) {
             #expect(text.contains("generator") == isLimited)
         }
-        #expect(found.generatorLimited == isLimited && curve.csv.hasSuffix(isLimited ? ",1\n" : ",0\n"))
+        #expect(found.generatorLimited == isLimited && curve.csv.hasSuffix(isLimited ? ",1,0\n" : ",0,0\n"))
     }
 
     @Test(arguments: runs.prefix(2)) func anOlderFileIsJudgedByItsCPUTimes(run: Run, isLimited: Bool) {

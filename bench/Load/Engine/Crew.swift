@@ -52,6 +52,7 @@ struct Crew {
     /// So many generators, but no more than connections; pinned, they take the load's core and those after it.
     init(_ plan: Plan, to server: ServerUnderTest, size: Int, pinning: Pinning?) throws(LoadError) {
         (self.plan, self.server, self.pinning) = (plan, server, pinning)
+        plan.ports.responder?.resetCounts()
         let lanes = plan.traffics[0].lanes
         for number in 0..<min(size, lanes.count) {
             var part = number == 0 ? plan : Plan(plan.name, book: plan.book, traffics: [plan.traffics[0]])
@@ -88,7 +89,9 @@ struct Crew {
         }
         let threads = members.dropFirst().compactMap { $0.start() }
         var readings: [[ServerUsage]] = []
+        var probeCounts: [Int] = []
         members[0].run {
+            probeCounts.append(plan.ports.answers.answers)
             if !server.others.isEmpty { readings.append(server.processes.compactMap(ServerUsage.read)) }
             return server.usage()
         }
@@ -97,6 +100,8 @@ struct Crew {
             throw LoadError(.machine, "cannot start a thread for another generator")
         }
         var outcome = try members[0].result.get()
+        outcome.probes = plan.ports.answers
+        outcome.probes.answers = (probeCounts.last ?? 0) - (probeCounts.first ?? 0)
         outcome.nodeTimes = zip(readings.first ?? [], readings.last ?? []).map { $1.cpuNanoseconds - $0.cpuNanoseconds }
         if let largest = readings.last?.map(\.residentBytes).max() { outcome.usages[1]?.residentBytes = largest }
         for member in members.dropFirst() { outcome.add(try member.result.get()) }

@@ -30,16 +30,30 @@ struct Endpoint {
         }
     }
 
+    /// The host that a server on loopback sees connections come from; nil for any other server.
+    var loopbackSource: String? {
+        withUnsafeBytes(of: storage) { bytes in
+            if Int32(storage.ss_family) == AF_INET {
+                return UInt32(bigEndian: bytes.load(as: sockaddr_in.self).sin_addr.s_addr) >> 24 == 127
+                    ? "127.0.0.1" : nil
+            }
+            let host = withUnsafeBytes(of: bytes.load(as: sockaddr_in6.self).sin6_addr) { [UInt8]($0) }
+            return host == [UInt8](repeating: 0, count: 15) + [1] ? "::1" : nil
+        }
+    }
+
     /// A non-blocking connected socket.
     ///
-    /// - Parameter number: how many there were before: loopback connections beyond 10,000 come from further source addresses.
-    func connect(_ number: Int) throws(LoadError) -> Int32 {
+    /// - Parameters:
+    ///   - number: how many there were before: loopback connections beyond 10,000 come from further source addresses.
+    ///   - keepsSource: whether it comes from `loopbackSource` even then.
+    func connect(_ number: Int, keepsSource: Bool = false) throws(LoadError) -> Int32 {
         let family = Int32(storage.ss_family)
         let descriptor = socket(family, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_NONBLOCK.rawValue), 0)
         guard descriptor >= 0 else { throw failure("open connection \(number + 1)", .machine, errno) }
         var on: Int32 = 1
         setsockopt(descriptor, Int32(IPPROTO_TCP), TCP_NODELAY, &on, socklen_t(MemoryLayout<Int32>.size))
-        bindSource(descriptor, number)
+        if !keepsSource { bindSource(descriptor, number) }
         let status = withUnsafePointer(to: storage) {
             $0.withMemoryRebound(to: sockaddr.self, capacity: 1) { Glibc.connect(descriptor, $0, length) }
         }

@@ -152,8 +152,10 @@ public struct Generator: ~Copyable {
         _ requests: [RequestBook.RequestID], traffic: Int32, repeats: Bool
     ) throws(LoadError) {
         lanes.append(Lane(socket: Int32(sockets.count), traffic: traffic, requests: requests, repeats: repeats))
+        // A node probes a broker at the host that its registration came from.
+        let keepsSource = plan.ports.responder != nil && requests.contains { [entries] in entries[Int($0)].goesToAll }
         for endpoint in endpoints {
-            let descriptor = try endpoint.connect(sockets.count)
+            let descriptor = try endpoint.connect(sockets.count, keepsSource: keepsSource)
             let tls = usesTLS ? LoadTLS(descriptor) : nil
             poller.add(descriptor, index: sockets.count)
             sockets.append(LoadSocket(descriptor, tls: tls))

@@ -40,6 +40,8 @@ public struct RunOutcome {
     var hasRefusals = false
     /// The CPU time of each node of a cluster in nanoseconds, for a run of one repetition.
     var nodeTimes: [Int64] = []
+    /// The probes that the brokers answered, for a run of one repetition.
+    var probes = ProbeAnswers.notListening
     /// Connections that the server closed.
     public var closedConnections = 0
     /// The first few wrong answers and closed connections.

@@ -50,6 +50,8 @@ public struct Plan {
     var spins = true
     /// Whether the preparation is sent again every minute, so that its brokers do not expire.
     var refreshesPreparation = true
+    /// Where its brokers answer probes. The ports stay open as long as the plan exists.
+    var ports = BrokerPorts.closed(reason: nil)
 
     /// Describes a run.
     public init(

@@ -12,6 +12,8 @@ public struct LimitFigure: Codable, Sendable {
     public var goal: Goal?
     /// What else one wants to know of it.
     public var detail: String
+    /// Whether the brokers answered probes; nil for a figure without a server, and in older files.
+    package var probes: ProbeAnswers? = .notListening
 
     /// A bound.
     public struct Goal: Hashable, Codable, Sendable {

@@ -14,6 +14,8 @@ public struct IdleConnections {
         public var wrong: Int
         /// Why they were wrong or missing.
         var reasons: [String]
+        /// The probes that the two brokers answered.
+        var probes = ProbeAnswers.notListening
     }
 
     /// Connections; the descriptor limit bounds them, in this process and in the server.
@@ -33,6 +35,8 @@ public struct IdleConnections {
 
     /// Descriptors that everything else needs.
     private static let otherDescriptors = 100
+    /// The brokers whose topics are looked up.
+    private static let asked = Fleet(brokers: 2, topics: 2, spread: 2, label: "asked")
 
     /// The most that one process may open here.
     public static var limit: Int { DescriptorLimit.raised - otherDescriptors }
@@ -42,8 +46,9 @@ public struct IdleConnections {
         guard count <= Self.limit else {
             throw LoadError(.usage, "\(count) idle connections: at most \(Self.limit) descriptors are allowed here")
         }
-        let first = try Crew(plan(count / 2), to: server, size: 1, pinning: nil)
-        let second = try Crew(plan(count - count / 2), to: server, size: 1, pinning: nil)
+        let ports = BrokerPorts(brokers: Self.asked.brokers, for: [server], connections: count, pinning: nil)
+        let first = try Crew(plan(count / 2, ports), to: server, size: 1, pinning: nil)
+        let second = try Crew(plan(count - count / 2, ports), to: server, size: 1, pinning: nil)
         // Both register the same brokers.
         defer { withExtendedLifetime(second) { first.finish() } }
         let before = try first.run(.open(perSecond: lookupsPerSecond), warmUp: .zero, length: .milliseconds(200))
@@ -57,12 +62,13 @@ public struct IdleConnections {
         }
         return Reading(
             count: count, bytesPerConnection: bytes, lookups: after.intervals[0][0].latencies,
-            wrong: wrong.reduce(0, +), reasons: before.reasons + after.reasons)
+            wrong: wrong.reduce(0, +), reasons: before.reasons + after.reasons, probes: after.probes)
     }
 
-    private func plan(_ idle: Int) -> Plan {
-        var builder = PlanBuilder(
-            WorkloadSettings(fleet: Fleet(brokers: 2, topics: 2, spread: 2, label: "asked")), form: form)
+    private func plan(_ idle: Int, _ ports: BrokerPorts) -> Plan {
+        var fleet = Self.asked
+        fleet.listenAddresses = ports.responder?.addresses
+        var builder = PlanBuilder(WorkloadSettings(fleet: fleet), form: form)
         builder.registerFleet()
         let miss = builder.missingLookup()
         let lookups = builder.rotated(builder.lookups(4), over: 4)
@@ -71,6 +77,7 @@ public struct IdleConnections {
             preparation: builder.preparation + .init(repeating: [miss], count: idle),
             traffics: [Traffic("lookups", lanes: lookups, pacing: .open(perSecond: lookupsPerSecond))])
         plan.cleanup = builder.unregistrations() + builder.deletions()
+        plan.ports = ports
         return plan
     }
 }
@@ -80,12 +87,15 @@ extension Array where Element == IdleConnections.Reading {
     public var figures: [LimitFigure] {
         let count = map(\.count).max() ?? 0
         let wrong = reduce(0) { $0 + $1.wrong }
-        let lookups = LimitFigure(
+        var lookups = LimitFigure(
             "p99 of lookups beside \(count.grouped) idle connections", Percentile(99, of: map(\.lookups)),
             detail: wrong == 0 ? "" : LimitFigure.wrongText(wrong, reasons: flatMap(\.reasons)))
+        for reading in self { lookups.probes = reading.probes.adding(lookups.probes) }
         let bytes = Spread(compactMap(\.bytesPerConnection))
         guard !bytes.values.isEmpty else { return [lookups] }
-        return [LimitFigure("memory of an idle connection, \(count.grouped) of them", bytes, "B").atMost(512), lookups]
+        var memory = LimitFigure("memory of an idle connection, \(count.grouped) of them", bytes, "B").atMost(512)
+        memory.probes = lookups.probes
+        return [memory, lookups]
     }
 }
 

@@ -45,6 +45,7 @@ public struct Measured {
                         ? outcome.nodeTimes.map { Double($0) / 1_000 / Double(answered) } : nil))
             latencies.add(interval.latencies)
         }
+        measurement.probes = outcome.probes.adding(measurement.probes)
         if outcome.generatorLoad.isLimit { limitedRuns += 1 }
         measurement.latencies = Self.percentiles(of: latencies)
         measurement.distribution = PercentileDistribution(latencies).steps.map {

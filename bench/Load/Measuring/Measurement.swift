@@ -64,6 +64,8 @@ public struct Measurement: Codable, Sendable {
     public var ceilingPerSecond: Double?
     /// Whether the load generator may have limited the rate or the capacity. Older files do not have it; use `isGeneratorLimited`.
     var generatorLimited: Bool?
+    /// Whether the brokers answered probes. Older files do not have it; their brokers answered none.
+    package var probes: ProbeAnswers?
     /// What a reader must know: wrong answers in words, overload.
     public var notes: [String] = []
 

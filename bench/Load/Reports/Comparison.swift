@@ -26,6 +26,7 @@ public struct Comparison {
             lines.append(
                 line("resident MiB", Spread([Double(before) / 1_048_576]), Spread([Double(after) / 1_048_576])))
         }
+        lines += Self.lines(probes: first.probes, second.probes)
         for (label, side) in [("A", first), ("B", second)] {
             if side.isGeneratorLimited {
                 lines.append("  \(label): \(GeneratorLoad.warning), so the true ratio may differ")
@@ -63,6 +64,12 @@ public struct Comparison {
         let isSure = left.highest < right.lowest || right.highest < left.lowest
         return
             "\(text) (\(range.lowest.decimals(2)) to \(range.highest.decimals(2)))\(isSure ? "" : ", spreads overlap")"
+    }
+
+    /// Whether the brokers of A and B answered probes.
+    static func lines(probes first: ProbeAnswers?, _ second: ProbeAnswers?) -> [String] {
+        let (a, b) = ((first ?? .notListening).text, (second ?? .notListening).text)
+        return a == b ? ["  A and B: \(a)"] : ["  A: \(a)", "  B: \(b)"]
     }
 
     /// The values of one figure in A and B, and their details.
@@ -116,6 +123,9 @@ extension Report {
             }
             lines.append("\(figure.name)")
             lines += Comparison.lines(figure, second)
+            if figure.probes != nil || second.probes != nil {
+                lines += Comparison.lines(probes: figure.probes, second.probes)
+            }
         }
         lines += otherFigures.filter { new in !figures.contains { $0.name == new.name } }.map {
             "\($0.name): only in B"

@@ -26,7 +26,7 @@ public struct Curve {
     /// The columns that begin with `all` have the percentiles of all requests of the point.
     public var csv: String {
         var text = "\(axis.rawValue),repetition,capacity,due,answered,wrong,saturated,cpu,p50,p90,p99,p999,max,"
-        text += "allP50,allP90,allP99,allP999,allMax,generatorLimited\n"
+        text += "allP50,allP90,allP99,allP999,allMax,generatorLimited,answeringBrokers\n"
         for (value, found) in points {
             let overall = Measurement.percentiles.map { found.latency($0).overall }
             for (number, one) in found.repetitions.enumerated() {
@@ -37,7 +37,8 @@ public struct Curve {
                 let times = [one.cpuMicroseconds] + (one.latencies + overall).map { found.isSaturated ? nil : $0 }
                 text +=
                     (counts.map { $0?.decimals(0) ?? "" } + times.map { $0?.decimals(2) ?? "" }).joined(separator: ",")
-                    + (found.isGeneratorLimited ? ",1\n" : ",0\n")
+                    + (found.isGeneratorLimited ? ",1" : ",0")
+                text += ",\(found.probes?.answeringBrokers ?? 0)\n"
             }
         }
         return text

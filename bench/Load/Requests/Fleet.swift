@@ -19,6 +19,8 @@ public struct Fleet: Hashable, Codable, Sendable {
     public var style = BrokerStyle.v5
     /// Tells fleets of one server apart; part of every name.
     public var label = "bench"
+    /// The `host:port` at which each broker answers probes; nil if the brokers do not listen.
+    var listenAddresses: [String]?
 
     /// Limits of what a run may ask for: the largest that users report (10,000 brokers; 60,000 topics fill one 16 MiB frame).
     public static let brokerLimit = 10_000
@@ -60,9 +62,9 @@ public struct Fleet: Hashable, Codable, Sendable {
     /// A broker's name.
     public func name(of broker: Int) -> String { "\(label)-broker-\(broker)" }
 
-    /// A broker's address; it never has to be reached.
+    /// A broker's address. It is made up unless the broker listens.
     public func address(of broker: Int) -> String {
-        "10.\(broker >> 16 & 255).\(broker >> 8 & 255).\(broker & 255):10911"
+        listenAddresses?[broker] ?? "10.\(broker >> 16 & 255).\(broker >> 8 & 255).\(broker & 255):10911"
     }
 
     /// The DataVersion of the state with this counter.

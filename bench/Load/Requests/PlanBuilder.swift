@@ -10,7 +10,7 @@ struct PlanBuilder {
     }
 
     /// Connections that register the brokers before anything is measured.
-    private static let preparingConnections = 64
+    static let preparingConnections = 64
 
     let settings: WorkloadSettings
     let book: RequestBook

@@ -72,6 +72,29 @@ extension Workload {
 
     private var changesTables: Bool { self == .changed || self == .churn }
 
+    /// The plan for these servers, which get it one at a time. The brokers of `fleet` answer their probes if they can.
+    package func plan(_ settings: WorkloadSettings, for servers: [ServerUnderTest], pinning: Pinning?) -> Plan {
+        guard self == .fleet else { return plan(settings) }
+        let (brokers, bystanders) = (settings.fleet.brokers, settings.bystanders?.brokers ?? 0)
+        // An upper bound: any traffic may register a fleet and its bystanders first.
+        let connections = ([.fleet, .heartbeat] + settings.beside.map(\.workload)).reduce(0) {
+            (sum, traffic: Workload) in
+            sum + (traffic.isOfClients ? settings.clients : brokers) + 2 * PlanBuilder.preparingConnections
+        }
+        let ports = BrokerPorts(brokers: brokers + bystanders, for: servers, connections: connections, pinning: pinning)
+        var settings = settings
+        if let addresses = ports.responder?.addresses {
+            settings.fleet.listenAddresses = Array(addresses[..<brokers])
+            settings.bystanders?.listenAddresses = Array(addresses[brokers...])
+        }
+        var plan = plan(settings)
+        plan.ports = ports
+        if settings.beside.contains(where: \.workload.changesTables) {
+            plan.notes.append("changed and churn have additional brokers, which answer no probes")
+        }
+        return plan
+    }
+
     /// Everything that this workload sends. The pace is one request at a time on each connection; see `Plan.paced`.
     public func plan(_ settings: WorkloadSettings) -> Plan {
         var builder = PlanBuilder(settings)
@@ -90,6 +113,7 @@ extension Workload {
             if changesTables || other.workload.changesTables {
                 var own = settings
                 own.fleet.label = "beside-\(number + 1)"
+                own.fleet.listenAddresses = nil
                 senders = PlanBuilder(own, book: builder.book)
                 if other.workload != .churn { senders.registerFleet() }
                 plan.preparation += senders.preparation
