@@ -69,6 +69,7 @@ struct GossipCommand: ParsableCommand {
         var isReached = true
         do {
             for part in parts {
+                Activity.begin(part.rawValue)
                 for var section in try measure(part) {
                     if part == .warmUp || part == .interference { section.notes.append(ProbeAnswers.notListening.text) }
                     show(section, serverVersion: part.startsNodes ? serverVersion : nil)

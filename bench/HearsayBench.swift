@@ -1,5 +1,4 @@
 import Arguments
-import Glibc
 import Load
 import TerminalText
 
@@ -76,6 +75,5 @@ func printFigures(_ figures: [LimitFigure]) {
 }
 
 func writeLine(_ descriptor: Int32, _ line: String) {
-    let bytes = Array((line + "\n").utf8)
-    bytes.withUnsafeBytes { _ = write(descriptor, $0.baseAddress, $0.count) }
+    Progress.interrupt(with: line + "\n", to: descriptor)
 }

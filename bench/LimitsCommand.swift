@@ -36,6 +36,7 @@ struct LimitsCommand: ParsableCommand {
             printText(report.versions)
             printLine("load average \(MachineFacts.loadAverage); \(rounds) rounds of \(tenths(seconds)) s")
             for part in parts.isEmpty ? Limits.Part.allCases : parts {
+                Activity.begin(part.rawValue)
                 let measured = try limits.measure(part)
                 report.figures += measured
                 printFigures(measured)

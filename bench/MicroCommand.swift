@@ -21,6 +21,7 @@ struct MicroCommand: ParsableCommand {
             var report = Report(of: nil)
             printText(softwareVersion)
             for part in parts.isEmpty ? MicroBenchmark.allCases : parts {
+                Activity.begin(part.rawValue)
                 var figure = part.run(size: size, rounds: rounds)
                 figure.probes = nil
                 printText(figure.line)

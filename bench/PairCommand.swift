@@ -39,6 +39,7 @@ struct PairCommand: ParsableCommand {
             printText("A: \(opened[0].label)   B: \(opened[1].label)   load average \(reports[0].machine.loadAverage)")
             printText("A: \(reports[0].versions)   B: \(reports[1].versions)")
             for workload in workload {
+                Activity.begin(workload.rawValue)
                 let settings = try fleet.settings(
                     workload == .fleet ? workload.usualFleet : Fleet(spread: workload == .hit ? 2 : 1))
                 let pacing = rate.map { Pacing.open(perSecond: $0) } ?? .closed(depth: depth)

@@ -40,6 +40,8 @@ private func removeNodeSettings() {
 func exiting(_ measure: () throws -> Void) throws {
     removeNodeSettings()
     do {
+        try Progress.start()
+        defer { Progress.stop() }
         try measure()
     } catch let error as LoadError {
         writeLine(2, "hearsay-bench: \(error)")

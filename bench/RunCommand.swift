@@ -56,6 +56,7 @@ struct RunCommand: ParsableCommand {
             let session = try pace.session(server, target.programs)
             var table = MeasurementTable()
             for step in steps {
+                Activity.begin(step.kind.rawValue)
                 switch step.kind {
                 case .storm:
                     report.figures += try StormRun(step.settings.fleet, target, repetitions: pace.repetitions).figures()

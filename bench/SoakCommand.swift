@@ -42,6 +42,7 @@ struct SoakCommand: ParsableCommand {
                 let workload = Self.workloads[log.samples.count % Self.workloads.count]
                 let fleet = Fleet(brokers: brokers, topics: topics, spread: spread, label: "soak-\(log.samples.count)")
                 try fleet.check()
+                Activity.begin(workload.rawValue)
                 let measured = try session.measure(
                     workload.plan(WorkloadSettings(fleet: fleet)), .closed(depth: Self.depth))
                 log.add(measured.measurement, residentBytes: server.usage()?.residentBytes)

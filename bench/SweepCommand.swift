@@ -52,6 +52,7 @@ struct SweepCommand: ParsableCommand {
             var report = Report(of: nil)
             var table = MeasurementTable()
             for step in steps {
+                Activity.begin(workload.rawValue + (step.value.map { ", \($0) \(over.rawValue)" } ?? ""))
                 let server = try target.open()
                 defer { server.stop() }
                 if report.measurements.isEmpty {

@@ -47,6 +47,7 @@ import Testing
     @Test(arguments: [
         (0.1, "echo MISSED; exit 1", nil), (1.5, "echo reached", "other processes use 1.5 cores"),
         (0.1, "echo 3 WRONG", "responses were wrong"), (0.1, "echo reached; exit 2", "ended with status 2"),
+        (0.1, "echo reached; echo '[4 s] storm' >&2", nil), (0.1, "echo reached; echo failed >&2", "status 0\nfailed"),
     ])
     func onlyACleanMeasurementIsRecorded(busy: Double, end: String, refusal: String?) throws {
         let checkout = try checkout([

@@ -274,10 +274,11 @@ struct CapacityTests {
 
     // MARK: The command
 
-    private func capacity(_ arguments: [String]) throws -> (ending: NodeProcess.Ending, lines: [String]) {
+    private func capacity(_ arguments: [String]) throws -> (ending: NodeProcess.Ending, lines: [String], errors: String)
+    {
         let small = ["capacity", "--brokers", "4", "--topics", "3", "--seconds", "0.03", "--warm-up", "0.02"]
         let process = try NodeProcess(ProductsDirectory.executable("hearsay-bench"), arguments: small + arguments)
-        return (try process.waitForExit(within: .seconds(600)), process.outputLines)
+        return (try process.waitForExit(within: .seconds(600)), process.outputLines, process.errorText)
     }
 
     /// With a bound of a minute, even the slowest host carries four brokers.
@@ -290,6 +291,10 @@ struct CapacityTests {
         ])
         #expect(run.ending == .exit(0) && ContinuousClock.now - start >= .seconds(20))
         #expect(run.lines.allSatisfy { $0.count <= 100 })
+        // The run of 20 s reports its progress every 5 s or sooner, in plain lines and apart from the results.
+        let progress = run.errors.split(separator: "\n").map { $0.wholeMatch(of: /\[[0-9]+ s\] ([ -~]+)/)?.1 }
+        #expect(progress.count { $0 == "capacity: confirming the rate" } >= 4, "\(run.errors)")
+        #expect(!progress.contains(nil) && !run.lines.contains { $0.hasPrefix("[") })
         let text = run.lines.flatMap { $0.split(separator: " ") }.joined(separator: " ")
         let figures = try Report.read(file).figures.map(\.value)
         try #require(figures.map(\.values.count) == [3, 1])

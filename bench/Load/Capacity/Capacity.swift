@@ -41,6 +41,7 @@ public struct Capacity {
     /// - Returns: one result for each server.
     public func measure(_ servers: [ServerUnderTest], progress: (String) -> Void) throws(LoadError) -> [CapacityResult]
     {
+        Activity.begin("capacity")
         let plan = plan
         var crews: [Crew] = []
         for server in servers { crews.append(try Crew(plan, to: server, size: generators, pinning: pinning)) }
@@ -51,12 +52,14 @@ public struct Capacity {
                 server: label, fleet: settings.fleet, bound: bound, nodes: nodes, isStartedHere: server.isStartedHere)
         }
         if warmUp > .zero {
+            Activity.enter("warm-up")
             let warmUps = try warm(&crews)
             for index in results.indices { results[index].wasStillWarming = !warmUps[index].isSteady }
             let seconds = warmUp / .seconds(1) * Double(warmUps[0].rates.count) / Double(WarmUp.minimumSlices)
             progress("warm-up: \(seconds.short) s")
         }
         for run in 0..<runs {
+            Activity.enter("search \(run + 1) of \(runs)")
             for index in run % 2 == 0 ? Array(crews.indices) : crews.indices.reversed() {
                 results[index].runs.append(try search(&crews[index]))
             }
@@ -115,6 +118,7 @@ public struct Capacity {
     private func confirm(
         _ results: [CapacityResult], _ crews: inout [Crew], progress: (String) -> Void
     ) throws(LoadError) -> [Confirmation] {
+        Activity.enter("confirming the rate")
         var confirmations = results.map {
             Confirmation(found: $0.medianRun.brokers, minimum: settings.fleet.brokers, length: confirmationLength)
         }

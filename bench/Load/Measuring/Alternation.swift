@@ -35,6 +35,7 @@ public struct Alternation {
     public func run(_ arms: [Arm]) throws(LoadError) -> [Measured] {
         var results = arms.map { Measured($0.plan) }
         for round in 0..<rounds {
+            Activity.enter("round \(round + 1) of \(rounds)")
             for index in round % 2 == 0 ? Array(arms.indices) : arms.indices.reversed() {
                 let arm = arms[index]
                 let crew = try Crew(arm.plan, to: arm.server, size: 1, pinning: nil)

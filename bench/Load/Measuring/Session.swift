@@ -51,6 +51,7 @@ public struct Session {
         var warmUp = phases.warmUp
         func capacity() throws(LoadError) -> Double {
             if let known { return known.perSecond }
+            Activity.enter("searching for the capacity")
             let found = try self.capacity(plan, &crew, warmUp: warmUp)
             (known, warmUp) = (found, runUp)
             return found.perSecond
@@ -79,6 +80,8 @@ public struct Session {
     {
         var result = Measured(plan.paced(pacing))
         for repetition in 0..<phases.repetitions {
+            Activity.enter(
+                "\(repetition == 0 ? "warm-up and " : "")repetition \(repetition + 1) of \(phases.repetitions)")
             result.add(try crew.run(pacing, warmUp: repetition == 0 ? warmUp : runUp, length: phases.length))
         }
         return result
@@ -105,6 +108,7 @@ public struct Session {
     private func ceiling(_ plan: Plan) throws(LoadError) -> Double? {
         // The C server is one server without TLS.
         guard let limitServer, server.isPlain else { return nil }
+        Activity.enter("measuring the load generator's ceiling")
         // A registration has no body for an answer, and one over another connection would end its broker with that.
         let first = plan.traffics[0].lanes[0][0]
         let body =
@@ -127,6 +131,7 @@ public struct Session {
                 && found.latency(99).overall <= bound / .microseconds(1)
         }
         var search = KneeSearch(ceiling: capacity)
+        Activity.enter("searching for the knee")
         while let rate = search.next {
             var trial = Measured(plan.paced(.open(perSecond: rate)))
             trial.add(try crew.overload(.open(perSecond: rate), warmUp: runUp, length: phases.length))
