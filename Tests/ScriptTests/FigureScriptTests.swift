@@ -67,4 +67,26 @@ import Testing
             + "| p99 (ms) | 8.00 (1.00–9.00) | at most 2, **missed** |\n\nCommit `abcdefg`"
         #expect(page.contains(rows) == (refusal == nil))
     }
+
+    @Test(arguments: [
+        (1_000, "", nil), (999, "", "999 of 1,000 brokers answered probes"), (1_000, "saturated", "small: saturated"),
+    ])
+    func theSizingTableNeedsItsWholeLoad(answering: Int, note: String, refusal: String?) throws {
+        let checkout = try checkout([
+            "bin/hearsay": "#!/bin/sh\necho hearsay 9.9.9\n",
+            "bin/hearsay-bench": "#!/bin/sh\nfor last; do :; done\ntee \"$last\" <result\n",
+            "result": """
+            {"measurements": [{"notes": ["\(note)"], "probes": {"listeningBrokers": 1000, "answeringBrokers": \(answering)},
+            "repetitions": [{"answered": 1, "seconds": 1, "cpuMicroseconds": 1, "residentBytes": 1}]}]}
+            """,
+        ])
+        let prepare = "chmod +x bin/*; echo 'def busy_cores(): return 1' >>scripts/measuring/host.py; "
+        let (ending, said) = try checkout.run(
+            prepare + script("benchmarks --programs bin --busy-limit 1 --measure sites"))
+        #expect(ending == .exit(refusal == nil ? 0 : 1), "\(said)")
+        #expect(said.contains(refusal ?? "| many brokers | 1,000 |"), "\(said)")
+        // The other table of the page keeps its own release.
+        let page = try #require(text(of: checkout.directory.file("docs/benchmarks.md")))
+        #expect(page.ranges(of: "Hearsay 9.9.9").count == (refusal == nil ? 1 : 0))
+    }
 }

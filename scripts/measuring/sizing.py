@@ -1,4 +1,4 @@
-"""The tables of docs/benchmarks.md: registrations a second by set-up, and the memory and CPU time of three sites."""
+"""The tables of docs/benchmarks.md: registrations a second by set-up, and the memory and CPU time of four sites."""
 
 from statistics import median
 from typing import Any
@@ -15,7 +15,12 @@ SETUPS = {
     "3 nodes, protect, TLS": "--nodes 3 --gossip protect --tls",
 }
 # Brokers, topics of each, brokers that share a topic, and lookups a second in the whole cluster.
-SITES = {"small": (4, 100, 2, 100), "medium": (50, 1_000, 5, 2_000), "large": (300, 5_000, 10, 20_000)}
+SITES = {
+    "small": (4, 100, 2, 100),
+    "medium": (50, 1_000, 5, 2_000),
+    "large": (300, 5_000, 10, 20_000),
+    "many brokers": (1_000, 1_000, 10, 2_000),
+}
 # For each step, the command, and the options that each of its runs adds.
 STEPS = {
     "registrations": (
@@ -23,7 +28,9 @@ STEPS = {
         {f"{topics} topics, {name}": f"--topics {topics} {more}" for topics in TOPICS for name, more in SETUPS.items()},
     ),
     "sites": (
-        "run fleet --nodes 3 --gossip protect --seconds 3 --repetitions 3 --no-ceiling",
+        # The warm-up is one heartbeat period, and a repetition is three probe intervals. A run ends within a minute,
+        # after which hearsay-bench would register all brokers again at once.
+        "run fleet --nodes 3 --gossip protect --warm-up 30 --seconds 6 --repetitions 3 --no-ceiling",
         {name: "--brokers {} --topics {} --spread {} --rate {}".format(*site) for name, site in SITES.items()},
     ),
 }
@@ -65,13 +72,23 @@ def registrations_chart(runs: Runs) -> str:
 
 def sites_table(runs: Runs) -> str:
     rows = []
-    for name, (brokers, topics, spread, lookups) in SITES.items():
+    for name in runs:
+        brokers, topics, spread, lookups = SITES[name]
         memory = [one["residentBytes"] / 2**20 for one in runs[name]]
         load = [100 * rate(one) / per_core(one) for one in runs[name]]
         sizes = (f"{size:,}" for size in (brokers, topics, brokers * topics // spread, lookups))
         rows.append([name, *sizes, f"{max(memory):,.0f} MiB", f"{pages.spread(load, 2)} %"])
     head = ["site", "brokers", "topics of a broker", "topics", "lookups/s", "memory of a node", "CPU, of one core"]
     return pages.table(head, rows)
+
+
+def site_fault(name: str, measurement: dict[str, Any]) -> str | None:
+    """Why a run did not put the load of its row on the nodes; None if it did."""
+    brokers, probes = SITES[name][0], measurement.get("probes", {})
+    if (answering := probes.get("answeringBrokers", 0)) < brokers:
+        reason = f": {probes['reason']}" if "reason" in probes else ""
+        return f"{answering:,} of {brokers:,} brokers answered probes{reason}"
+    return next((note for note in measurement["notes"] if note.startswith("saturated")), None)
 
 
 def table(step: str, runs: Runs, limited: list[str]) -> str:
