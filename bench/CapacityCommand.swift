@@ -10,8 +10,8 @@ struct CapacityCommand: ParsableCommand {
             Registers 1,000 brokers (fewer if they have more than 1,000 topics), warms the server up, and searches for \
             the highest rate of unchanged registrations at which the p99 of 1,000 lookups per second stays within \
             --bound. The result is a rate that then passed one long run. It does not show how many brokers a server \
-            can serve, because these brokers answer no probes; for that, measure `run fleet --brokers N`. This \
-            overloads the server, so do not use a production server. \
+            can serve, because these brokers answer no probes; for that, use `run fleet --gossip protect --brokers N`. \
+            The search overloads the server, so do not use a production server. \
             In a cluster, a registration goes to every node and counts when all have answered. The exit status \
             is 1 if a response was wrong, or a server is too slow even for one heartbeat of each broker in 30 s.
 
@@ -59,7 +59,7 @@ struct CapacityCommand: ParsableCommand {
                 printLine("")
                 printText(prefix + result.sentence)
                 for note in result.notes { printText("  " + note) }
-                printText("  The brokers answered no probes. To include their cost, use `run fleet --brokers N`.")
+                printText("  The brokers answered no probes. Those of `run fleet --gossip protect --brokers N` do.")
             }
             if results.count == 2 { printText("\n" + CapacityResult.ratio(of: results[1], to: results[0])) }
             for (index, result) in results.enumerated() { reports[index].figures = [result.figure, result.rateFigure] }
