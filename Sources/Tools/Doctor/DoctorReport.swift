@@ -67,7 +67,7 @@ package struct DoctorReport: Encodable {
         let arguments = shellArguments([producer.topic ?? "TOPIC"], options: ["--count", "1", "-n", servers])
         let options = isSigned || usesTLS ? ", add your options for TLS and credentials to" : ""
         trial =
-            "Consumers will get a test message, and it cannot be taken back. To send a real one\(options): hearsay produce \(arguments)"
+            "A test message would reach your consumers, and cannot be taken back. To send a real one\(options): hearsay produce \(arguments)"
     }
 
     mutating func add(_ group: GroupCheck) {
