@@ -169,7 +169,7 @@ spec:
             timeoutSeconds: 2
           resources:
             requests: {cpu: 100m, memory: 64Mi}
-            # Bounded by limits in cluster.yaml; docs/benchmarks.md has the memory per topic.
+            # Bounded by limits in cluster.yaml; docs/benchmarks.md has the memory by size of site.
             limits: {memory: 2Gi}
           securityContext:
             allowPrivilegeEscalation: false
