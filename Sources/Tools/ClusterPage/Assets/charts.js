@@ -1,7 +1,7 @@
 // Two small line charts, one line a node: the last five minutes from what the page has heard, all before from what the nodes remember.
 
 import { number, rate, t } from "./language.js";
-import { find, mark, plain } from "./words.js";
+import { find, make, mark } from "./words.js";
 
 /// How long what the page has heard itself is kept.
 const memory = 300_000;
@@ -9,7 +9,7 @@ const memory = 300_000;
 const beat = 5_000;
 /// Lines told apart by colour and by dashes; more nodes than this are summed up in one line.
 const lineLimit = 6;
-const size = { width: 640, height: 150, left: 44, right: 96, top: 10, bottom: 18 };
+const size = { width: 640, height: 150, left: 44, right: 8, top: 10, bottom: 18 };
 
 const svg = (tag, attributes) => {
   const element = document.createElementNS("http://www.w3.org/2000/svg", tag);
@@ -24,6 +24,13 @@ const ceiling = (value) => {
   return [1, 2, 5, 10].map((step) => step * power).find((step) => step >= value);
 };
 
+/// A sample of a line, its name and its latest value. This is HTML, so that a long name wraps.
+const legendEntry = ({ name, points }, index) => {
+  const sample = svg("svg", { class: "chart sample", "aria-hidden": "true" });
+  sample.append(svg("path", { d: "M0 4h24", class: `line l${index}` }));
+  return make("li", {}, sample, make("span", { class: "name" }, name), make("b", {}, points.length ? rate(points.at(-1)[1]) : "–"));
+};
+
 export class Chart {
   constructor(id, what) {
     this.place = find(id);
@@ -33,7 +40,8 @@ export class Chart {
     this.span = memory;
     this.past = [];
     this.picture = svg("svg", { viewBox: `0 0 ${size.width} ${size.height}`, role: "img", class: "chart" });
-    this.place.append(this.picture);
+    this.legend = make("ul", { class: "legend" });
+    this.place.append(this.picture, this.legend);
   }
 
   add(time, names, values) {
@@ -91,25 +99,13 @@ export class Chart {
       label.textContent = text;
       parts.push(label);
     }
-    const ends = lines.map((line) => y(line.points.at(-1)?.[1] ?? 0));
-    // Labels keep their distance, in the order of their lines.
-    const order = ends.map((_, index) => index).sort((one, other) => ends[one] - ends[other]);
-    let next = above + 2;
-    const labels = [];
-    order.forEach((index, place) => {
-      const left_ = order.length - place - 1;
-      labels[index] = Math.max(next, Math.min(ends[index] + 4, height - bottom - left_ * 14 + 4));
-      next = labels[index] + 14;
-    });
     lines.forEach((line, index) => {
       parts.push(svg("polyline", {
         points: line.points.map(([time, value]) => `${x(time).toFixed(1)},${y(value).toFixed(1)}`).join(" "), class: `line l${index}`,
       }));
-      const label = svg("text", { x: width - right + 8, y: labels[index], class: `name l${index}` });
-      label.textContent = `${plain(line.name)} ${line.points.length ? rate(line.points.at(-1)[1]) : "–"}`;
-      parts.push(label);
     });
     this.picture.replaceChildren(...parts);
+    this.legend.replaceChildren(...lines.map(legendEntry));
     mark(this.picture, "aria-label",
       `${this.what}: ${lines.map((line) => `${line.name} ${line.points.length ? rate(line.points.at(-1)[1]) : t("state.unknown")}`).join(", ")}`);
   }

@@ -174,6 +174,7 @@ const choice = find("cluster-choice");
 const offerClusters = () => {
   const names = [...new Set([...rows.values()].map((row) => row.cluster))].sort();
   find("cluster-field").hidden = names.length < 2 && !cluster;
+  box.classList.toggle("clusters", names.length > 1);
   keep(choice, ["", ...names], (name) => name, (name) => make("option", { value: name }, name || t("brokers.allClusters")));
   if (cluster && !names.includes(cluster)) cluster = "";
   choice.value = cluster;
