@@ -60,10 +60,17 @@ import Testing
         let page = try BrowserPage(in: browser)
         try page.open(url: try demo.line { $0.firstMatch(of: /http:\S+/).map { String($0.0) } })
         try demo.line(within: Self.limit) { $0.contains("is cut") ? () : nil }
-        try page.wait(until: "parseInt(document.querySelector('#demo-counts tr:nth-child(2) td')?.textContent) > 0")
+        try page.wait(until: "parseInt(document.querySelector('#demo-counts td')?.textContent) > 0")
         // Member 3 asks a node that has both brokers throughout.
-        try page.wait(for: "3", in: "#demo-owners tr:last-child td:last-child")
-        #expect(try page.texts("#demo-owners tr").count == 5)
+        try page.wait(for: 1, "#picture .member[aria-label='member 3 · broker-b queue 2 · broker-b queue 3']")
+        try page.wait(for: 3, "#picture .wire.lookups")
+        #expect(try page.texts("#picture .label.cut") == ["✕ link cut"])
+        try page.wait(for: "not in route", in: "#picture .member[aria-label^='member 1 · ▲ 2 queues read twice']")
+        #expect(try page.texts("#picture .summary .unread") == ["0", "1", "2"])
+        // Only the step's sentence reports the fault.
+        try page.wait(for: "has removed broker-a", in: "#demo-step")
+        let isRepeated = "[...document.querySelectorAll('#verdict, #problems')].some((one) => one.checkVisibility())"
+        #expect(try page.evaluate(isRepeated) == .boolean(false))
         #expect(try page.texts("#gossip:disabled") == ["Turn gossip on"])
         #expect(try page.texts("#switches button:enabled") == [])
         #expect(browser.complaints == [])

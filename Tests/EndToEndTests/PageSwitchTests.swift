@@ -93,6 +93,8 @@ struct PageSwitchTests {
         try expectShown(page, "#rows .tag:not(:empty)", ["no sends via ns-1", "no sends via ns-1"])
         try page.wait(
             for: "ns-1 still gives broker-a to consumers; Apache's NameServer would have removed it ", in: "#kept li")
+        try expectShown(page, "#picture .label", ["gossip: broker-a is alive", "✕ link cut"])
+        try expectShown(page, "#picture text.covered", ["◆ master kept at ns-1"])
 
         // And why, by the keyboard.
         try page.evaluate("document.querySelector(\"\(cell)\").focus()")

@@ -90,7 +90,9 @@ struct PageTests {
         try page.evaluate("document.querySelector('#topic-list a').click()")
         try page.wait(until: "document.querySelectorAll('#route tbody tr').length >= \(names.count)")
         #expect(try page.texts("#route h3") == ["<svg onload=document.title='owned'>"])
-        #expect(try page.evaluate("document.querySelectorAll('img, svg:not(.chart), body script').length").integer == 0)
+        #expect(
+            try page.evaluate("document.querySelectorAll('img, svg:not(.chart, #picture), body script').length").integer
+                == 0)
         #expect(try page.text("document.title")?.contains("owned") == false)
         #expect(browser.complaints == [])
         withExtendedLifetime((nodes, held)) {}

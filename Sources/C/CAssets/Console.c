@@ -51,6 +51,27 @@ static const struct hearsay_asset assets[] = {
     {"page.js", (const unsigned char[]){
 #embed "../../Tools/ClusterPage/Assets/page.js"
     , 0}},
+    {"picture-boxes.js", (const unsigned char[]){
+#embed "../../Tools/ClusterPage/Assets/picture-boxes.js"
+    , 0}},
+    {"picture-consumers.js", (const unsigned char[]){
+#embed "../../Tools/ClusterPage/Assets/picture-consumers.js"
+    , 0}},
+    {"picture-layout.js", (const unsigned char[]){
+#embed "../../Tools/ClusterPage/Assets/picture-layout.js"
+    , 0}},
+    {"picture-links.js", (const unsigned char[]){
+#embed "../../Tools/ClusterPage/Assets/picture-links.js"
+    , 0}},
+    {"picture-model.js", (const unsigned char[]){
+#embed "../../Tools/ClusterPage/Assets/picture-model.js"
+    , 0}},
+    {"picture.css", (const unsigned char[]){
+#embed "../../Tools/ClusterPage/Assets/picture.css"
+    , 0}},
+    {"picture.js", (const unsigned char[]){
+#embed "../../Tools/ClusterPage/Assets/picture.js"
+    , 0}},
     {"problems.js", (const unsigned char[]){
 #embed "../../Tools/ClusterPage/Assets/problems.js"
     , 0}},
@@ -62,6 +83,9 @@ static const struct hearsay_asset assets[] = {
     , 0}},
     {"stream.js", (const unsigned char[]){
 #embed "../../Tools/ClusterPage/Assets/stream.js"
+    , 0}},
+    {"svg.js", (const unsigned char[]){
+#embed "../../Tools/ClusterPage/Assets/svg.js"
     , 0}},
     {"switches.js", (const unsigned char[]){
 #embed "../../Tools/ClusterPage/Assets/switches.js"

@@ -1,4 +1,5 @@
 import Basics
+import ClusterPage
 import JavaClient
 import Platform
 import Remoting
@@ -20,7 +21,7 @@ final class DemoClients {
     private static let producersNode = 1
 
     private let producersRoute: JavaRoute
-    private var members: [(route: JavaRoute, consumer: JavaConsumer, queues: [MessageQueue])] = []
+    private var members: [(route: JavaRoute, consumer: JavaConsumer, queues: [MessageQueue], node: Int?)] = []
 
     init(platform: any Platform, nodes: [Address]) {
         func route(asking node: Int) -> JavaRoute {
@@ -49,7 +50,8 @@ final class DemoClients {
                     tally?.consumed(message, now: platform.now)
                 }
             }
-            members.append((route, consumer, []))
+            route.onAnswer = { [unowned self] _, node in members[index].node = nodes.firstIndex { $0 == node } }
+            members.append((route, consumer, [], nil))
             consumer.start(firstPoll: Self.pollInterval / 2)
         }
     }
@@ -58,6 +60,11 @@ final class DemoClients {
     func returnToOwnNodes() {
         producersRoute.nextNode = Self.producersNode
         for (index, member) in members.enumerated() { member.route.nextNode = index }
+    }
+
+    /// See `DemoReport.members`.
+    var lookups: [DemoReport.Member] {
+        members.map { DemoReport.Member(node: $0.node, route: $0.route.data?.brokerDatas.map(\.brokerName).sorted()) }
     }
 
     /// See `DemoReport.owners`.

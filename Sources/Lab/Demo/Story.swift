@@ -46,7 +46,7 @@ package final class Story: PageSwitches {
         }
         clients.tally?.review(now: platform.now)
         if let tally = clients.tally { report.counts[report.counts.count - 1] = tally.counts }
-        report.owners = clients.owners
+        (report.owners, report.members) = (clients.owners, clients.lookups)
         takeStep(isCalm: isWhole && clients.areSettled, sight: model.brokers.first { $0.name == "broker-a" }?.sights[0])
         onChange?()
     }

@@ -11,7 +11,8 @@ enum PageAssets {
     /// Style and scripts by their names below `/page`.
     static let parts: [String: HTTPResponse] = {
         let scripts = files(".js").merging(texts.mapValues { Array("export default ".utf8) + $0 }) { file, _ in file }
-        var parts = ["page.css": asset(files(".css")["page"] ?? [], "text/css; charset=utf-8")]
+        var parts: [String: HTTPResponse] = [:]
+        for (name, bytes) in files(".css") { parts["\(name).css"] = asset(bytes, "text/css; charset=utf-8") }
         for (name, bytes) in scripts { parts["\(name).js"] = asset(bytes, "text/javascript; charset=utf-8") }
         return parts
     }()

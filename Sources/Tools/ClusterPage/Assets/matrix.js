@@ -58,12 +58,17 @@ const needsAttention = (row, now) =>
 
 /// Groups with a problem, as cluster and name in JSON.
 let troubled = new Set();
-const isTroubled = (row) => troubled.has(JSON.stringify([row.cluster, row.name]));
+const groupKey = ({ cluster, name }) => JSON.stringify([cluster, name]);
+const isTroubled = (row) => troubled.has(groupKey(row));
 
 const isLost = (row) => row.cells.some(([kind]) => kind === "lost");
 
 /// The broker groups that are drained at some node.
 let drained = new Set();
+/// For each node, the names of the groups that are `drained` there and of those that take `noSends`.
+let restricted = [];
+
+const obstaclesAt = (node) => (node.obstacles ?? []).filter(({ kind }) => hasText(`obstacle.${kind}`));
 
 /// What is broken comes first, then clusters and names.
 const inOrder = (one, other) =>
@@ -82,6 +87,7 @@ export const take = (round, findings) => {
   if (names.join("\n") !== nodes.map((node) => node.name).join("\n")) makeHeads(names);
   nodes = round.nodes;
   drained = new Set(nodes.flatMap((node) => node.drained ?? []));
+  restricted = nodes.map((node) => ({ drained: new Set(node.drained), noSends: new Set(obstaclesAt(node).map(({ broker }) => broker)) }));
   const sources = new Set(nodes.flatMap((node) => node.otherSources ?? [])
     .map(({ name, id, host, address }) => t("brokers.otherSource", { broker: `${name}:${id}`, host, address })));
   find("sources").hidden = !sources.size;
@@ -113,6 +119,21 @@ const dropGhosts = (round) => {
 };
 let hasFewer = false;
 
+/// The indices of the nodes at which a row's group is drained, and at which it takes no sends.
+const restrictions = (row) => ({
+  drainedAt: [...nodes.keys()].filter((index) => restricted[index].drained.has(row.name)),
+  noSendsAt: [...nodes.keys()].filter((index) => restricted[index].noSends.has(row.name)),
+});
+
+/// What the table says of each broker, for the picture. `states` has the word of each cell.
+export const brokers = () => {
+  const now = clock.now();
+  return [...rows.values()].map((row) => ({
+    cluster: row.cluster, name: row.name, id: row.id, states: row.cells.map((cell) => reading(cell, now).word),
+    isTroubled: isTroubled(row), ...restrictions(row),
+  }));
+};
+
 const tally = () => {
   const now = clock.now();
   const counts = { heard: 0, late: 0, protected: 0, aside: 0, learned: 0, missing: 0, unknown: 0, listed: 0, lost: 0, drained: 0 };
@@ -139,6 +160,7 @@ export const summarize = () => {
 /// Switches between the short table of the overview and the full one.
 export const show = (full) => {
   isFull = full;
+  if (!full) [find("chosen-field").hidden, find("chosen").checked] = [true, false];
   box.classList.toggle("full", full);
   arrange();
 };
@@ -146,6 +168,8 @@ export const show = (full) => {
 let filter = "";
 let cluster = "";
 let onlyAttention = false;
+/// The groups of the folded box that was opened in the picture.
+let chosenGroups = new Set();
 let isSorted = [];
 
 const arrange = (isOther = true) => {
@@ -158,9 +182,10 @@ const arrange = (isOther = true) => {
   if (hasTurned) isSorted = [...rows.values()].sort(inOrder);
   if (isOther) offerClusters();
   const chosen = shown[active.row];
+  const onlyChosen = find("chosen").checked && chosenGroups.size > 0;
   shown = !isFull ? isSorted : isSorted.filter((row) =>
     (!filter || `${row.name}:${row.id} ${row.cluster} ${row.address}`.toLowerCase().includes(filter))
-    && (!cluster || row.cluster === cluster) && (!onlyAttention || row.isBroken));
+    && (!cluster || row.cluster === cluster) && (!onlyAttention || row.isBroken) && (!onlyChosen || chosenGroups.has(groupKey(row))));
   find("no-match").hidden = shown.length > 0 || !isSorted.length;
   // Who had the focus keeps it, wherever its row has gone.
   const place = shown.indexOf(chosen);
@@ -195,6 +220,16 @@ find("attention").addEventListener("change", (event) => {
   onlyAttention = event.target.checked;
   arrange();
 });
+find("chosen").addEventListener("change", () => arrange());
+
+/// Limits the full table to these groups, in place of all other filters, until the reader leaves its view.
+export const chooseGroups = (groups) => {
+  chosenGroups = new Set(groups.map(groupKey));
+  filter = cluster = find("find").value = "";
+  onlyAttention = find("attention").checked = find("chosen-field").hidden = false;
+  find("chosen").checked = true;
+  say(find("chosen-text"), t("brokers.chosen", { count: groups.length }));
+};
 
 /// What to do when a cell is chosen, and which cells belong to a cut link.
 export const begin = (explain, cut) => [onExplain, isCut] = [explain, cut];
@@ -248,8 +283,8 @@ export const draw = () => {
 };
 
 /// The text of a broker's badge. It names the nodes for which it holds, unless it holds for all that respond.
-const badge = (key, holds) => {
-  const names = nodes.filter(holds).map((node) => node.name);
+const badge = (key, indices) => {
+  const names = indices.map((index) => nodes[index].name);
   if (!names.length) return "";
   return names.length === nodes.filter((node) => node.up).length ? t(key) : t(`${key}At`, { nodes: listed(names) });
 };
@@ -259,9 +294,10 @@ const drawRow = (element, index, now) => {
   mark(element, "aria-rowindex", index + 2);
   const [head, clusterName, role, address, topics] = element.children;
   const [name, id, tag] = head.children;
-  const obstacles = (node) => (node.obstacles ?? []).filter(({ broker, kind }) => broker === row.name && hasText(`obstacle.${kind}`));
-  const reasons = nodes.flatMap((node) => obstacles(node).map(({ broker, kind }) => `${node.name}: ${t(`obstacle.${kind}`, { broker })}`)).join("\n");
-  say(tag, badge("cell.drained", (node) => node.drained?.includes(row.name)) || badge("cell.noSends", (node) => obstacles(node).length));
+  const { drainedAt, noSendsAt } = restrictions(row);
+  const reasons = nodes.flatMap((node) => obstaclesAt(node).filter(({ broker }) => broker === row.name)
+    .map(({ broker, kind }) => `${node.name}: ${t(`obstacle.${kind}`, { broker })}`)).join("\n");
+  say(tag, badge("cell.drained", drainedAt) || badge("cell.noSends", noSendsAt));
   mark(tag, "title", reasons);
   say(name, row.name);
   say(id, `:${row.id}`);

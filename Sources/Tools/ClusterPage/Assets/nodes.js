@@ -4,7 +4,7 @@ import { hasText, listed, number, rate, short, t } from "./language.js";
 import { isCut } from "./switches.js";
 import { find, keep, make, mark, say } from "./words.js";
 
-const makeCard = () => make("li", { class: "card" },
+const makeCard = () => make("li", { class: "card", tabindex: "-1" },
   make("h3", {}, make("span", { class: "sign", "aria-hidden": "true" }), make("span", { class: "name" }), make("span", { class: "badge" })),
   make("p", { class: "hint" }), make("p", { class: "note" }), make("dl"), make("ul", { class: "peers" }));
 
@@ -19,7 +19,7 @@ const version = (node) => node.software + (node.commit ? ` (${node.commit})` : "
 /// The name of a node state. A newer node may report a state that the page does not know.
 export const stateName = (state) => hasText(`state.${state}`) ? t(`state.${state}`) : state;
 
-const isReady = (node) => ["ready", undefined].includes(node.state);
+export const isReady = (node) => ["ready", undefined].includes(node.state);
 
 /// The CSS class, the sign and the state of a node.
 const appearance = (node) => {
@@ -67,6 +67,9 @@ const showVersions = (nodes) => {
   const each = [...versions].map(([name, users]) => `${name}: ${listed(users)}`).join("; ");
   say(find("versions"), versions.size > 1 ? t("nodes.mixedVersions", { versions: each }) : "");
 };
+
+/// Scrolls to a node's card and gives it the focus.
+export const reveal = (index) => find("nodes").children[index].focus();
 
 export const show = (nodes) => {
   keep(find("nodes"), nodes, (node) => node.name, makeCard, showCard);

@@ -8,6 +8,7 @@ import * as keyValues from "./keyvalues.js";
 import { short, t, translatePage } from "./language.js";
 import * as matrix from "./matrix.js";
 import * as nodes from "./nodes.js";
+import * as picture from "./picture.js";
 import * as problems from "./problems.js";
 import * as stream from "./stream.js";
 import * as switches from "./switches.js";
@@ -20,12 +21,15 @@ import { clock, find, say } from "./words.js";
 let hello;
 /// The latest round; undefined before the first.
 let latest;
+/// The state of the demo; undefined outside it.
+let story;
 
 /// What a view loads when it is opened. The server needs a first round to tell system topics from others.
 const loaders = { topics: topics.load, clients: clients.load, "key-values": keyValues.load, events: events.load };
 
 const showView = (view) => {
   matrix.show(view === "brokers");
+  picture.draw();
   if (latest) loaders[view]?.();
 };
 
@@ -33,6 +37,13 @@ const showBroker = (name, node) => {
   details.open(name, node);
   if (latest) details.refresh();
 };
+
+const showGroups = (groups) => {
+  matrix.chooseGroups(groups);
+  location.hash = "#brokers";
+};
+
+const showPicture = () => latest && picture.show(latest.nodes, matrix.brokers(), story);
 
 const takeHello = (greeting) => {
   hello = greeting;
@@ -45,7 +56,9 @@ const takeHello = (greeting) => {
 
 const takeSwitches = (positions) => {
   switches.take(positions);
-  demo.show(positions.demo);
+  story = positions.demo;
+  demo.show(story);
+  showPicture();
   nodes.show(latest?.nodes ?? []);
   matrix.draw();
 };
@@ -59,6 +72,7 @@ const takeRound = (round) => {
   nodes.show(round.nodes);
   matrix.take(round, problems.take(round));
   matrix.summarize();
+  showPicture();
   verdict.take(round, problems.translate);
   verdict.showKept(round.kept);
   verdict.showTopics(round.topicsInUse);
@@ -81,5 +95,6 @@ find("topic-refresh").addEventListener("click", topics.reload);
 find("client-refresh").addEventListener("click", clients.load);
 find("key-refresh").addEventListener("click", keyValues.load);
 matrix.begin((row, node) => showBroker(`${row.name}:${row.id}`, node), switches.isCut);
+picture.begin({ broker: showBroker, groups: showGroups, node: nodes.reveal });
 views.begin(showView, showBroker, topics.open);
 stream.begin({ hello: takeHello, switches: takeSwitches, round: takeRound, lost: lose, tick: matrix.draw });

@@ -30,9 +30,13 @@ export const mark = (element, name, value) => {
 /// Makes the children of `parent` stand for `items`, in their order; who stays keeps its element, and the focus in it.
 export const keep = (parent, items, keyOf, create, update) => {
   const old = new Map([...parent.children].map((child) => [child.itemKey, child]));
+  const keys = items.map((item) => keyOf(item));
+  // Removing comes first. Otherwise the children behind a removed one would be moved, and lose the focus.
+  const wanted = new Set(keys);
+  for (const [key, child] of old) if (!wanted.has(key)) child.remove();
   let place = parent.firstElementChild;
-  for (const item of items) {
-    const key = keyOf(item);
+  for (const [index, item] of items.entries()) {
+    const key = keys[index];
     let child = old.get(key);
     if (child) old.delete(key);
     else {
@@ -43,7 +47,6 @@ export const keep = (parent, items, keyOf, create, update) => {
     if (child === place) place = place.nextElementSibling;
     else parent.insertBefore(child, place);
   }
-  for (const child of old.values()) child.remove();
 };
 
 /// A table with a header row. `columns` are titles, or `[title, class]`; a row is a list of cells, of which the first is its header.
