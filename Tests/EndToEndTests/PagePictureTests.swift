@@ -64,7 +64,19 @@ struct PagePictureTests {
                 " · ◆ kept at ns-1 · ▲ late at ns-3", "heartbeats late,heartbeats broken,gossip broken"
             ),
             ("nodes(3, { up: false, peers: undefined })", "broker('unknown heard heard')", "", "heartbeats unknown"),
-            ("nodes(3, { state: 'warming' })", "broker('missing heard heard')", "", "heartbeats unknown"),
+            (
+                "nodes(3, { state: 'warming' })", "broker('missing heard heard')", " · ✕ missing at ns-1",
+                "heartbeats unknown"
+            ),
+            // After a handover, a node is ready before the brokers have registered.
+            (
+                "nodes(3, { uptime: 5000 })", "broker('learned heard heard', { lateAfter: 37500 })",
+                " · ◇ learned at ns-1", "heartbeats unknown,gossip cover,gossip cover"
+            ),
+            (
+                "nodes(3, { uptime: 38000 })", "broker('learned heard heard', { lateAfter: 37500 })",
+                " · ◇ learned at ns-1", covered
+            ),
             ("nodes(1, { up: false })", "broker('gone')", "", "heartbeats unknown"),
         ]
         for (nodes, brokers, label, lines) in cases {

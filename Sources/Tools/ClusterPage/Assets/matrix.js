@@ -29,15 +29,17 @@ let active = { row: 0, column: 0 };
 let onExplain = () => {};
 let isCut = () => false;
 
+/// The age from which a heartbeat is late. The stream leaves it out where it is `Lateness.assumed`.
+const lateAfter = ([, , timeout, , , limit]) => limit ?? Math.floor(timeout / 16) * 5;
+
 /// How a cell is told: in a word, a sign, a class for its colour, and what it means at length.
 export const reading = (cell, now) => {
-  const [kind, heardAt, timeout, heldUntil, origin, lateAfter] = cell;
+  const [kind, heardAt, timeout] = cell;
   const age = heardAt == null ? undefined : Math.max(0, now - heardAt);
   switch (kind) {
     case "heard": {
       const share = age / timeout;
-      // The stream leaves the limit out where it is `Lateness.assumed`.
-      if (age > (lateAfter ?? Math.floor(timeout / 16) * 5))
+      if (age > lateAfter(cell))
         return { look: share > 0.75 ? "late very" : "late", sign: "▲", text: short(age), word: "late", age, share };
       return { look: `a${share < 0.08 ? 0 : share < 0.17 ? 1 : 2}`, sign: "", text: short(age), word: "heard", age, share };
     }
@@ -130,6 +132,7 @@ export const brokers = () => {
   const now = clock.now();
   return [...rows.values()].map((row) => ({
     cluster: row.cluster, name: row.name, id: row.id, states: row.cells.map((cell) => reading(cell, now).word),
+    lateAfter: Math.max(0, ...row.cells.filter(([kind]) => kind === "heard").map(lateAfter)),
     isTroubled: isTroubled(row), ...restrictions(row),
   }));
 };

@@ -42,9 +42,9 @@ export const across = (from, to, shift = 0) => {
   return [[left, start], [left + bend, start], [right - bend, end], [right, end]];
 };
 
-/// A line that leaves a rectangle towards the column of `to`, and ends after a quarter of the way.
+/// A line that leaves a rectangle towards the column of `to`, and ends before the box's other lines can cross it.
 export const stub = (from, to, shift) =>
-  [0, 1, 2, 3].map((step) => [from.x + from.width + (to.x - from.x - from.width) * step / 12, middle(from) + shift]);
+  [0, 1, 2, 3].map((step) => [from.x + from.width + Math.min(24, (to.x - from.x - from.width) / 4) * step / 3, middle(from) + shift]);
 
 /// Neighbours are joined by a straight line, and other nodes by an arc on their right that reaches at most `room` pixels out.
 const between = (nodes, from, to, room) => {

@@ -32,15 +32,16 @@ const indicesWhere = (items, holds) => [...items.keys()].filter((index) => holds
 
 const { compare } = new Intl.Collator("en", { numeric: true });
 
-/// A node that has just started still waits for the first heartbeats, so nothing is known about these links yet.
-const stateAt = (node, state) => node.state === "warming" && ["missing", "learned"].includes(state) ? "unknown" : state;
+/// Nothing is known about the link to a node that has just started, until the broker's first heartbeat there is due.
+const lineAt = (node, state, { lateAfter }) =>
+  ["missing", "learned"].includes(state) && (node.state === "warming" || node.uptime < lateAfter) ? "unknown" : lines[state];
 
 /// The worst line of these replicas to each node. If it has failed alike at all nodes that respond, one link without a node stands
 /// for all, so that a dead broker does not hide the other links.
 const linesOf = (replicas, nodes, isCut) => {
   if (!replicas.length) return [];
   const links = nodes.map(({ name }, node) => {
-    const found = replicas.map((replica) => isCut(`${replica.name}:${replica.id}`, name) ? "cut" : lines[replica.states[node]]);
+    const found = replicas.map((one) => isCut(`${one.name}:${one.id}`, name) ? "cut" : lineAt(nodes[node], one.states[node], one));
     return { node, line: worstLineFirst.find((line) => found.includes(line)) };
   });
   const known = links.filter(({ node }) => nodes[node].up);
@@ -115,7 +116,7 @@ const addCovers = (gossip, brokers) => {
 export const model = (nodes, rows, isCut) => {
   // While no node responds, the brokers leave the table, but nobody has removed them.
   const isKnown = nodes.some(({ up }) => up);
-  const brokers = rows.map((row) => ({ ...row, states: nodes.map((node, index) => isKnown ? stateAt(node, row.states[index]) : "unknown") }));
+  const brokers = rows.map((row) => ({ ...row, states: isKnown ? row.states : nodes.map(() => "unknown") }));
   const groups = groupsOf(brokers, nodes, isCut);
   const isFolded = groups.length > foldAbove;
   const gossip = gossipOf(nodes, isCut);
