@@ -2,8 +2,8 @@ name: lossy-link
 title: The link between two sites is slow and loses 30 % of its packets
 question: >
   For two minutes, packets between the sites take 200 ms each way, and TCP must send many of them again.
-  Each producer uses the brokers of both sites. How many sends time out?
-answer: [sendsFailed]
+  Each producer uses the brokers of both sites. How many sends time out, and how many messages are late?
+answer: [sendsFailed, lateMessages]
 duration: 3m
 # The kernel's retransmission timers cannot be shortened.
 timeScale: 1

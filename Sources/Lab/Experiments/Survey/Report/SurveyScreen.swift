@@ -78,7 +78,7 @@ package struct SurveyScreen {
             return parts[0] + (parts.count > 1 ? " …" : "")
         }
         let attempts = (0...all.count).map { count -> [String] in
-            let rest = count == all.count ? "" : " The report has \(all.count - count) more."
+            let rest = count == all.count ? "" : " The report has \(counted(all.count - count, "more assumption"))."
             return fill("Assumptions: " + all.prefix(count).joined(separator: " ") + rest)
         }
         return attempts.last { $0.count <= room } ?? attempts[0]
