@@ -18,7 +18,8 @@ public struct MachineFacts: Hashable, Codable, Sendable {
         var name = utsname()
         uname(&name)
         return MachineFacts(
-            processor: processorName, cores: sysconf(Int32(_SC_NPROCESSORS_ONLN)),
+            processor: processorName(in: TextFile.read("/proc/cpuinfo", limit: 65_536)),
+            cores: sysconf(Int32(_SC_NPROCESSORS_ONLN)),
             system: "\(text(&name.sysname)) \(text(&name.release)) \(text(&name.machine))", loadAverage: loadAverage,
             date: now)
     }
@@ -28,12 +29,28 @@ public struct MachineFacts: Hashable, Codable, Sendable {
         TextFile.read("/proc/loadavg", limit: 256).split(separator: " ").prefix(3).joined(separator: " ")
     }
 
-    private static var processorName: String {
-        let line = TextFile.read("/proc/cpuinfo", limit: 65_536).split(separator: "\n").first {
-            $0.hasPrefix("model name")
+    /// On arm64, /proc/cpuinfo has no name, but the numbers of the implementer and the part.
+    package static func processorName(in cpuinfo: String) -> String {
+        func field(_ name: String) -> String? {
+            let line = cpuinfo.split(separator: "\n").first { $0.hasPrefix(name) }
+            return line?.split(separator: ":", maxSplits: 1).dropFirst().first.map { String($0.drop { $0 == " " }) }
         }
-        return line?.split(separator: ":").last.map { String($0.drop { $0 == " " }) } ?? "unknown"
+        guard let implementer = field("CPU implementer"), let part = field("CPU part") else {
+            return field("model name") ?? "unknown"
+        }
+        let maker = armImplementers[implementer] ?? "arm64 implementer \(implementer),"
+        return "\(maker) \(armParts["\(implementer) \(part)"] ?? "part \(part)")"
     }
+
+    private static let armImplementers = [
+        "0x41": "Arm", "0x48": "HiSilicon", "0x61": "Apple", "0x70": "Phytium", "0xc0": "Ampere",
+    ]
+    /// The cores of common servers.
+    private static let armParts = [
+        "0x41 0xd08": "Cortex-A72", "0x41 0xd0c": "Neoverse-N1", "0x41 0xd40": "Neoverse-V1",
+        "0x41 0xd49": "Neoverse-N2",
+        "0x41 0xd4f": "Neoverse-V2", "0x48 0xd01": "Kunpeng 920",
+    ]
 
     private static var now: String {
         var seconds = time(nil)
