@@ -141,6 +141,7 @@ struct ServeCommand: ParsableCommand {
     }
 
     private func serve(_ configuration: ServeConfiguration, _ service: ServiceManager?) throws {
+        Heap.shareAmongThreads()
         var options = configuration.options
         let source = configuration.source
         source.pendingEntry?.prepare(&options, standIn: source.settings.node)
@@ -175,8 +176,7 @@ struct ServeCommand: ParsableCommand {
                     endProgram(atTheLatestIn: 3)
                 }
             }
-            loop.onSignal(SIGTERM, stop)
-            loop.onSignal(SIGINT, stop)
+            for signal in stopSignals(and: SIGINT) { loop.onSignal(signal, stop) }
             var reload = ConfigurationReload(self, server, started: configuration, logger: logger)
             loop.onSignal(SIGHUP) { reload.run() }
             for number in [SIGUSR1, SIGUSR2] {
@@ -201,7 +201,7 @@ struct ServeCommand: ParsableCommand {
             if let http = server.httpAddress {
                 printLine("http://\(http)/ shows the cluster in a browser; /api lists health, metrics and tables")
             }
-            loop.run()
+            withExtendedLifetime(Heap(trimmingOn: loop)) { loop.run() }
         } catch {
             let reason = (error as? PlatformError).map(configuration.explained) ?? "\(error)"
             service?.reportFailure(reason)
