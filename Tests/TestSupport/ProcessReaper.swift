@@ -97,12 +97,11 @@ enum SpawnLock {
         defer { posix_spawnattr_destroy(&attributes) }
         // The child starts with default signals whatever this process blocks or ignores.
         var none = sigset_t()
-        var pipeSignal = sigset_t()
+        var all = sigset_t()
         sigemptyset(&none)
-        sigemptyset(&pipeSignal)
-        sigaddset(&pipeSignal, SIGPIPE)
+        sigfillset(&all)
         posix_spawnattr_setsigmask(&attributes, &none)
-        posix_spawnattr_setsigdefault(&attributes, &pipeSignal)
+        posix_spawnattr_setsigdefault(&attributes, &all)
         posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF))
 
         var argv = ([executable] + arguments).map { strdup($0) } + [nil]

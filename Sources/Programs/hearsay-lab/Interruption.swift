@@ -1,3 +1,4 @@
+import EventLoop
 import Glibc
 import Synchronization
 
@@ -10,7 +11,7 @@ struct Interruption: Error {
 
     /// From now on these signals do not end the program, but make `check` throw.
     static func catchSignals() {
-        for number in [SIGINT, SIGTERM] { signal(number) { receivedSignal.store($0, ordering: .relaxed) } }
+        for number in stopSignals(and: SIGINT) { signal(number) { receivedSignal.store($0, ordering: .relaxed) } }
     }
 
     static func check() throws {

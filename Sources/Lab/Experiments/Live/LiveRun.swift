@@ -105,7 +105,7 @@ final class LiveRun {
             scenario: scenario, arm: arm, directory: "\(setting.workDirectory)/\(arm.rawValue)", places: LivePlaces(),
             advertised: [], seed: random.next())
         loop.onSignal(SIGCHLD) { supervisor.childEnded() }
-        for signal in [SIGINT, SIGTERM, SIGHUP] {
+        for signal in stopSignals(and: SIGINT, SIGHUP) {
             loop.onSignal(signal) { [weak self] in self?.fail("interrupted") }
         }
         processes.onState = { [weak self] party, state in self?.states.take(.init(state), of: party) }

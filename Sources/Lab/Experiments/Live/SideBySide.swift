@@ -1,4 +1,5 @@
 import Basics
+import EventLoop
 import Glibc
 import Platform
 import Supervisor
@@ -35,7 +36,7 @@ public struct SideBySide {
     ) throws(PlatformError) {
         var signals = sigset_t()
         sigemptyset(&signals)
-        for signal in [SIGCHLD, SIGINT, SIGTERM, SIGHUP] { sigaddset(&signals, signal) }
+        for signal in [SIGCHLD] + stopSignals(and: SIGINT, SIGHUP) { sigaddset(&signals, signal) }
         var before = sigset_t()
         pthread_sigmask(SIG_BLOCK, &signals, &before)
         defer { pthread_sigmask(SIG_SETMASK, &before, nil) }

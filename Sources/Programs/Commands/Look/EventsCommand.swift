@@ -92,7 +92,7 @@ struct EventsCommand: ParsableCommand {
                 }
             }
         }
-        for signal in [SIGINT, SIGTERM, SIGHUP] { loop.onSignal(signal) { stop() } }
+        for signal in stopSignals(and: SIGINT, SIGHUP) { loop.onSignal(signal) { stop() } }
         timer?.start(at: loop.now)
         loop.run()
         output?.flush()

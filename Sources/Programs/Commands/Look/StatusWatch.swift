@@ -23,7 +23,7 @@ struct StatusWatch {
     }
 
     func run() {
-        for signal in [SIGINT, SIGTERM, SIGHUP] {
+        for signal in stopSignals(and: SIGINT, SIGHUP) {
             loop.onSignal(signal) { [poller, screen, loop] in
                 poller.stop()
                 screen.leave()

@@ -82,7 +82,7 @@ struct RecordCommand: ParsableCommand {
                 }
             printError("\(utcTimestamp()) warning the recording has stopped: \(why); traffic is still forwarded")
         }
-        for signal in [SIGINT, SIGTERM, SIGHUP] { loop.onSignal(signal) { stop(loop, writer, proxy) } }
+        for signal in stopSignals(and: SIGINT, SIGHUP) { loop.onSignal(signal) { stop(loop, writer, proxy) } }
     }
 
     private func stop(_ loop: EventLoop, _ writer: RecordingWriter, _ proxy: RecordingProxy) {

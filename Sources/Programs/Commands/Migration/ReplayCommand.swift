@@ -94,8 +94,7 @@ struct ReplayCommand: ParsableCommand {
                 return "\(passed): \(now.sent) requests sent, \(now.mismatches) mismatches, "
                     + "at \(DurationText.short(Int64(now.microseconds / 1_000))) of the recording"
             }
-            loop.onSignal(SIGINT) { [unowned replay] in replay.stop() }
-            loop.onSignal(SIGTERM) { [unowned replay] in replay.stop() }
+            for signal in stopSignals(and: SIGINT) { loop.onSignal(signal) { [unowned replay] in replay.stop() } }
             let showsProgress = !quiet && !json && isatty(2) == 1
             if showsProgress { progress.start() }
             replay.start()

@@ -84,8 +84,7 @@ struct ShadowCommand: ParsableCommand {
             }
         }
         if json { shadow.onReading = { printJSON($0) } }
-        loop.onSignal(SIGINT) { [unowned shadow] in shadow.stop() }
-        loop.onSignal(SIGTERM) { [unowned shadow] in shadow.stop() }
+        for signal in stopSignals(and: SIGINT) { loop.onSignal(signal) { [unowned shadow] in shadow.stop() } }
         // In a file, a line a second for a day would hide what matters.
         let showsProgress = !quiet && !json && isatty(2) == 1
         if showsProgress { progress.start() }

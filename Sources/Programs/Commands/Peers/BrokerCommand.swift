@@ -74,8 +74,7 @@ struct BrokerCommand: ParsableCommand {
                     loop.stop()
                 }
             }
-            loop.onSignal(SIGTERM, stop)
-            loop.onSignal(SIGINT, stop)
+            for signal in stopSignals(and: SIGINT) { loop.onSignal(signal, stop) }
             let watch = exitWithParent ? ParentWatch(platform: loop, onGone: stop) : nil
             watch?.start()
             printer.started(broker.identity, nameServers: options.nameServers)

@@ -104,8 +104,7 @@ private final class ConsumeSession {
             note("\(queue) has no offset \(from), continuing at \(to)")
         }
         consumer.onError = { [unowned self] in note("\($0)") }
-        loop.onSignal(SIGINT) { [unowned self] in interrupted() }
-        loop.onSignal(SIGTERM) { [unowned self] in interrupted() }
+        for signal in stopSignals(and: SIGINT) { loop.onSignal(signal) { [unowned self] in interrupted() } }
         if !command.quiet { progress.start() }
         armIdle()
         do {

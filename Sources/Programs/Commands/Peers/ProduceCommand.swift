@@ -84,8 +84,7 @@ struct ProduceCommand: ParsableCommand {
             isStopping = true
             load.stop()
         }
-        loop.onSignal(SIGINT, stop)
-        loop.onSignal(SIGTERM, stop)
+        for signal in stopSignals(and: SIGINT) { loop.onSignal(signal, stop) }
         if !quiet { progress.start() }
         load.start()
         loop.run()

@@ -90,9 +90,7 @@ final class RunSession {
 
     /// Starts the nodes, the brokers and the screen.
     func start() throws(PlatformError) {
-        loop.onSignal(SIGINT) { [weak self] in self?.stop() }
-        loop.onSignal(SIGTERM) { [weak self] in self?.stop() }
-        loop.onSignal(SIGHUP) { [weak self] in self?.stop() }
+        for signal in stopSignals(and: SIGINT, SIGHUP) { loop.onSignal(signal) { [weak self] in self?.stop() } }
         loop.onSignal(SIGCHLD) { [weak self] in self?.processes.childEnded() }
         processes.onSwitched = { [weak self] in self?.poller.note($0.description) }
         processes.onTrouble = { [weak self] in self?.troubled($0) }

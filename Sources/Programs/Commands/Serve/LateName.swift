@@ -26,7 +26,7 @@ struct LateName {
 
     /// Blocks until the name resolves, however long a lookup takes. The event loop replaces these signal handlers afterwards.
     func wait(_ logger: Logger, service: ServiceManager?, parent: pid_t?) {
-        for number in [SIGTERM, SIGINT] { signal(number) { _ in _exit(0) } }
+        for number in stopSignals(and: SIGINT) { signal(number) { _ in _exit(0) } }
         for number in [SIGHUP, SIGUSR1, SIGUSR2] { signal(number, SIG_IGN) }
         logger.warning(notice, metadata: ["event": "dns"])
         var lookup = firstLookup
