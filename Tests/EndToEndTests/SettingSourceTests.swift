@@ -154,11 +154,13 @@ import Testing
         return (try? process?.waitForExit()) == .exit(0)
     }
 
-    @Test(.enabled("no namespaces here", Self.canSeparate)) func toolsReachANodeAtItsHostsOwnAddress() throws {
+    /// The dynamic loader stands in for an emulator: both put their name first in the node's command line.
+    @Test(.enabled("no namespaces here", Self.canSeparate), arguments: ["", "/usr/bin/ld.so"])
+    func toolsReachANodeAtItsHostsOwnAddress(loader: String) throws {
         let script = """
             ip link set lo up && ip address add 10.77.0.1/32 dev lo
             "$0" health 2>/dev/null || echo "none runs"
-            "$0" serve --listen 10.77.0.1:9886 --http 127.0.0.1:9000 >out 2>&1 &
+            \(loader) "$0" serve --listen 10.77.0.1:9886 --http 127.0.0.1:9000 >out 2>&1 &
             until grep -qs success out; do sleep 0.05; done
             "$0" health --timeout 30s && "$0" admin config set orderMessageEnable=true -n 10.77.0.1:9886 --timeout 30s
             """

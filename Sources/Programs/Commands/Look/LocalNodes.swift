@@ -7,17 +7,15 @@ enum LocalNodes {
     /// Where each of them can be dialled from here.
     static func addresses() -> [Address] {
         let listening = listeningSockets()
-        let processes = numbers(in: "/proc").filter(isNode)
-        let own = processes.compactMap { process in
+        let nodes = numbers(in: "/proc").compactMap { process in serveArguments(of: process).map { (process, $0) } }
+        let own = nodes.compactMap { process, _ in
             // A node opens the port of brokers and clients before its others.
             numbers(in: "/proc/\(process)/fd").lazy.compactMap { listening[target(of: "/proc/\(process)/fd/\($0)")] }
                 .first?.address
         }
         guard own.isEmpty else { return own }
         // The descriptors of another user cannot be read. So its nodes are at the ports that their arguments or the usual file name.
-        let words = processes.flatMap { process in
-            text(of: "/proc/\(process)/cmdline").split { $0 == "\0" || $0 == "=" }.dropFirst(2).map(String.init)
-        }
+        let words = nodes.flatMap(\.1).flatMap { $0.split(separator: "=") }.map(String.init)
         let named = Set((words + [usualClusterFile() ?? ""]).flatMap(ports) + [9876])
         let others = listening.values.filter { $0.user != getuid() && named.contains($0.address.port) }
         return Set(others.map(\.address)).sorted { $0.description < $1.description }
@@ -32,10 +30,13 @@ enum LocalNodes {
         return (try? PropertiesFile(named: word))?["listenPort"].flatMap { UInt16($0.value.trimmed) }.map { [$0] } ?? []
     }
 
-    private static func isNode(_ process: Int) -> Bool {
+    /// The words after `hearsay serve`; nil if the process is not a node. An emulator or a loader puts its own words before them.
+    private static func serveArguments(of process: Int) -> ArraySlice<Substring>? {
         let words = text(of: "/proc/\(process)/cmdline").split(separator: "\0")
-        return words.count > 1 && words[0].split(separator: "/").last?.hasPrefix("hearsay") == true
-            && words[1] == "serve"
+        let command = words.indices.dropFirst().first { index in
+            words[index] == "serve" && words[index - 1].split(separator: "/").last?.hasPrefix("hearsay") == true
+        }
+        return command.map { words[($0 + 1)...] }
     }
 
     /// By what a descriptor links to: `socket:[1234]`.
