@@ -80,6 +80,15 @@ import struct Foundation.URL
         #expect(try answer(of: try NameServerProcess(properties), "--version", version)?.opaque == (isServed ? 7 : nil))
     }
 
+    @Test(.ownThread, arguments: [false, true]) func clusterYAMLCanTurnOldCiphersOff(isRestricted: Bool) throws {
+        let suites = "TLS_AES_256_GCM_SHA384, TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"
+        let node = try NameServerProcess(sections: isRestricted ? "tls.ciphers: [\(suites)]" : "")
+        #expect(try answer(of: node, "--version", "1.3")?.opaque == 7)
+        #expect(try answer(of: node, "--version", "1.2", "--ciphers", "AESGCM")?.opaque == 7)
+        let old = try answer(of: node, "--version", "1.2", "--ciphers", "ECDHE-ECDSA-AES128-SHA")
+        #expect(old?.opaque == (isRestricted ? nil : 7))
+    }
+
     /// On a busy host an RSA key takes longer than clients wait.
     @Test(.ownThread) func anRSAKeyIsMadeOnlyForAClientThatNeedsIt() throws {
         let node = try NameServerProcess()

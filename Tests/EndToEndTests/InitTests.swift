@@ -114,6 +114,7 @@ import Testing
             ("hearsay.nodes.dataDirectory=/volume", [:], "nodes.dataDirectory", "/volume"),
             ("kvConfigPath=/a/kvConfig.json", ["HEARSAY_NODES_DATA_DIRECTORY": "/b"], "nodes.dataDirectory", "/b"),
             ("hearsay.nodes.gossipMode=observe", [:], "gossip.mode", "observe"),
+            ("tls.protocols=TLSv1.2, TLSv1.3", [:], "tls.protocols", "[TLSv1.2, TLSv1.3]"),
         ] as [(String, [String: String], String, String)])
     func theEffectiveSettingsAreConverted(properties: String, variables: [String: String], key: String, value: String)
         throws
@@ -126,7 +127,6 @@ import Testing
 
     @Test(arguments: [
         ("", ["init"], "name the hosts"), ("", ["init", "host1:x"], "is not a valid address"),
-        ("tls.protocols=TLSv1.3", ["init", "host1", "-c", "n.properties"], "no key for tls.protocols"),
         ("scanNotActiveBrokerInterval=1", ["init", "host1", "-c", "n.properties"], "timings.scan"),
     ]) func nothingIsWrittenForAMistake(properties: String, words: [String], message: String) throws {
         try directory.write(properties, to: "n.properties")

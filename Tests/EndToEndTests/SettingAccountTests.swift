@@ -25,7 +25,9 @@ import Testing
             }
             if chosen & 2 != 0 {
                 given[key, default: []].append(sources.addVariable(variable, value))
-            } else if value.hasSuffix(".file") || !["tls.", "access.", "gossip.allow"].contains(where: key.hasPrefix) {
+            } else if value.hasSuffix(".file") || value.hasPrefix("[TLS")
+                || !["tls.", "access.", "gossip.allow"].contains(where: key.hasPrefix)
+            {
                 expected[sources.addVariable(variable, "")] = "without effect"
             }
             if chosen & 4 != 0 { given[key, default: []].append(sources.addFlag(key, value)) }
@@ -76,6 +78,7 @@ import Testing
             "gossip.mode": mode,
             "gossip.label": "label", "gossip.preSharedKeys": "[secret.file]", "gossip.gateUnknownTopics": "true",
             "probes.drainAfter": "8s", "tls.mode": "disabled", "tls.clientCertificates": "require",
+            "tls.protocols": "[TLSv1.3]", "tls.ciphers": "[TLS_AES_256_GCM_SHA384]",
             "access.accountsFile": "accounts.file", "access.auditLog": "audit.file",
         ]
         for key in certificates + ["tls.certificate", "tls.privateKey", "tls.passwordFile", "tls.authority"] {

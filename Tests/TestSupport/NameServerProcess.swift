@@ -14,7 +14,7 @@ public final class NameServerProcess: Sendable {
     ///     where to listen and where the KV file is; with none it runs on its defaults.
     ///   - directory: that of an earlier life, to start the same node again.
     /// - Throws: `TestSupportError` when the node does not come up.
-    public init(
+    public convenience init(
         _ properties: KeyValuePairs<String, String> = [:], directory: TemporaryDirectory = TemporaryDirectory()
     ) throws {
         var arguments = ["serve", "--listen", "127.0.0.1:0"]
@@ -23,6 +23,18 @@ public final class NameServerProcess: Sendable {
             for (key, value) in properties { lines += "\(key)=\(value)\n" }
             arguments = ["serve", "-c", try directory.write(lines, to: "node.properties")]
         }
+        try self.init(arguments: arguments, directory: directory)
+    }
+
+    /// Starts the only node of a cluster.yaml that has these further sections.
+    package convenience init(sections: String) throws {
+        let directory = TemporaryDirectory()
+        let file = try directory.write("nodes: [{name: a, listen: '127.0.0.1:1'}]\n" + sections, to: "cluster.yaml")
+        try self.init(
+            arguments: ["serve", "--config", file, "--node", "a", "--listen", "127.0.0.1:0"], directory: directory)
+    }
+
+    private init(arguments: [String], directory: TemporaryDirectory) throws {
         process = try NodeProcess(
             ProductsDirectory.executable("hearsay"), arguments: arguments, directory: directory)
         let greeting = "The Name Server boot success. serializeType=JSON, address 127.0.0.1:"

@@ -129,6 +129,8 @@ package struct Setting: Sendable {
         Setting("tls.testMode", .atOnce) { cluster, _ in "\(cluster.tls.testMode)" },
         Setting("tls.clientCertificates", .atOnce) { cluster, _ in cluster.tls.clientCertificates.rawValue },
         Setting("tls.authority", .atOnce, .path) { cluster, _ in text(cluster.tls.authority) },
+        Setting("tls.protocols", .atOnce, .list) { cluster, _ in text(cluster.tls.protocols.map { list($0) { $0 } }) },
+        Setting("tls.ciphers", .atOnce, .list) { cluster, _ in text(cluster.tls.ciphers.map { list($0) { $0 } }) },
     ]
 
     private static let accessRows: [Setting] =

@@ -92,6 +92,7 @@ extension SettingOverrides.Value {
     fileprivate func leavesUnset(_ setting: Setting) -> Bool {
         switch setting.form {
         case .path, .paths: text.allSatisfy { $0.isWhitespace || $0 == "," || $0 == ";" }
+        case .list where setting.key.hasPrefix("tls."): items().isEmpty
         case .value, .list: text.isEmpty && !["access.", "tls.", "gossip.allow"].contains(where: setting.key.hasPrefix)
         }
     }

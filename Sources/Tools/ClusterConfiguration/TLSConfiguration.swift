@@ -1,3 +1,5 @@
+import SecureTransport
+
 /// TLS on the port of brokers and clients.
 public struct TLSConfiguration: Hashable, Sendable {
     /// What is served; RocketMQ's `tls.server.mode`.
@@ -35,12 +37,16 @@ public struct TLSConfiguration: Hashable, Sendable {
     public var clientCertificates = ClientCertificates.none
     /// A PEM file with the authorities of the clients' certificates; nil takes any certificate.
     public var authority: String?
+    /// The allowed versions, such as `TLSv1.3`; nil for 1.2 and 1.3.
+    package var protocols: [String]?
+    /// The allowed cipher suites, by their standard names; nil for OpenSSL's choice.
+    package var ciphers: [String]?
 
     /// The defaults above.
     public init() {}
 
     enum Key: String, SectionKey {
-        case mode, certificate, privateKey, passwordFile, testMode, clientCertificates, authority
+        case mode, certificate, privateKey, passwordFile, testMode, clientCertificates, authority, protocols, ciphers
         static let section = "tls"
     }
 }
@@ -79,6 +85,29 @@ extension TLSConfiguration {
         }
         if authority != nil, clientCertificates == .none {
             reader.report(.authority, "has no effect with clientCertificates: none; write optional or require")
+        }
+        readCipherChoice(reader)
+    }
+
+    /// More names than OpenSSL knows.
+    private static let nameLimit = 512
+
+    private mutating func readCipherChoice(_ reader: MappingReader<Key>) {
+        func names(_ key: Key) -> [String]? {
+            let names = reader.values(key, limit: Self.nameLimit) { (text) throws(ValueFault) in
+                guard text.utf8.count <= 80, text.utf8.allSatisfy({ (33...126).contains($0) }), !text.contains(",")
+                else {
+                    throw ValueFault("is not one name")
+                }
+                return text
+            }
+            return names.isEmpty ? nil : names
+        }
+        (protocols, ciphers) = (names(.protocols), names(.ciphers))
+        do {
+            _ = try CipherChoice(protocols: protocols, ciphers: ciphers)
+        } catch {
+            reader.report(error.subject == "tls.protocols" ? .protocols : .ciphers, error.reason)
         }
     }
 }

@@ -67,6 +67,8 @@ import Testing
         "tls.mode": ("mode: permissive", "mode: enforcing"), "tls.certificate": ("t.pem", "u.pem"),
         "tls.privateKey": ("t.key", "u.key"), "tls.passwordFile": ("t.key", "t.key, passwordFile: p"),
         "tls.testMode": ("testMode: true", "testMode: false"),
+        "tls.protocols": ("testMode: true", "testMode: true, protocols: [TLSv1.3]"),
+        "tls.ciphers": ("testMode: true", "testMode: true, ciphers: [TLS_AES_256_GCM_SHA384]"),
         "tls.clientCertificates": ("clientCertificates: optional", "clientCertificates: require"),
         "tls.authority": ("clientCertificates: optional", "clientCertificates: optional, authority: ca"),
         "access.lookup.networks": ("[10.0.0.0/8]", "[]"), "access.register.networks": ("[11.0.0.0/8]", "[]"),

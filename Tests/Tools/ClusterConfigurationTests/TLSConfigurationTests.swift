@@ -34,6 +34,14 @@ private let node = "nodes: [{name: a, listen: 'h:1'}]\n"
             "an authority from an unset variable", node + "tls:\n  clientCertificates: require\n  authority:\n",
             "c.yaml:4: tls.authority: is empty, so any client certificate would be accepted: name the CA's file"),
         WrongFile(
+            "OpenSSL's name of a suite", node + "tls: {ciphers: [ECDHE-RSA-AES128-GCM-SHA256]}\n",
+            "c.yaml:2: tls.ciphers: 'ECDHE-RSA-AES128-GCM-SHA256' is not a known cipher; use names such as "
+                + "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"),
+        WrongFile(
+            "no version in common", node + "tls:\n  protocols: [TLSv1.2]\n  ciphers: [TLS_AES_256_GCM_SHA384]\n",
+            "c.yaml:4: tls.ciphers: no usable protocol and cipher remain; TLSv1.2 and TLSv1.3 are supported, each with its "
+                + "own ciphers"),
+        WrongFile(
             "misspelt", node + "tls: {mode: enforce, clientCertificate: none}\n",
             "c.yaml:2: tls.mode: 'enforce' is not one of disabled, permissive, enforcing; did you mean 'enforcing'?",
             "c.yaml:2: unknown key 'clientCertificate' in tls; did you mean 'clientCertificates'?"),

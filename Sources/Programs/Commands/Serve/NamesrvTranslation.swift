@@ -76,7 +76,10 @@ extension NamesrvSettings {
             ("tls.clientCertificates", secure.clientCertificates.rawValue, tls[.clientCertificates]?.place),
             ("tls.authority", secure.authority ?? "null", tls[.authority]?.place),
         ]
-        return own
+        let lists = [TLSProperties.Key.protocols, .ciphers].compactMap { key in
+            tls.list(key).map { (key: key.rawValue, value: "[\($0.joined(separator: ", "))]", source: tls[key]?.place) }
+        }
+        return own + lists
             + NamesrvProperties.settingNames.filter { NameServerProperty.key(of: $0) == "nameserver.\($0)" }.map {
                 ("nameserver.\($0)", properties.value(of: $0) ?? "", place(of: $0))
             }

@@ -90,7 +90,7 @@ struct SettingReference {
         "limits.unsentBytes": .init("Unsent responses per client. 1MiB to 1GiB, not less than `frameBytes`"),
         "limits.topics": .init("Topics in the tables. 1 to 10000000"),
         "limits.brokers": .init("Masters and slaves in the tables. 1 to 1000000"),
-        "limits.routeCacheBytes": .init("Size of the cache of encoded routes. 0B to 4GiB"),
+        "limits.routeCacheBytes": .init("Without effect: whole routes are no longer cached. 0B to 4GiB"),
         "limits.clientLookups": .init(
             "Remembered pairs of connection and topic, for `clients` and `drain --wait`. 64 to 16000000"),
         "gossip.mode": .init(
@@ -193,6 +193,10 @@ struct SettingReference {
         "tls.clientCertificates": .init("Whether clients must present a certificate: `none`, `optional` or `require`"),
         "tls.authority": .init(
             "PEM file with the CAs of the clients' certificates. Without it any certificate is accepted"),
+        "tls.protocols": .init("List of the allowed versions: `TLSv1.2`, `TLSv1.3`. Default: both"),
+        "tls.ciphers": .init(
+            "List of the allowed cipher suites, by their standard names. A version without a listed suite is turned off. "
+                + "Default: OpenSSL's choice"),
         "access.lookup.networks": .init("Networks that may read routes, lists, settings and status. `[]` allows none"),
         "access.lookup.accounts": .init("Whether those requests must be signed by an account"),
         "access.register.networks": .init("Networks from which brokers may register"),

@@ -13,6 +13,7 @@ extension RemotingTLSOptions {
         isForTesting = configured.testMode
         clientCertificates = .init(rawValue: configured.clientCertificates.rawValue) ?? clientCertificates
         authority = configured.authority
+        ciphers = try CipherChoice(protocols: configured.protocols, ciphers: configured.ciphers)
         files = try configured.files.map {
             Files(
                 certificate: $0.certificate, privateKey: $0.privateKey,
@@ -68,7 +69,7 @@ extension RemotingTLSOptions {
         let unmet: [(key: TLSProperties.Key, isUnmet: Bool, advice: String)] = [
             (.checksClients, checksClients && authority == nil, "set tls.authority there"),
             (.certificate, files == nil, "set tls.certificate and tls.privateKey there"),
-            (.protocols, true, "start the node with -c instead"), (.ciphers, true, "start the node with -c instead"),
+            (.protocols, true, "move it to tls.protocols there"), (.ciphers, true, "move it to tls.ciphers there"),
         ]
         for (key, isUnmet, advice) in unmet where isUnmet && properties.text(key) != nil {
             throw ConfigurationFailure(

@@ -106,14 +106,10 @@ struct ClusterDraft {
 
     private mutating func translate(_ effective: NodeSource, _ overrides: SettingOverrides) throws {
         guard let old = effective.rocketMQ else { return }
-        for key in [TLSProperties.Key.protocols, .ciphers] where old.tls.text(key) != nil {
-            throw ConfigurationFailure(
-                "\(old.tls[key]?.place ?? ""): cluster.yaml has no key for \(key.rawValue). Keep the properties file, and add "
-                    + "the lines hearsay.peers and hearsay.gossip.keyFile to it instead")
-        }
         for (key, value, source) in old.translated where source != nil && value != "null" && !key.hasPrefix("nodes.") {
             let isPath = ["tls.certificate", "tls.privateKey", "tls.authority"].contains(key)
-            values[key] = Self.yaml(isPath ? absolutePath(value) : value)
+            let isList = ["tls.protocols", "tls.ciphers"].contains(key)
+            values[key] = isList ? value : Self.yaml(isPath ? absolutePath(value) : value)
         }
         if values["tls.clientCertificates"] ?? "none" == "none" { values["tls.authority"] = nil }
         password = overrides["tls.passwordFile"] == nil ? old.options.tls?.files?.password : nil
