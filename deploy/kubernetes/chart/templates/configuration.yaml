@@ -20,7 +20,9 @@ metadata:
   labels: {app.kubernetes.io/name: {{ $name }}, app.kubernetes.io/component: configuration}
   annotations:
     helm.sh/resource-policy: keep
-    argocd.argoproj.io/sync-options: PruneLast=true
+    # Old pods still mount an earlier ConfigMap. Argo CD leaves it, and does not count it as a difference.
+    argocd.argoproj.io/sync-options: Prune=false
+    argocd.argoproj.io/compare-options: IgnoreExtraneous
 data:
   cluster.yaml: |
     {{- trim $file | nindent 4 }}
