@@ -126,8 +126,8 @@ groups:
         annotations:
           summary: "NameServer {{ $labels.instance }} uses more than 1.6 GiB of memory"
           description: >-
-            The Kubernetes manifest limits a node to 2 GiB. Check the metrics for topics, brokers, connections and the route
-            cache. Then lower the limits in cluster.yaml, or raise both the memory limit and this threshold.
+            The Kubernetes manifest limits a node to 2 GiB. Check the metrics for topics, brokers and connections.
+            Then lower the limits in cluster.yaml, or raise both the memory limit and this threshold.
   # The order matters in this group: later rules read the ALERTS series of earlier ones, to ignore their consequences.
   - name: hearsay-brokers
     rules:

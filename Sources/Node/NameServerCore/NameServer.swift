@@ -39,7 +39,7 @@ public struct NameServer: ~Copyable {
     var registry: BrokerRegistry
     var registrations = RegistrationPipeline()
     var keyValues: KeyValueStore
-    var responder: RouteResponder
+    var responder = RouteResponder()
     /// Decides whether the node is ready. The shell starts it and hands it the events; until then nothing is refused.
     package var serving: ServingState
     var manualReadiness = ManualReadiness()
@@ -81,7 +81,6 @@ public struct NameServer: ~Copyable {
         serving = ServingState(.serving, now: startedAt)
         refusedKeys = properties.refusedKeys
         keyValues = KeyValueStore(kv)
-        responder = RouteResponder(cacheBytes: limits.routeCacheBytes)
         callers.limits = .init(limits)
     }
 

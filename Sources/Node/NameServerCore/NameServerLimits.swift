@@ -19,8 +19,7 @@ public struct NameServerLimits: Hashable, Sendable {
     /// Bytes of all key-value configuration, keys and values together. Default 8 MiB: the file is written whole on each
     /// change, and one namespace goes back to each broker with each registration.
     public var keyValueBytes = 8 << 20
-    /// Bytes of encoded routes kept for lookups. Default 64 MiB; a route of three brokers takes about 600 bytes, so
-    /// 100,000 topics. RocketMQ's own route cache had no bound, brought NameServers down and was removed.
+    /// Without effect: whole routes are no longer cached.
     public var routeCacheBytes = 64 << 20
     /// Pairs of connection and topic that are remembered for `hearsay clients` and `drain --wait`.
     package var clientLookups = 262_144

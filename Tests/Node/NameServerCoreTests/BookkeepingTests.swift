@@ -71,14 +71,6 @@ import Testing
         #expect((CoreNode(limits: limits).handle(command).answer == nil) == (above > 0))
     }
 
-    @Test func aKeptRouteCountsWithItsSlot() {
-        let node = CoreNode()
-        node.register()
-        let (body, now) = (node.route("A").body, node.now)
-        let figures = node.core.figures(now: now)
-        #expect(figures.routeCacheBytes == body.count + 96)
-    }
-
     /// protocol.md 5.1 and 5.2; tools show them, though most mean nothing here.
     @Test func settingsHaveRocketMQsDefaults() {
         let lines = Set(CoreNode().call(RequestCode.getNameServerConfig).text.split(separator: "\n"))

@@ -180,7 +180,7 @@ import Testing
         #expect(node.core.counters.encodedRoutes == 3)
         node.forgetAll()
         #expect(node.route("A").text == plain)
-        #expect(node.core.counters.encodedRoutes == 4)
+        #expect(node.core.counters.encodedRoutes == 3)
     }
 
     @Test("A slave that is learned shows in the cached routes of its group's other topics at once")

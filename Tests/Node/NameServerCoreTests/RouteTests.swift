@@ -187,18 +187,4 @@ import Testing
         _ = node.route("A")
         #expect(node.core.counters.encodedRoutes == 2)
     }
-
-    @Test("The cache keeps within its bytes and still answers right", arguments: [0, 1_000, 5_000, 1 << 20])
-    func boundsCache(_ bytes: Int) {
-        var limits = NameServerLimits()
-        limits.routeCacheBytes = bytes
-        let node = CoreNode(limits: limits)
-        let topics = (0..<50).map { Registration.topic("topic-\($0)", Int32($0 + 1)) }
-        node.register(Registration().with { $0.topics = topics })
-        var generator = SeededGenerator(seed: 11)
-        for _ in 0..<500 {
-            let index = Int.random(in: 0..<50, using: &generator)
-            #expect(node.routeData("topic-\(index)")?.queueDatas[0].readQueueNums == Int32(index + 1))
-        }
-    }
 }

@@ -84,38 +84,6 @@ import Testing
         #expect(node.core.nextDeadline == node.now + .seconds(89))
     }
 
-    @Test("Route cache: stays within its bytes, keeps what is used") func boundsCache() {
-        var cache = RouteCache(limit: 4_000)
-        let body = [UInt8](repeating: 7, count: 400)
-        var slots: [Int32] = []
-        for number in 0..<50 as Range<UInt32> {
-            let slot = body.withUnsafeBytes {
-                cache.store(
-                    $0, topic: ShownTopic(firstHand: TopicID(number: number)), dialect: .standard,
-                    asked: AskedID(number: 0), replacing: -1,
-                    goodAt: 1)
-            }
-            slots.append(slot ?? -1)
-            #expect(cache.byteCount <= 4_000)
-            if cache.body(at: slots[0], topic: ShownTopic(firstHand: TopicID(number: 0)), dialect: .standard) != nil {
-                cache.used(slots[0], goodAt: 1)
-            }
-        }
-        #expect(
-            cache.body(at: slots[0], topic: ShownTopic(firstHand: TopicID(number: 0)), dialect: .standard)?.bytes.count
-                == 400)
-        #expect(cache.body(at: slots[1], topic: ShownTopic(firstHand: TopicID(number: 1)), dialect: .standard) == nil)
-        #expect(cache.body(at: slots[49], topic: ShownTopic(firstHand: TopicID(number: 49)), dialect: .legacy) == nil)
-        let tooLarge = [UInt8](repeating: 7, count: 2_000).withUnsafeBytes {
-            cache.store(
-                $0, topic: ShownTopic(firstHand: TopicID(number: 99)), dialect: .standard, asked: AskedID(number: 0),
-                replacing: -1, goodAt: 1)
-        }
-        #expect(tooLarge == nil)
-        cache.removeAll()
-        #expect(cache.byteCount == 0)
-    }
-
     @Test("A queue entry takes 8 bytes, and its list little more than its entries") func packsEntries() {
         #expect(MemoryLayout<KeptEntry>.stride == 8)
         var topic = Topic()

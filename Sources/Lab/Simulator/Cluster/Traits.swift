@@ -16,7 +16,7 @@ public enum Trait: String, CaseIterable, Sendable {
     case deleteTopicWithBrokerRegistration, notifyMinBrokerIdChanged, needWaitForService
     // Ours.
     case replicateKeyValues, replicatePermissions, twoWitnesses, applyUnregister, gateUnknownTopics
-    /// Limits so low that routes leave the cache, and registrations of fifty topics count as large.
+    /// A limit so low that registrations of fifty topics count as large.
     case tightLimits
     /// Nodes list no peers, and find them under one name.
     case discovery
@@ -171,7 +171,6 @@ extension ClusterOptions {
     /// Applies the traits that are settings of a cluster.yaml.
     func applyTraits(to setup: inout NodeSetup) {
         (setup.probes.enabled, setup.probes.drainAfter) = (!traits.contains(.noProbes), drainAfter)
-        if traits.contains(.tightLimits) { setup.limits.routeCacheBytes = 4 << 10 }
         if traits.contains(.discovery) {
             setup.gossip.discovery = Address(host: SimulatedNode.commonName, port: SimulatedNode.gossipPort)
         }

@@ -103,13 +103,12 @@ extension NameServer {
         propertiesChanged()
     }
 
-    /// Takes over other bounds of topics, of brokers and of encoded routes; what is held already stays, above them too. The
+    /// Takes over other bounds of topics, of brokers and of lookups; what is held already stays, above them too. The
     /// other bounds stay as they were at the start.
     public mutating func change(_ new: NameServerLimits) {
         registry.limits.topics = new.topics
         registry.limits.brokers = new.brokers
         registry.limits.routeCacheBytes = new.routeCacheBytes
-        responder.change(cacheBytes: new.routeCacheBytes)
         (registry.limits.clientLookups, callers.limits) = (new.clientLookups, .init(new))
     }
 
@@ -125,6 +124,7 @@ extension NameServer {
     /// Routes look different under other settings, and a repeated registration may have to do something now.
     private mutating func propertiesChanged() {
         responder.forgetRoutes()
+        topicScan.judgeAll()
         let tick = registry.tables.tick()
         for index in registry.tables.groups.indices { registry.tables.groups[index].revisedAt = tick }
     }

@@ -97,8 +97,8 @@ struct CallerLog: ~Copyable {
     private static let listerWait = Duration.seconds(10)
 
     var limits = Limits()
-    /// False if no name has `isNewlyUsed`.
-    private var hasNewlyUsed = false
+    /// Only names between these two have `isNewlyUsed`.
+    private var newlyUsed = (first: Int.max, last: -1)
     private let pollingNanoseconds = CallerReport.pollingWindow.wholeNanoseconds
     /// By slot.
     private var listers: [Int: Lister] = [:]
@@ -139,14 +139,15 @@ struct CallerLog: ~Copyable {
 
     /// Returns each topic once after it has come into use.
     mutating func takeNewlyUsed(atMost limit: Int) -> [String] {
-        guard hasNewlyUsed else { return [] }
+        guard newlyUsed.first <= newlyUsed.last else { return [] }
         var found: [String] = []
-        for index in facts.indices where facts[index].isNewlyUsed {
+        for index in newlyUsed.first...newlyUsed.last where facts[index].isNewlyUsed {
+            newlyUsed.first = index
             if found.count == limit { return found }
             facts[index].isNewlyUsed = false
             if !facts[index].isSystem { found.append(names.text(of: AskedID(number: UInt32(index)))) }
         }
-        hasNewlyUsed = false
+        newlyUsed = (.max, -1)
         return found
     }
 
@@ -244,7 +245,8 @@ struct CallerLog: ~Copyable {
     @inline(__always)
     private mutating func use(_ topic: AskedID, at time: Instant) {
         if exchange(&facts[topic.index].askedAt, with: time).nanoseconds <= time.nanoseconds &- pollingNanoseconds {
-            (facts[topic.index].isNewlyUsed, hasNewlyUsed) = (true, true)
+            facts[topic.index].isNewlyUsed = true
+            newlyUsed = (min(newlyUsed.first, topic.index), max(newlyUsed.last, topic.index))
         }
     }
 

@@ -2,6 +2,7 @@
 //
 //     topic    only the callers of this topic
 //     page     `0`, or the member `nextPage` of the previous answer. Without it, one answer has up to `listLimit` lookups
+//     unasked  `false` leaves out the topics that nobody has asked for
 
 import Basics
 import NodeReport
@@ -27,7 +28,7 @@ enum CallerReport {
             if node.registry.routedTopic(named: topic) != nil, !node.callers.isAsked(topic) {
                 page.unasked = [String(decoding: topic, as: UTF8.self)]
             }
-        } else if !page.readTopics(node) {
+        } else if header.boolean("unasked") != false, !page.readTopics(node) {
             isComplete = false
         }
         let unasked = isPaged ? page.unasked : Set(page.unasked).sorted()

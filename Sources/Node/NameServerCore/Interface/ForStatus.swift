@@ -123,8 +123,8 @@ extension NameServer {
             clusters: registry.tables.clusterCount, learned: learnedCount, held: liveness.leased,
             longestHold: liveness.oldestLease.map { now - $0 } ?? .zero, closing: liveness.inDoubt,
             aside: detector.excludedCount, contested: registry.contested.count,
-            pendingRegistrations: registrations.count, routeCacheBytes: responder.cache.byteCount,
-            routeCacheLimit: responder.cache.limit, keyValueBytes: keyValues.byteCount,
+            pendingRegistrations: registrations.count, routeCacheBytes: 0,
+            routeCacheLimit: limits.routeCacheBytes, keyValueBytes: keyValues.byteCount,
             lastEvent: registry.events.lastSequence)
     }
 

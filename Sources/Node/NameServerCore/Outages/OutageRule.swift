@@ -10,11 +10,22 @@ import Serving
 /// It caches facts about each group, so the tables must not change while it is in use.
 struct OutageRule {
     /// The group that an outage is reported under, and why that takes no sends.
-    struct Cause {
+    struct Cause: Equatable {
         var problem: Problem
         var broker: String
         /// Whether the topic needs this very group, so that creating it on another broker does not help.
         var isOrdered = false
+    }
+
+    struct Verdict {
+        /// What to remember about the topic.
+        var record: TopicMemory.Record
+        /// Nil unless it is an outage.
+        var cause: Cause?
+        /// The groups of the record at which the topic was not seen as writable.
+        var otherGroups: [String]
+        /// Whether the topic has an `orderTopicConf`.
+        var hasOrder: Bool
     }
 
     /// What the tables show about one topic.
@@ -36,7 +47,7 @@ struct OutageRule {
 
     /// What it has done so far, in the unit of `TopicScan`'s steps.
     private(set) var work = 0
-    /// By group: whether its last order since the previous pass was a wipe or a grant. The group may have left since.
+    /// By group: whether its last order since the scan was last complete was a wipe or a grant. The group may have left since.
     private let orders: [String: Bool]
     /// The groups whose master is reported as lost. They count as a topic's groups even while it works without them.
     private let lost: Set<String>
@@ -48,15 +59,13 @@ struct OutageRule {
 
     init(orders: [String: Bool], lost: Set<String> = []) { (self.orders, self.lost) = (orders, lost) }
 
-    /// Returns what to remember about the topic, and the cause if it is an outage.
-    ///
     /// - Parameter topic: nil if it has no route.
     mutating func judge(
         _ name: String, _ topic: ShownTopic?, remembered old: TopicMemory.Record?, _ node: borrowing NameServer,
         at wallTime: WallTime
-    ) -> (record: TopicMemory.Record, cause: Cause?) {
+    ) -> Verdict {
         let needed = node.orderedGroups(of: name)
-        let seen = topic.map { observe($0, needsAll: !needed.isEmpty, node) } ?? Observation()
+        let seen = topic.map { observe($0, node) } ?? Observation()
         let takesSends = seen.isOpen || topic.map { isRouted($0, seen, node) } == true
         work +=
             (seen.isOpen ? 2 : 20) * (seen.writable.count + seen.readOnly.count + seen.masterless.count) + 40
@@ -82,7 +91,11 @@ struct OutageRule {
         let failed = failing.isEmpty ? [] : named(seen.writable.filter { facts[$0]?.works == false })
         let blamed = failing.first(where: failed.contains) ?? failing.first
         let isOrdered = !needed.isEmpty && topic != nil
-        return (record, blamed.map { Cause(problem: problem(of: $0, seen, node), broker: $0, isOrdered: isOrdered) })
+        let others = record.groups.filter { group in !seen.writable.contains { names[$0].name == group.name } }
+        return Verdict(
+            record: record,
+            cause: blamed.map { Cause(problem: problem(of: $0, seen, node), broker: $0, isOrdered: isOrdered) },
+            otherGroups: (others + (record.closedGroups ?? [])).map(\.name), hasOrder: !needed.isEmpty)
     }
 
     /// Decides which groups should take the topic's sends from now on.
@@ -101,11 +114,13 @@ struct OutageRule {
             if isClosed { closed.append(group) } else { open.append(group) }
         }
         if open.count > TopicMemory.groupLimit {
-            open = open.filter { !node.isDrainForced($0.name) } + open.filter { node.isDrainForced($0.name) }
+            // They keep their order, so that judging the topic again changes nothing.
+            let ranked = open.filter { !node.isDrainForced($0.name) } + open.filter { node.isDrainForced($0.name) }
+            open = open.filter(ranked.prefix(TopicMemory.groupLimit).contains)
         }
         // An outage begins when the order ends.
         if record.groups.isEmpty, !open.isEmpty { record.stoppedAt = nil }
-        record.groups = Array(open.prefix(TopicMemory.groupLimit))
+        record.groups = open
         record.closedGroups = closed.isEmpty ? nil : Array(closed.prefix(TopicMemory.groupLimit))
     }
 
@@ -116,10 +131,14 @@ struct OutageRule {
         if seen.readOnly.contains(where: { names[$0].name == group }) { return true }
         guard orders[group] ?? before, !seen.writable.contains(where: { names[$0].name == group }) else { return false }
         if writableMasters[group] == nil, let known = group.withBytes({ node.registry.knownGroup(named: $0) }) {
-            writableMasters[group] =
-                node.registry.hasMaster(known) && !node.registry.isWiped(group) && !node.registry.isReadOnly(known)
+            writableMasters[group] = Self.hasWritableMaster(known, named: group, node.registry)
         }
         return writableMasters[group] != true
+    }
+
+    static func hasWritableMaster(_ group: ShownGroup, named name: String, _ registry: borrowing BrokerRegistry) -> Bool
+    {
+        registry.hasMaster(group) && !registry.isWiped(name) && !registry.isReadOnly(group)
     }
 
     private func problem(of group: String, _ seen: Observation, _ node: borrowing NameServer) -> Problem {
@@ -138,11 +157,9 @@ struct OutageRule {
             }
     }
 
-    /// - Parameter needsAll: false skips the other groups once the topic works and its record is full.
-    private mutating func observe(_ topic: ShownTopic, needsAll: Bool, _ node: borrowing NameServer) -> Observation {
+    private mutating func observe(_ topic: ShownTopic, _ node: borrowing NameServer) -> Observation {
         var seen = Observation()
         node.registry.forEachQueue(of: topic) { queue in
-            guard needsAll || !seen.isOpen || seen.writable.count < TopicMemory.groupLimit else { return }
             let (index, facts) = (queue.group.index, facts(of: queue.group, node))
             switch RouteResponder.obstacle(in: queue.settings, of: topic, at: facts.group, node.registry) {
             case nil:
@@ -155,6 +172,9 @@ struct OutageRule {
             default: seen.readOnly.append(index)
             }
         }
+        // A record has the first few. The order in the tables can change without any change of the route.
+        seen.writable.sort { names[$0].name < names[$1].name }
+        seen.writableAtSlave.sort { names[$0].name < names[$1].name }
         return seen
     }
 

@@ -5,7 +5,7 @@ import ProblemCatalogue
 import Remoting
 import Serving
 
-// What the clients of each topic get, from the last `TopicScan` and from their lookups.
+// What the clients of each topic get, from the `TopicScan` and from their lookups.
 
 extension NameServer {
     /// The names that one outage lists, and those that `idleOutages` lists.
@@ -18,7 +18,10 @@ extension NameServer {
     /// The shell stores it, and sets it before the start.
     package var topicMemory: TopicMemory {
         get { topicScan.memory }
-        set { topicScan.memory = newValue }
+        set {
+            topicScan.memory = newValue
+            topicScan.judgeAll()
+        }
     }
 
     /// Call it once a second. It updates which callers are monitors and which masters have answered a probe. Returns the masters
@@ -49,17 +52,13 @@ extension NameServer {
         var scan = TopicScan()
         swap(&scan, &topicScan)
         defer { topicScan = scan }
-        let time = Arrival(now: now, wallTime: wallTime)
-        if scan.advance(self, time) { return true }
-        let used = callers.takeNewlyUsed(atMost: TopicScan.admissionStep)
-        scan.admit(used, self, time)
-        return used.count == TopicScan.admissionStep
+        return scan.advance(&self, Arrival(now: now, wallTime: wallTime))
     }
 
     /// Whether the node has had the group, or reports an outage under its name. Iterates over all topics.
     func remembers(group name: String) -> Bool {
         registry.removals.departed.contains { $0.broker == name }
-            || topicScan.outages.contains { $0.cause.broker == name }
+            || topicScan.outages.values.contains { $0.cause.broker == name }
             || topicScan.memory.topics.values.contains {
                 ($0.groups + ($0.closedGroups ?? [])).contains { $0.name == name }
             }
@@ -69,8 +68,9 @@ extension NameServer {
     package func topicOutages(now: Instant, wallTime: WallTime) -> [TopicReport.Outage] {
         var found: [TopicReport.Outage] = []
         var places: [String: Int] = [:]
-        for outage in [topicScan.outages, unrememberedOutages(now: now, wallTime: wallTime)].joined()
-        where outage.topic.withBytes({ callers.isInUse($0, now: now) }) {
+        func isInUse(_ outage: TopicScan.Outage) -> Bool { outage.topic.withBytes { callers.isInUse($0, now: now) } }
+        let remembered = topicScan.outages.values.filter(isInUse).sorted { $0.position ?? .max < $1.position ?? .max }
+        for outage in remembered + unrememberedOutages(now: now, wallTime: wallTime).filter(isInUse) {
             let (cause, since) = (outage.cause, wallTime.age(of: outage.stoppedAt ?? .max))
             if cause.problem == .unregisteredTopics, outage.hasRoute, since < Self.registrationMillis { continue }
             let index = places[cause.broker] ?? found.count
@@ -85,7 +85,7 @@ extension NameServer {
             found[index].add(
                 outage.topic, hasRoute: outage.hasRoute, since: since, opened: wallTime.age(of: outage.openedAt ?? 0))
         }
-        for index in found.indices { found[index].topics = Self.first(found[index].topics) }
+        for index in found.indices { found[index].topics = found[index].topics.first(Self.nameLimit) }
         return found.sorted { $0.broker < $1.broker }
     }
 
@@ -94,7 +94,7 @@ extension NameServer {
     private func unrememberedOutages(now: Instant, wallTime: WallTime) -> [TopicScan.Outage] {
         let isDeserted = content == .empty && serving.missingGroups.isEmpty
         return callers.misses.compactMap { id, misses in
-            if misses.isRemembered { return nil }
+            if misses.isRemembered || now - misses.last >= CallerReport.pollingWindow { return nil }
             let topic = callers.names.text(of: id)
             guard topicScan.memory.topics[topic] == nil, !hasRoute(topic) else { return nil }
             if let removal = registry.removals[topic] {
@@ -103,26 +103,16 @@ extension NameServer {
                     !topic.hasSuffix("_REPLY_TOPIC")
                 else { return nil }
                 return .init(
-                    topic: topic, cause: .init(problem: .lostTopics, broker: broker), hasRoute: false,
+                    topic: topic, cause: .init(problem: .lostTopics, broker: broker),
                     stoppedAt: removal.at?.milliseconds)
             }
             let age = now.milliseconds(since: misses.unbrokenSince)
             guard isDeserted, age >= Waits.settlingMillis, misses.last - misses.unbrokenSince >= Self.shortestPollPeriod
             else { return nil }
             return .init(
-                topic: topic, cause: .init(problem: .unregisteredTopics, broker: ""), hasRoute: false,
+                topic: topic, cause: .init(problem: .unregisteredTopics, broker: ""),
                 stoppedAt: wallTime.milliseconds - age)
         }
-    }
-
-    /// The first `nameLimit` names in byte order, without sorting them all.
-    private static func first(_ names: some Sequence<String>) -> [String] {
-        var kept: [String] = []
-        for name in names where kept.count < nameLimit || name < kept[nameLimit - 1] {
-            kept.insert(name, at: kept.partitioningIndex { name < $0 })
-            if kept.count > nameLimit { kept.removeLast() }
-        }
-        return kept
     }
 
     /// The topics with more write queues than read queues.
@@ -142,15 +132,17 @@ extension NameServer {
             }
             json.member("inUseCount", count)
             json.member("outages", unlessEmpty: topicOutages(now: now, wallTime: arrival.wallTime))
-            let idle = topicScan.outages.filter { $0.hasRoute && !$0.topic.withBytes { callers.isInUse($0, now: now) } }
-            json.member("idleOutages", unlessEmpty: Self.first(idle.map(\.topic)))
+            let idle = topicScan.outages.values.filter {
+                $0.hasRoute && !$0.topic.withBytes { callers.isInUse($0, now: now) }
+            }
+            json.member("idleOutages", unlessEmpty: idle.map(\.topic).first(Self.nameLimit))
             json.member("deleted") { json in
                 for deletion in topicScan.memory.deletions {
                     json.key(deletion.topic)
                     json.add(arrival.wallTime.age(of: deletion.at))
                 }
             }
-            json.member("digests", topicScan.digests) { json, entry in
+            json.member("digests", topicScan.groups.digests) { json, entry in
                 json.object { json in
                     json.member("broker", entry.broker)
                     json.member("digest", entry.digest)

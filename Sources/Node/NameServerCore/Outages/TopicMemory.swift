@@ -25,6 +25,12 @@ package struct TopicMemory: Sendable {
         /// Since when it has not worked.
         var stoppedAt: Int64?
 
+        /// Whether it has not worked for `retentionMillis`.
+        func isOutdated(at wallTime: WallTime) -> Bool { wallTime.age(of: stoppedAt ?? .max) > retentionMillis }
+
+        /// Whether it works, and no operator has closed any of its groups.
+        fileprivate var isPlain: Bool { stoppedAt == nil && closedGroups == nil && closed == nil && isDeleted == nil }
+
         fileprivate func encode(to json: inout JSONWriter) {
             func add(_ json: inout JSONWriter, _ group: Group) {
                 json.object { json in
@@ -46,6 +52,11 @@ package struct TopicMemory: Sendable {
         var at: Int64
     }
 
+    /// The limits in force. Tests lower them.
+    struct Room {
+        var idle = idleLimit, all = limit, idleDeleted = idleDeletedLimit
+    }
+
     static let groupLimit = 4
     /// Beyond so many records, only topics in use get one.
     static let idleLimit = 20_000
@@ -64,6 +75,8 @@ package struct TopicMemory: Sendable {
     private(set) var ports: [String: String] = [:]
     /// Grows with each change.
     package private(set) var revision = 0
+    /// Counts the changes that have only added a working topic, or changed the groups of one.
+    package private(set) var plainRevision = 0
 
     private var deletedCount = 0
 
@@ -73,7 +86,9 @@ package struct TopicMemory: Sendable {
     func count(deleted: Bool) -> Int { deleted ? deletedCount : count - deletedCount }
 
     mutating func set(_ topic: String, to record: Record?) {
-        let wasDeleted = exchange(&topics[topic], with: record)?.isDeleted == true
+        let old = exchange(&topics[topic], with: record)
+        let wasDeleted = old?.isDeleted == true
+        if record?.isPlain == true, old?.isPlain != false { plainRevision += 1 }
         if wasDeleted != (record?.isDeleted == true) {
             deletedCount += wasDeleted ? -1 : 1
             if wasDeleted { deletions.removeAll { $0.topic == topic } }

@@ -1,216 +1,276 @@
 import Basics
-import FailureDetector
 import NodeReport
 import ProblemCatalogue
 import Remoting
-import Serving
 
-/// Walks through all topics after the tables have changed, in steps that are short enough for the event loop.
+/// Applies the `OutageRule` to the topics whose inputs have changed, in steps that are short enough for the event loop. It also
+/// finds the topics with unread queues. When its queue is empty, its results are those of a pass over all topics.
 ///
-/// It applies the `OutageRule`, finds the topics with unread queues, and computes a digest of each group's queues, by which tools
-/// compare nodes. Reports read the result of the last complete pass.
+/// A topic is judged again when
+/// - its queues or its `orderTopicConf` have changed (`TopicChanges`);
+/// - one of its groups has changed (`GroupWatch`), or a group that only its record or its `orderTopicConf` names;
+/// - an operator has deleted it, or has wiped or restored such a group;
+/// - it has no record, and comes into use or the memory has room again;
+/// - its record may have to give way. That is checked once in each polling window.
 struct TopicScan {
     /// A topic for which the `OutageRule` has found a cause. It need not be in use. The times are those of `TopicMemory.Record`.
-    struct Outage {
+    struct Outage: Equatable {
         var topic: String
         var cause: OutageRule.Cause
-        var hasRoute: Bool
+        /// The topic's position; nil if it has no route.
+        var position: Int?
         var openedAt: Int64?, stoppedAt: Int64?
-    }
 
-    /// All that a pass depends on.
-    private struct Inputs: Equatable {
-        var revision: UInt64
-        var failed: [BrokerID], missing: Set<String>
-        var goneRevision: Int
-        /// See `OutageRule.lost`.
-        var lost: Set<String>
-        /// Counts polling windows while the memory is full, so that topics that have become idle give way.
-        var window: Int64?
-    }
-
-    private struct Pass {
-        var orders: [String: Bool], lost: Set<String>
-        var position = 0
-        /// The remembered topics that are still to be checked for a route; nil while the routed ones are read.
-        var remembered: [String]?
-        var outages: [Outage] = []
-        var ordinaryTopics = 0
-        var unread: [String: [String]] = [:]
-        /// By `ShownGroup.index`: the digest of its queues, and the union of their permissions.
-        var groups: [(digest: UInt64, permissions: Int32)] = []
+        var hasRoute: Bool { position != nil }
     }
 
     /// The work of one step, in queue entries.
     private static let stepSize = 40_000
-    /// The topics for one call of `admit`.
-    static let admissionStep = 1_000
+    /// The topics that have come into use, or that waited for room, which one step takes up.
+    private static let admissionStep = 1_000
     private static let unreadLimit = 100
+    private static let replySuffix = "_REPLY_TOPIC"
 
     var memory = TopicMemory()
-    private(set) var outages: [Outage] = []
-    /// How many topics have a route, without those of `SystemTopicNames`.
+    var room = TopicMemory.Room()
+    /// See `OutageRule.orders`.
+    var orders: [String: Bool] = [:]
+    private(set) var groups = GroupWatch()
+    /// By topic.
+    private(set) var outages: [String: Outage] = [:]
+    /// How many topics have a route, without those of `SystemTopicNames`. This and the next are as of the last empty queue.
     private(set) var ordinaryTopics = 0
     /// The topics with more write queues than read queues, sorted.
     private(set) var unreadQueues: [Statement] = []
-    /// Of the served groups, sorted by name.
-    private(set) var digests: [(broker: String, digest: Int64, since: Instant)] = []
-    /// The served groups that have topics, and none with the write bit.
-    private(set) var readOnlyGroups: Set<String> = []
+    /// How many topics it has read so far.
+    private(set) var readCount = 0
 
-    private var pass: Pass?
-    /// Those of the last pass that began; nil if another one is needed in any case.
-    private var scanned: Inputs?
-    /// See `OutageRule.orders`.
-    private var orders: [String: Bool] = [:]
-    /// For the topics of `unreadQueues`: the groups that have such queues.
-    private var unread: [String: [String]] = [:]
+    private var queue = ScanQueue()
+    private var needsAll = true
+    /// The groups that have got an order since the last step.
+    private var ordered: Set<String> = []
+    /// By group: the topics whose records name it although they have no writable queues there.
+    private var dependents: [String: Set<String>] = [:]
+    /// The topics with an `orderTopicConf`, which may name any group.
+    private var orderedTopics: Set<String> = []
+    private var unread: Set<String> = []
+    private var isUnreadCurrent = true
+    /// The number of the last polling window in which records were checked.
+    private var window: Int64?
+    /// The records that are still to be checked, in no particular order, and those that have failed the check.
+    private var doubtful: [String] = [], givingWay: [String] = []
 
-    mutating func noteOrder(for group: String, isWipe: Bool) { (orders[group], scanned) = (isWipe, nil) }
+    /// Call it after the memory was replaced, or a setting has changed.
+    mutating func judgeAll() { needsAll = true }
+
+    mutating func noteOrder(for group: String, isWipe: Bool) {
+        orders[group] = isWipe
+        ordered.insert(group)
+    }
 
     mutating func noteDeletion(of topic: String, in cluster: String?, at wallTime: WallTime) {
+        forgetDependencies(of: topic, memory.topics[topic])
         memory.delete(topic, in: cluster, at: wallTime)
-        scanned = nil
+        queue.add(topic)
     }
 
-    /// Does one step if anything has changed, and returns whether more steps are needed.
-    mutating func advance(_ node: borrowing NameServer, _ time: Arrival) -> Bool {
-        guard var pass = self.pass.take() ?? beginPass(node, time) else { return false }
-        var rule = OutageRule(orders: pass.orders, lost: pass.lost)
+    /// Takes the changes from the registry, does one step, and returns whether more steps are needed.
+    mutating func advance(_ node: inout NameServer, _ time: Arrival) -> Bool {
+        if let (positions, names) = node.registry.takeChangedTopics() {
+            for position in positions { queue.add(position) }
+            for name in names { queue.add(name) }
+        } else {
+            needsAll = true
+        }
+        let used = node.callers.takeNewlyUsed(atMost: Self.admissionStep)
+        for name in used where memory.topics[name] == nil { queue.add(name) }
+        return step(&node, time) || used.count == Self.admissionStep
+    }
+
+    /// The same, without taking anything from the registry.
+    mutating func step(_ node: inout NameServer, _ time: Arrival) -> Bool {
+        collect(node, time)
+        var budget = Self.stepSize
+        groups.updateDigests(&node.registry, budget: &budget, now: time.now)
         // Reading both tables as one takes several times as long.
-        var budget = Self.stepSize / (node.registry.learnedCount == 0 ? 1 : 4)
-        while budget > 0, pass.remembered == nil, pass.position < node.registry.topicPositions {
-            budget -= 1
-            if let name = node.registry.routedName(at: pass.position),
-                let topic = node.registry.routedTopic(named: name), topic.index == pass.position
-            {
-                budget -= read(topic, into: &pass, &rule, node, time)
+        if node.registry.learnedCount > 0 { budget /= 4 }
+        var rule = OutageRule(orders: orders, lost: groups.lost)
+        while budget > 0 {
+            if let position = queue.takePosition() {
+                queue.set(position)
+                budget -= node.registry.topicName(at: position).map { read($0, &rule, node, time) } ?? 1
+            } else if let name = queue.takeName() {
+                budget -= name.withBytes { read($0, &rule, node, time) }
+            } else if let name = doubtful.popLast() {
+                budget -= 4
+                if let record = memory.topics[name], !keeps(name, record, isNew: false, node, time) {
+                    givingWay.append(name)
+                }
+            } else if !givingWay.isEmpty {
+                for name in exchange(&givingWay, with: []).sorted() { queue.add(name) }
+            } else if !admitWaiting() {
+                finish(node)
+                return false
             }
-            pass.position += 1
         }
-        if budget > 0, pass.remembered == nil { pass.remembered = Array(memory.topics.keys) }
-        while budget > 0, let name = pass.remembered?.popLast() {
-            let hasRoute = node.hasRoute(name)
-            budget -= hasRoute ? 3 : 40
-            if !hasRoute, let outage = judge(name, nil, &rule, node, time) { pass.outages.append(outage) }
-        }
-        if budget > 0 { finish(pass, node, now: time.now) } else { self.pass = pass }
-        return budget <= 0
+        return true
     }
 
-    /// Judges those of these topics for which the memory had no room while they were idle. Call it between two passes.
-    mutating func admit(_ names: [String], _ node: borrowing NameServer, _ time: Arrival) {
-        // Orders and losses matter only for groups that a record already has.
-        var rule = OutageRule(orders: [:])
-        for name in names where memory.topics[name] == nil {
-            let topic = name.withBytes { isNamedAfterBrokers($0, node) ? nil : node.registry.routedTopic(named: $0) }
-            if let topic, let outage = judge(name, topic, &rule, node, time) { outages.append(outage) }
+    // MARK: Which topics
+
+    private mutating func collect(_ node: borrowing NameServer, _ time: Arrival) {
+        let changes = groups.changes(at: node, time.wallTime)
+        if exchange(&needsAll, with: false) {
+            queue.addAll(below: node.registry.topicPositions)
+            let names = [Array(memory.topics.keys), Array(outages.keys), Array(unread), Array(orderedTopics)].joined()
+            for name in names.filter({ !node.hasRoute($0) }).sorted() { queue.add(name) }
+        }
+        for topic in changes.topics.sorted() { queue.add(2 * topic.index) }
+        let changed = changes.groups.union(exchange(&ordered, with: []))
+        for name in changed.sorted() {
+            if let group = name.withBytes({ node.registry.knownGroup(named: $0) }) {
+                node.registry.forEachPosition(of: group) { queue.add($0) }
+            }
+            for topic in (dependents[name] ?? []).sorted() { queue.add(topic) }
+        }
+        if !changed.isEmpty { for topic in orderedTopics.sorted() { queue.add(topic) } }
+        for name in changes.names.sorted() {
+            queue.add(name)
+            queue.add(name + Self.replySuffix)
+        }
+        let window = time.now.nanoseconds / CallerReport.pollingWindow.wholeNanoseconds
+        guard exchange(&self.window, with: window) != window else { return }
+        doubtful = memory.topics.compactMap { mayGiveWay($1, isNew: false, at: time.wallTime) ? $0 : nil }
+    }
+
+    /// Queues topics that had no room for a record, if there is room now. Returns whether there were any.
+    private mutating func admitWaiting() -> Bool {
+        let count = memory.count(deleted: false)
+        queue.add(waitingFor: .anyRoom, limit: min(Self.admissionStep, room.all - count))
+        if queue.isEmpty { queue.add(waitingFor: .idleRoom, limit: min(Self.admissionStep, room.idle - count)) }
+        return !queue.isEmpty
+    }
+
+    private mutating func forgetDependencies(of topic: String, _ record: TopicMemory.Record?) {
+        guard !dependents.isEmpty, let record else { return }
+        for group in record.groups + (record.closedGroups ?? []) where dependents[group.name]?.remove(topic) != nil {
+            if dependents[group.name]?.isEmpty == true { dependents[group.name] = nil }
         }
     }
 
-    private mutating func beginPass(_ node: borrowing NameServer, _ time: Arrival) -> Pass? {
-        let lost = Set(
-            node.lostBrokers(at: time.wallTime).filter { $0.id == 0 && !node.hasMaster($0.name) }.map(\.name))
-        let isFull = memory.count(deleted: false) >= TopicMemory.limit
-        let inputs = Inputs(
-            revision: node.revision, failed: node.detector.failed, missing: node.serving.missingGroups,
-            goneRevision: node.registry.goneRevision, lost: lost,
-            window: isFull ? time.now.nanoseconds / CallerReport.pollingWindow.wholeNanoseconds : nil)
-        return exchange(&scanned, with: inputs) == inputs ? nil : Pass(orders: exchange(&orders, with: [:]), lost: lost)
-    }
+    // MARK: One topic
 
-    /// Returns the work that it has done.
+    /// Replaces all results for the name. Returns the work that it has done.
     private mutating func read(
-        _ topic: ShownTopic, into pass: inout Pass, _ rule: inout OutageRule, _ node: borrowing NameServer,
-        _ time: Arrival
+        _ name: UnsafeRawBufferPointer, _ rule: inout OutageRule, _ node: borrowing NameServer, _ time: Arrival
     ) -> Int {
-        let name = node.registry.name(of: topic)
-        let key = TopicReport.key(name)
-        var (count, unread): (Int, [ShownGroup]) = (0, [])
-        node.registry.forEachQueue(of: topic) { queue in
-            count += 1
-            while pass.groups.count <= queue.group.index { pass.groups.append((0, 0)) }
-            pass.groups[queue.group.index].digest &+= Self.hash(key, queue.settings)
-            pass.groups[queue.group.index].permissions |= queue.settings.permission
-            if queue.settings.isWritable, queue.settings.writeQueues > queue.settings.readQueues {
-                unread.append(queue.group)
+        readCount += 1
+        let (topic, position, others) = node.registry.positions(of: name)
+        if let other = others.0 { queue.set(other) }
+        if let other = others.1 { queue.set(other) }
+        let isSystem = SystemTopicNames.contains(name)
+        let (text, before) = (String(decoding: name, as: UTF8.self), rule.work)
+        if !outages.isEmpty { outages[text] = nil }
+        if !orderedTopics.isEmpty { orderedTopics.remove(text) }
+        if !unread.isEmpty, unread.remove(text) != nil { isUnreadCurrent = false }
+        var (count, wait): (Int, ScanQueue.Wait?) = (0, nil)
+        if let topic, !isSystem, !isNamedAfterBrokers(name, node) {
+            node.registry.forEachQueue(of: topic) { queue in
+                count += 1
+                if queue.settings.hasUnreadQueues, unread.insert(text).inserted { isUnreadCurrent = false }
             }
+            wait = judge(text, topic, at: position, &rule, node, time)
+        } else if topic == nil, memory.topics[text] != nil {
+            _ = judge(text, nil, at: nil, &rule, node, time)
         }
-        if SystemTopicNames.contains(name) { return count + 10 }
-        pass.ordinaryTopics += 1
-        if isNamedAfterBrokers(name, node) { return count + 10 }
-        let (text, work) = (node.registry.text(of: topic), rule.work)
-        if !unread.isEmpty, pass.unread.count < Self.unreadLimit {
-            pass.unread[text] = unread.map { node.registry.text(of: $0) }.sorted()
-        }
-        if let outage = judge(text, topic, &rule, node, time) { pass.outages.append(outage) }
-        return count + 20 + rule.work - work
+        if let position { queue.set(position, isOrdinary: !isSystem, wait: wait) }
+        return count + 20 + rule.work - before
     }
 
-    /// Applies the rule, and keeps the memory within its limits. Idle topics give way to those in use.
+    /// Applies the rule, and keeps the memory within its limits. Returns what the topic waits for if it gets no record.
     private mutating func judge(
-        _ name: String, _ topic: ShownTopic?, _ rule: inout OutageRule, _ node: borrowing NameServer, _ time: Arrival
-    ) -> Outage? {
+        _ name: String, _ topic: ShownTopic?, at position: Int?, _ rule: inout OutageRule, _ node: borrowing NameServer,
+        _ time: Arrival
+    ) -> ScanQueue.Wait? {
         let old = memory.topics[name]
-        let (record, cause) = rule.judge(name, topic, remembered: old, node, at: time.wallTime)
-        let isDeleted = record.isDeleted == true
-        let count = memory.count(deleted: isDeleted) + (old == nil || old?.isDeleted != record.isDeleted ? 1 : 0)
-        let isOutdated = topic == nil && time.wallTime.age(of: record.stoppedAt ?? .max) > TopicMemory.retentionMillis
-        if count > (isDeleted ? TopicMemory.idleDeletedLimit : TopicMemory.idleLimit) || isOutdated {
-            // After a start, clients need time to ask again.
-            let mayBeInUse =
-                old != nil && time.now - node.startedAt < CallerReport.pollingWindow
-                || name.withBytes { node.callers.isInUse($0, now: time.now) }
-            let isRecentDeletion =
-                isDeleted && !isOutdated && record.stoppedAt ?? 0 > memory.deletions.first?.at ?? .max
-            guard mayBeInUse || isRecentDeletion, count <= TopicMemory.limit else {
-                if old != nil { memory.set(name, to: nil) }
-                return nil
-            }
+        func wait() -> ScanQueue.Wait {
+            name.withBytes { node.callers.isInUse($0, now: time.now) } ? .anyRoom : .idleRoom
+        }
+        if old == nil, !keeps(name, TopicMemory.Record(), isNew: true, isFirst: true, node, time) { return wait() }
+        forgetDependencies(of: name, old)
+        let verdict = rule.judge(name, topic, remembered: old, node, at: time.wallTime)
+        let record = verdict.record
+        if old != nil, !keeps(name, record, isNew: old?.isDeleted != record.isDeleted, node, time) {
+            memory.set(name, to: nil)
+            return wait()
         }
         if record != old { memory.set(name, to: record) }
-        return cause.map {
-            Outage(
-                topic: name, cause: $0, hasRoute: topic != nil, openedAt: record.openedAt, stoppedAt: record.stoppedAt)
-        }
+        for group in verdict.otherGroups { dependents[group, default: []].insert(name) }
+        if verdict.hasOrder { orderedTopics.insert(name) }
+        guard let cause = verdict.cause else { return nil }
+        outages[name] = Outage(
+            topic: name, cause: cause, position: position, openedAt: record.openedAt, stoppedAt: record.stoppedAt)
+        return nil
+    }
+
+    /// Whether the memory is beyond its room for idle topics of this kind, or the topic has not worked for too long.
+    ///
+    /// - Parameter isNew: whether the memory does not count the record among those of its kind yet.
+    private func mayGiveWay(_ record: TopicMemory.Record, isNew: Bool, at wallTime: WallTime) -> Bool {
+        let isDeleted = record.isDeleted == true
+        return memory.count(deleted: isDeleted) + (isNew ? 1 : 0) > (isDeleted ? room.idleDeleted : room.idle)
+            || record.isOutdated(at: wallTime)
+    }
+
+    /// Whether the record may be in the memory. Idle topics give way to those in use.
+    ///
+    /// - Parameter isFirst: whether the topic has had no record.
+    private func keeps(
+        _ name: String, _ record: TopicMemory.Record, isNew: Bool, isFirst: Bool = false,
+        _ node: borrowing NameServer, _ time: Arrival
+    ) -> Bool {
+        guard mayGiveWay(record, isNew: isNew, at: time.wallTime) else { return true }
+        let isDeleted = record.isDeleted == true
+        let count = memory.count(deleted: isDeleted) + (isNew ? 1 : 0)
+        guard count <= room.all else { return false }
+        // After a start, clients need time to ask again.
+        if !isFirst, time.now - node.startedAt < CallerReport.pollingWindow { return true }
+        if name.withBytes({ node.callers.isInUse($0, now: time.now) }) { return true }
+        if record.isOutdated(at: time.wallTime), !node.hasRoute(name) { return false }
+        return count <= (isDeleted ? room.idleDeleted : room.idle)
+            || isDeleted && record.stoppedAt ?? 0 > memory.deletions.first?.at ?? .max
     }
 
     /// Each broker creates a topic for its group, one for its cluster, and one for that cluster's replies.
     private func isNamedAfterBrokers(_ name: UnsafeRawBufferPointer, _ node: borrowing NameServer) -> Bool {
-        let suffix = "_REPLY_TOPIC".utf8
+        let suffix = Self.replySuffix.utf8
         let stem = name.dropLast(name.suffix(suffix.count).elementsEqual(suffix) ? suffix.count : 0)
         return node.registry.isClusterOrGroup(UnsafeRawBufferPointer(rebasing: stem))
     }
 
-    private static func hash(_ key: UInt32, _ settings: QueueSettings) -> UInt64 {
-        func mix(_ hash: UInt64, _ value: Int32) -> UInt64 {
-            let product = (hash ^ UInt64(UInt32(bitPattern: value))) &* 0x9E37_79B9_7F4A_7C15
-            return product ^ product >> 29
+    private mutating func finish(_ node: borrowing NameServer) {
+        (orders, ordinaryTopics, doubtful) = ([:], queue.ordinaryCount, [])
+        if exchange(&isUnreadCurrent, with: true) { return }
+        unreadQueues = unread.first(Self.unreadLimit).map { name in
+            let queues = name.withBytes { node.registry.routedTopic(named: $0) }.map { node.registry.queues(of: $0) }
+            let groups = (queues ?? []).filter(\.settings.hasUnreadQueues).map { node.registry.text(of: $0.group) }
+            return Statement(.unreadQueues, name, [.brokers: groups.sorted().listed])
         }
-        return mix(
-            mix(mix(mix(UInt64(key) << 32, settings.readQueues), settings.writeQueues), settings.permission),
-            settings.systemFlag)
     }
+}
 
-    private mutating func finish(_ pass: Pass, _ node: borrowing NameServer, now: Instant) {
-        var (earlier, next) = (digests[...], digests)
-        next.removeAll(keepingCapacity: true)
-        readOnlyGroups = []
-        for group in node.registry.sortedShownGroups() {
-            let name = node.registry.text(of: group)
-            let (sum, permissions) = group.index < pass.groups.count ? pass.groups[group.index] : (0, 0)
-            if sum != 0, permissions & PermissionBits.write == 0 { readOnlyGroups.insert(name) }
-            // 48 bits are a number in every JSON reader.
-            let digest = Int64(sum >> 16)
-            earlier = earlier.drop { $0.broker.precedes(name) }
-            let kept = earlier.first.flatMap { $0.broker == name && $0.digest == digest ? $0.since : nil }
-            next.append((name, digest, kept ?? now))
+extension QueueSettings {
+    fileprivate var hasUnreadQueues: Bool { isWritable && writeQueues > readQueues }
+}
+
+extension Sequence<String> {
+    /// The first `limit` names in order, without sorting them all.
+    func first(_ limit: Int) -> [String] {
+        var kept: [String] = []
+        for name in self where kept.count < limit || name < kept[limit - 1] {
+            kept.insert(name, at: kept.partitioningIndex { name < $0 })
+            if kept.count > limit { kept.removeLast() }
         }
-        if pass.unread != unread {
-            unreadQueues = pass.unread.sorted { $0.key < $1.key }.map {
-                Statement(.unreadQueues, $0.key, [.brokers: $0.value.listed])
-            }
-        }
-        (outages, unread, digests, ordinaryTopics) = (pass.outages, pass.unread, next, pass.ordinaryTopics)
+        return kept
     }
 }

@@ -55,7 +55,7 @@ struct ReplicaTopics {
     /// Whether a registration of several topics has named SELF_TEST_TOPIC.
     private var marksRounds = false
     /// Whether the tables may lack some of `ids`.
-    private var mayHaveDeleted = false
+    private(set) var mayHaveDeleted = false
     /// The last QUERY_DATA_VERSION with the current DataVersion. It restarts the window, because no table need follow an increment.
     var queriedAt = Instant.never
 

@@ -95,6 +95,7 @@ extension BrokerRegistry {
             || (former != slot || tables.live[live.index].isVersionVoid) && detector.policy != .apache
         if former != slot { tookID(live, from: former, registration, &directives) }
         prepareRecord(of: live, for: request, standing)
+        recordChanged(live)
         var step = RegistrationUnderWay(registration, body, standing, live: live, isNewVersion: isNewVersion)
         if !isNewVersion { step.pieces = registration.registeredPieces(of: live, tables) }
         step.formerRegistration = tables.live[live.index].registeredAt
@@ -138,6 +139,7 @@ extension BrokerRegistry {
         }
         updateOrder(after: step)
         step.settle(isPiece: record(step), &tables)
+        recordChanged(step.live)
         endGivingWay(step)
         tables.live[step.live.index].contributes = standing.contributesTopics
         // With this property, an increment removes the other topics from the tables, although the broker still has them.

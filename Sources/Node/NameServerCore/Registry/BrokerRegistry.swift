@@ -28,9 +28,6 @@ struct BrokerRegistry: ~Copyable {
     /// Counts only what brokers do. `NameServer.counters` adds the rest.
     var counters = Counters()
 
-    /// Grows when topics of a record are found to be gone. That does not change the tables.
-    var goneRevision = 0
-
     /// No learned replica has changed after this tick.
     private(set) var learnedChangedAt: UInt64 = 0
 
@@ -48,16 +45,28 @@ struct BrokerRegistry: ~Copyable {
     /// The tick of the last change. A cache stores it with each result.
     var now: UInt64 { tables.now }
 
-    /// Whether neither the topic nor one of its groups has changed after the tick.
-    func isUnchanged(_ topic: ShownTopic, since tick: UInt64) -> Bool {
-        if tick == now { return true }
-        if topic.learned != nil, !areGroupsUnchanged(since: tick) { return false }
-        guard let id = topic.firstHand, id.index < tables.topics.count else { return true }
-        if tables.topics[id.index].changedAt > tick { return false }
-        for entry in tables.topics[id.index].entries where tables.groups[entry.group.index].changedAt > tick {
-            return false
+    /// Whether the first-hand topic has not changed after the tick. Its groups may have.
+    func isUnchanged(_ topic: TopicID, since tick: UInt64) -> Bool { tables.topics[topic.index].changedAt <= tick }
+
+    /// Changes with the group, its queues, and the topics that its replicas register.
+    struct GroupStamp: Equatable {
+        fileprivate var firstHand = SIMD3<UInt64>.zero
+        fileprivate var learned: UInt64 = 0
+    }
+
+    func stamp(of group: ShownGroup) -> GroupStamp {
+        var stamp = GroupStamp()
+        if let index = group.firstHand?.index {
+            stamp.firstHand = SIMD3(
+                tables.groups[index].changedAt, tables.groups[index].revisedAt, tables.groups[index].recordRevision)
         }
-        return true
+        if let id = group.learned { stamp.learned = learnedTable.groups[id.index].changedAt }
+        return stamp
+    }
+
+    /// Call it when the replica's `ReplicaTopics` may name other topics as registered.
+    mutating func recordChanged(_ live: LiveID) {
+        tables.groups[tables.live[live.index].group.index].recordRevision += 1
     }
 
     /// Whether `served(group)` has not changed after the tick.
@@ -73,12 +82,12 @@ struct BrokerRegistry: ~Copyable {
     mutating func stamp(group name: String) {
         learnedChangedAt = tables.tick()
         if let group = name.withBytes({ tables.group(named: $0) }) { tables.groups[group.index].changedAt = now }
+        name.withBytes { [now] in learnedTable.stamp(group: $0, at: now) }
     }
 
-    /// Outdates the cached routes of the topic.
+    /// Outdates what was concluded about the topic, which need not have a route.
     mutating func stamp(topic name: String) {
-        guard let topic = name.withBytes({ routedTopic(named: $0) }) else { return }
-        if topic.learned != nil { learnedChangedAt = tables.tick() }
-        if let id = topic.firstHand, tables.isTopic(id) { tables.topics[id.index].changedAt = tables.tick() }
+        name.withBytes { tables.changes.add(name: $0) }
+        if let id = name.withBytes({ tables.topic(named: $0) }) { tables.topics[id.index].changedAt = tables.tick() }
     }
 }

@@ -46,7 +46,7 @@ extension BrokerRegistry {
         if tables.live[id.index].connection != arrival.connection { moved(id, arrival, &directives) }
         heartbeatReceived(id, arrival, &directives)
         tables.live[id.index].registeredAt = arrival.now
-        if tables.live[id.index].topics.repeated() { goneRevision += 1 }
+        if tables.live[id.index].topics.repeated() { recordChanged(id) }
         return true
     }
 

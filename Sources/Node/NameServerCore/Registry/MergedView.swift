@@ -208,10 +208,13 @@ extension BrokerRegistry {
             registered = learnedTable[master.entry].places.compactMap { shownTopic($0.topic).firstHand }[...]
         } else {
             let entry = tables.live[master.entry.index]
-            let hasAll =
-                tables.isUntouched(since: master.entry)
-                && entry.topics.current.count == tables.groups[id.index].topicCount
-            guard entry.underWay == 0, !hasAll, let known = entry.topics.registered else { return [] }
+            let count = tables.groups[id.index].topicCount
+            guard entry.underWay == 0, let known = entry.topics.registered else { return [] }
+            if tables.isUntouched(since: master.entry),
+                entry.topics.current.count == count || known.count == count && !entry.topics.mayHaveDeleted
+            {
+                return []
+            }
             registered = known
         }
         var isRegistered = [Bool](repeating: false, count: tables.topicNames.bound)
@@ -275,13 +278,18 @@ extension BrokerRegistry {
 
     /// For a walk through all topics in several steps: a topic keeps its position. It may have two, and many positions are empty.
     func routedName(at position: Int) -> UnsafeRawBufferPointer? {
+        topicName(at: position).flatMap { routedTopic(named: $0) == nil ? nil : $0 }
+    }
+
+    /// The same for every name that a table holds, with or without a route.
+    func topicName(at position: Int) -> UnsafeRawBufferPointer? {
         let (number, isLearned) = (UInt32(position / 2), position % 2 == 1)
         guard number < (isLearned ? learnedTable.topicNames.bound : tables.topicNames.bound) else { return nil }
         let name =
             isLearned
             ? learnedTable.topicNames.bytes(of: .init(number: number))
             : tables.topicNames.bytes(of: .init(number: number))
-        return name.baseAddress != nil && routedTopic(named: name) != nil ? name : nil
+        return name.baseAddress == nil ? nil : name
     }
 
     /// Whether a broker may have registered the topic as ordered or FIFO. Gossip does not carry the message type, so this is

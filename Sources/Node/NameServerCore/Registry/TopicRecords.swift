@@ -83,7 +83,7 @@ extension BrokerRegistry {
 
     mutating func expireTopics(of live: LiveID, now: Instant, _ directives: inout [Directive]) {
         guard removeOverdueTopics(of: live, now: now) else { return }
-        goneRevision += 1
+        recordChanged(live)
         firstHand?.recount(live, tables)
         firstHand?.settleAdministration(of: tables.live[live.index].group, &tables, &directives)
         firstHand?.report(live, tables, &directives)

@@ -22,12 +22,14 @@ final class ClientGroup {
     private let all: Addresses
     /// The usual BrokerData in each dialect; empty until it is needed.
     private var encoded: (standard: [UInt8], legacy: [UInt8]) = ([], [])
-    /// `BrokerRegistry.unregisteredTopics` as of a tick and a `goneRevision`.
-    private var unregistered: (topics: Set<TopicID>, asOf: (UInt64, Int)) = ([], (0, 0))
+    /// `BrokerRegistry.unregisteredTopics` and the group's stamp at that time.
+    private var unregistered: (topics: Set<TopicID>, asOf: BrokerRegistry.GroupStamp?) = ([], nil)
+    private let shown: ShownGroup
 
     /// - Parameter view: nil for the main port.
-    init(_ served: ServedGroup, view: AddressView?, readAt: UInt64) {
-        (self.served, self.readAt, zoneKey) = (served, readAt, served.zone?.lowercased())
+    init(_ shown: ShownGroup, view: AddressView?, _ registry: borrowing BrokerRegistry) {
+        let served = registry.served(shown)
+        (self.shown, self.served, readAt, zoneKey) = (shown, served, registry.now, served.zone?.lowercased())
         let master = served.master
         (hasMaster, isMasterExcluded, isMasterSilent) = (
             master != nil, master?.isExcluded == true, master?.isSilent == true
@@ -54,12 +56,15 @@ final class ClientGroup {
 
     /// Whether the group has the topic although its master does not register it.
     func isUnregistered(_ topic: ShownTopic, _ registry: borrowing BrokerRegistry) -> Bool {
-        if unregistered.asOf != (registry.now, registry.goneRevision),
-            let group = served.name.withBytes({ registry.knownGroup(named: $0) })
-        {
-            unregistered = (registry.unregisteredTopics(of: group), (registry.now, registry.goneRevision))
-        }
-        return !unregistered.topics.isEmpty && topic.firstHand.map(unregistered.topics.contains) == true
+        let topics = unregisteredTopics(registry)
+        return !topics.isEmpty && topic.firstHand.map(topics.contains) == true
+    }
+
+    /// All such topics. The group must not have changed since `readAt`.
+    func unregisteredTopics(_ registry: borrowing BrokerRegistry) -> Set<TopicID> {
+        let stamp = registry.stamp(of: shown)
+        if unregistered.asOf != stamp { unregistered = (registry.unregisteredTopics(of: shown), stamp) }
+        return unregistered.topics
     }
 
     /// What clients dial, by broker id; empty if the group is omitted.
@@ -117,7 +122,7 @@ final class ClientGroups {
     func group(_ group: ShownGroup, _ registry: borrowing BrokerRegistry) -> ClientGroup {
         while groups.count <= group.index { groups.append(nil) }
         if let kept = groups[group.index], registry.isUnchanged(group, since: kept.readAt) { return kept }
-        let new = ClientGroup(registry.served(group), view: view, readAt: registry.now)
+        let new = ClientGroup(group, view: view, registry)
         groups[group.index] = new
         return new
     }

@@ -58,16 +58,25 @@ struct Route {
     }
 
     private func encodeQueueData(_ entry: RouteEntry, _ dialect: JSONDialect, _ output: inout ByteWriter) {
+        Self.beginQueueData(of: entry.group, dialect, &output)
+        Self.endQueueData(entry.queues, permission: entry.permission, &output)
+    }
+
+    /// Appends the part of a QueueData that is the same for all topics of the group.
+    static func beginQueueData(of group: ClientGroup, _ dialect: JSONDialect, _ output: inout ByteWriter) {
         output.append("{\"brokerName\":")
-        output.appendJSON(string: entry.group.served.name, dialect: dialect)
+        output.appendJSON(string: group.served.name, dialect: dialect)
         output.append(",\"perm\":")
-        output.append(decimal: entry.permission)
+    }
+
+    static func endQueueData(_ queues: QueueSettings, permission: Int32, _ output: inout ByteWriter) {
+        output.append(decimal: permission)
         output.append(",\"readQueueNums\":")
-        output.append(decimal: entry.queues.readQueues)
+        output.append(decimal: queues.readQueues)
         output.append(",\"topicSysFlag\":")
-        output.append(decimal: entry.queues.systemFlag)
+        output.append(decimal: queues.systemFlag)
         output.append(",\"writeQueueNums\":")
-        output.append(decimal: entry.queues.writeQueues + (planted(.wrongQueueCount) ? 1 : 0))
+        output.append(decimal: queues.writeQueues + (planted(.wrongQueueCount) ? 1 : 0))
         output.append(ascii: "}")
     }
 

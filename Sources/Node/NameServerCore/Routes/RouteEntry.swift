@@ -68,6 +68,9 @@ struct RouteEntry {
         return isActing ? queues.permission & ~PermissionBits.write : queues.permission
     }
 
+    /// Whether a slave is shown as master if the queues are read-only.
+    var mayPromoteSlave: Bool { hasActingMaster(0) }
+
     /// A slave is shown as master only where nobody would send to it (protocol.md 2.6 step 5).
     private func hasActingMaster(_ permission: Int32) -> Bool {
         allowsActingMaster && !hasMaster && group.served.actsAsMaster && permission & PermissionBits.write == 0

@@ -14,7 +14,7 @@ public struct Counters: Hashable, Sendable {
     public var lookups = 0
     /// Route requests for a topic without a route.
     public var lookupMisses = 0
-    /// Route requests answered with a route from the cache. Not in the status.
+    /// Route requests answered from bytes that were kept for the groups. Not in the status.
     public var cachedRoutes = 0
     /// Route requests answered with "name server not ready"; counted among `errors`, too. Not in the status.
     public var refusedLookups = 0
@@ -24,7 +24,7 @@ public struct Counters: Hashable, Sendable {
     public var decodedBodies = 0
     /// Those of them of which only the topics were read that stood otherwise before. Not in the status.
     public var partlyReadBodies = 0
-    /// Routes that were encoded because the cache had none that was good.
+    /// Routes for which a group had to be encoded first, or that were encoded as a whole.
     public var encodedRoutes = 0
     /// Replicas that expired.
     public var expirations = 0

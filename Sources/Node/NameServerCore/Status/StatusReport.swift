@@ -70,7 +70,8 @@ enum StatusReport {
         json.member("drained", unlessEmpty: drains)
         let wiped = node.wipedBrokers
         let obstacles = node.responder.obstacles(
-            awaited: node.serving.awaitedGroups, wiped: wiped, readOnly: node.topicScan.readOnlyGroups, node.registry,
+            awaited: node.serving.awaitedGroups, wiped: wiped, readOnly: node.topicScan.groups.readOnlyGroups,
+            node.registry,
             node.keyValues)
         json.member("autoDrained", unlessEmpty: obstacles.filter { $0.obstacle == .autoDrained }.map(\.broker))
         json.member("wiped", unlessEmpty: wiped)

@@ -25,9 +25,9 @@ public struct TableFigures: Hashable, Sendable {
     public var contested: Int
     /// Registrations that are being decoded on another thread.
     public var pendingRegistrations: Int
-    /// Bytes of encoded routes kept.
+    /// Always 0: whole routes are no longer cached.
     public var routeCacheBytes: Int
-    /// How many may be.
+    /// `NameServerLimits.routeCacheBytes`.
     public var routeCacheLimit: Int
     /// Bytes of the key-value configuration.
     public var keyValueBytes: Int

@@ -25,6 +25,7 @@ struct BrokerGroup {
     var topics: ContiguousArray<TopicID> = []
     /// How many topics have an entry of the group.
     var topicCount = 0
+    var sum = QueueSum()
     /// The topics that 217 has added since the last table. A broker may send that request in place of an increment.
     var addedTopics: Set<TopicID> = []
     /// Topics that may hold a mapping which this group registered.
@@ -34,6 +35,8 @@ struct BrokerGroup {
     var changedAt: UInt64 = 0
     /// The tick of the last change that could make a repeated registration of one of its replicas do something.
     var revisedAt: UInt64 = 0
+    /// Grows when the record of a replica's topics changes, which need not change the tables.
+    var recordRevision: UInt64 = 0
 
     var smallestID: Int64? { slots.first?.brokerID }
 
@@ -188,7 +191,7 @@ extension RouteTables {
         for topic in topics {
             guard var entry = entry(of: group, in: topic) else { continue }
             entry.permission = change(entry.permission)
-            put(entry, in: topic, at: planted(.stalePermission) ? 0 : tick)
+            if !planted(.stalePermission) { put(entry, in: topic, at: tick) }
         }
         groups[group.index].revisedAt = tick
         return topics.count

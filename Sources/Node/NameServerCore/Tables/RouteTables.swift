@@ -52,6 +52,8 @@ struct RouteTables: ~Copyable {
     /// Topic names in byte order as of the last listing, and new ones at its end.
     var topicDirectory = TopicDirectory<TopicKind>()
 
+    var changes = TopicChanges()
+
     var topicCount = 0
     var groupCount = 0
     var clusterCount = 0

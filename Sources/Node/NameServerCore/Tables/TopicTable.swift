@@ -1,3 +1,4 @@
+import NodeReport
 import Remoting
 
 /// One broker group's queues of one topic: RocketMQ's QueueData.
@@ -37,6 +38,8 @@ struct Topic {
     var entries: ContiguousArray<KeptEntry> = []
     /// The tick of the last change to `entries`.
     var changedAt: UInt64 = 0
+    /// `TopicReport.key` of the name, while there are entries.
+    var key: UInt32 = 0
 
     func position(of group: GroupID) -> Int? {
         let place = place(of: group)
@@ -104,27 +107,36 @@ extension RouteTables {
         if place < topics[id.index].entries.count, topics[id.index].entries[place].group == entry.group {
             let old = topics[id.index].entries[place].settings
             if queueSettings[old] == entry.settings { return .same }
+            groups[entry.group.index].sum.subtract(queueSettings[old], key: topics[id.index].key)
+            groups[entry.group.index].sum.add(entry.settings, key: topics[id.index].key)
             topics[id.index].entries[place].settings = queueSettings.retain(entry.settings)
             queueSettings.release(old)
-            topics[id.index].changedAt = tick
+            topicChanged(id, at: tick)
             return .altered
         }
         let isNew = topics[id.index].entries.isEmpty
         topics[id.index].insert(
             KeptEntry(group: entry.group, settings: queueSettings.retain(entry.settings)), at: place)
-        topics[id.index].changedAt = tick
+        topicChanged(id, at: tick)
         groups[entry.group.index].servesTopic(id)
         if isNew { topicAppeared(id) }
+        groups[entry.group.index].sum.add(entry.settings, key: topics[id.index].key)
         return .added
+    }
+
+    private mutating func topicChanged(_ id: TopicID, at tick: UInt64) {
+        topics[id.index].changedAt = tick
+        changes.add(id)
     }
 
     /// Notes that a broker has registered the topic as ordered or FIFO.
     mutating func markOrdered(_ id: TopicID, at tick: UInt64) {
-        if isTopic(id), orderedTopics.insert(id).inserted { topics[id.index].changedAt = tick }
+        if isTopic(id), orderedTopics.insert(id).inserted { topicChanged(id, at: tick) }
     }
 
     private mutating func topicAppeared(_ id: TopicID) {
         topicNames.retain(id)
+        topics[id.index].key = TopicReport.key(topicNames.bytes(of: id))
         topicCount += 1
         topicDirectory.added(id)
         // Names that came and went since the last listing stay in the directory until it is put in order.
@@ -135,8 +147,10 @@ extension RouteTables {
     @discardableResult
     mutating func removeEntry(of group: GroupID, from id: TopicID, at tick: UInt64) -> Bool {
         guard id.index < topics.count, let position = topics[id.index].position(of: group) else { return false }
-        queueSettings.release(topics[id.index].entries.remove(at: position).settings)
-        topics[id.index].changedAt = tick
+        let settings = topics[id.index].entries.remove(at: position).settings
+        groups[group.index].sum.subtract(queueSettings[settings], key: topics[id.index].key)
+        queueSettings.release(settings)
+        topicChanged(id, at: tick)
         groups[group.index].topicCount -= 1
         if topics[id.index].entries.isEmpty {
             // An array that was emptied still holds its memory.
@@ -144,6 +158,7 @@ extension RouteTables {
             topicCount -= 1
             orderedTopics.remove(id)
             topicDirectory.removed()
+            changes.add(name: topicNames.bytes(of: id))
             topicNames.release(id)
         }
         return true

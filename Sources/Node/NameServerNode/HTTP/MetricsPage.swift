@@ -70,7 +70,8 @@ extension HTTPShell {
         text.sample(counters.lookupMisses, ["result": "not_found"])
         text.sample(counters.refusedLookups, ["result": "rejected"])
         text.family(
-            "rocketmq_namesrv_route_cache_events_total", .counter, "Hits and misses of the route cache.")
+            "rocketmq_namesrv_route_cache_events_total", .counter,
+            "Routes that were joined from bytes kept for each broker group (hit), or had to be encoded (miss).")
         text.sample(counters.cachedRoutes, ["result": "hit"])
         text.sample(counters.encodedRoutes, ["result": "miss"])
         text.single(
@@ -162,9 +163,10 @@ extension HTTPShell {
             "Large registrations that are being decoded.")
         text.single(
             "rocketmq_namesrv_route_cache_bytes", .gauge, figures.routeCacheBytes,
-            "Bytes of encoded routes in the cache.")
+            "Deprecated, and always 0: whole routes are no longer cached.")
         text.single(
-            "hearsay_route_cache_limit_bytes", .gauge, figures.routeCacheLimit, "The size limit of the route cache.")
+            "hearsay_route_cache_limit_bytes", .gauge, figures.routeCacheLimit,
+            "Deprecated: the value of limits.routeCacheBytes.")
         text.single("hearsay_key_value_bytes", .gauge, figures.keyValueBytes, "Bytes of the key-value configuration.")
         text.single(
             "hearsay_storage_failing", .gauge,

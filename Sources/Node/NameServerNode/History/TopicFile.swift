@@ -16,6 +16,7 @@ final class TopicFile {
     private let path: String
     /// `TopicMemory.revision` of the last write that began; nil if it has failed.
     private var revision: Int? = 0
+    private var plainRevision = 0
     private var nextWrite = Instant.never
 
     /// Reads the file into the node.
@@ -34,10 +35,16 @@ final class TopicFile {
     }
 
     /// Writes the file if the memory has changed. Between two writes it waits 1 s for each 2,000 topics, unless this is the last one.
+    ///
+    /// Sites create topics all day, and each write encodes all of them. So it waits ten times as long while only working topics
+    /// have changed, and fewer than one in 50.
     func update(isLast: Bool = false) {
         let memory = node.hot.pointee.core.topicMemory
-        guard memory.revision != revision, isLast || node.platform.now >= nextWrite else { return }
-        (revision, nextWrite) = (memory.revision, node.platform.now + .milliseconds(memory.count / 2))
+        guard memory.revision != revision else { return }
+        let (pause, plain) = (Duration.milliseconds(memory.count / 2), memory.plainRevision - plainRevision)
+        let isMinor = revision.map { memory.revision - $0 == plain } == true && 50 * plain < memory.count
+        guard isLast || node.platform.now >= nextWrite + pause * (isMinor ? 9 : 0) else { return }
+        (revision, plainRevision, nextWrite) = (memory.revision, memory.plainRevision, node.platform.now + pause)
         if isLast || memory.count <= Self.inlineLimit { return write(memory.encoded(.standard)) }
         node.platform.offload {
             memory.encoded(.standard)

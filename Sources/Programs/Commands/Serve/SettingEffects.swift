@@ -37,6 +37,7 @@ extension NodeSource {
         }
         switch key {
         case "brokers", "timings.routePoll": return "only Hearsay's stand-in brokers and clients use such settings"
+        case "limits.routeCacheBytes": return "whole routes are no longer cached"
         case "timings.scan": return isStock ? nil : "a broker is removed when its timeout ends, not at the next scan"
         case "nameserver.waitSecondsForService": return unless("needWaitForService")
         case "nameserver.shutdownWaitTimeSeconds": return unless("enableShutdownGracefully")

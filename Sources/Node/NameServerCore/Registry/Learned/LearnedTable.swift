@@ -73,6 +73,8 @@ struct LearnedGroup {
 
     /// Ordered by broker id, one per id.
     var slots: ContiguousArray<Slot> = []
+    /// The tick of the last change of its replicas or their queues.
+    var changedAt: UInt64 = 0
 
     func slot(_ brokerID: Int64) -> Slot? { slots.first { $0.brokerID == brokerID } }
 }
@@ -112,6 +114,7 @@ struct LearnedTable: ~Copyable {
     private var expiry = ExpiryQueue()
     private(set) var topicCount = 0
     private var directory = TopicDirectory<LearnedTopicKind>()
+    var changes = TopicChanges()
 
     var isEmpty: Bool { count + givingWayCount == 0 }
 
@@ -168,6 +171,10 @@ struct LearnedTable: ~Copyable {
 
     // MARK: Changing
 
+    mutating func stamp(group name: UnsafeRawBufferPointer, at tick: UInt64) {
+        if let id = groupNames.lookup(name) { groups[id.index].changedAt = tick }
+    }
+
     /// Adds a replica. No entry of its group may have its id or its address.
     mutating func add(_ replica: LearnedReplica, _ image: LearnedImage) -> LearnedID {
         let identity = replica.summary.identity
@@ -216,6 +223,7 @@ struct LearnedTable: ~Copyable {
     ) -> LearnedEntry.Place {
         let number = topicNames.retain(name)
         while topics.count <= number.index { topics.append([]) }
+        changes.add(number)
         topics[number.index].append(
             LearnedQueue(replica: id, place: UInt32(place), topic: topic, isReadOnly: isReadOnly))
         // The queue is added first, because `topicAppeared` may remove topics without queues from the directory.
@@ -231,6 +239,7 @@ struct LearnedTable: ~Copyable {
         if let number, let position = topics[number.index].firstIndex(where: { $0.replica == id }) {
             entry.replica.summary.registrationHash ^= topics[number.index][position].topic.hash(name: name, under: hash)
             topics[number.index][position].topic = topic
+            changes.add(number)
         } else {
             let isReadOnly = entry.identity.id != 0 && entry.replica.summary.actingMaster == true
             entry.places.append(
@@ -271,6 +280,7 @@ struct LearnedTable: ~Copyable {
             var new = old
             new.permission = permission(name, old)
             topics[place.topic.index][Int(place.position)].topic = new
+            changes.add(place.topic)
             difference ^= old.hash(name: name, under: hash) ^ new.hash(name: name, under: hash)
         }
         entries[id.index]?.replica.summary.registrationHash ^= difference
@@ -367,6 +377,7 @@ struct LearnedTable: ~Copyable {
         guard let last = topics[place.topic.index].popLast() else {
             preconditionFailure("topic \(place.topic.number) has no queue at \(position)")
         }
+        changes.add(place.topic)
         if position < topics[place.topic.index].count {
             topics[place.topic.index][position] = last
             entries[last.replica.index]?.places[Int(last.place)].position = place.position
@@ -375,6 +386,7 @@ struct LearnedTable: ~Copyable {
             topics[place.topic.index] = []
             topicCount -= 1
             directory.removed()
+            changes.add(name: topicNames.bytes(of: place.topic))
         }
     }
 

@@ -63,7 +63,6 @@ final class NothingLeft: Invariant {
                 ("clusters", names.clusters, Set(up.map(\.cluster)).count),
                 ("closed connections", figures.closing, 0), ("excluded brokers", figures.aside, 0),
                 ("contested places", figures.contested, 0),
-                ("bytes of routes", figures.routeCacheBytes, figures.routeCacheLimit),
             ]
             if let (what, kept, most) = counts.first(where: { $0.1 > $0.2 }) {
                 return "\(node.host.name) keeps \(kept) \(what), not \(most)"
