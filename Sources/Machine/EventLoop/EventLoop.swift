@@ -24,6 +24,8 @@ public final class EventLoop: Platform {
     let redelivery: RedeliveryQueue
     private let turnStart: TurnStart
     let resolutions = Resolutions()
+    /// By the id of the stream.
+    var owners: [UInt64: MemoryOwner] = [:]
     private var idleLists: [IdleList] = []
     private let thread = pthread_self()
 
@@ -101,8 +103,8 @@ public final class EventLoop: Platform {
 
     /// Bytes that all streams together may own for partial frames and unsent answers. Default 1 GiB.
     ///
-    /// Each stream has limits of its own, but thousands of them add up. Above this, streams that own more than an equal
-    /// share and ask for more are closed; those with less are spared, so that a flood does not hit its bystanders.
+    /// Each stream has limits of its own, but thousands of them add up. Above this, the streams that have owned memory
+    /// for longest are closed. Those with less than half of an equal share are spared, so that a flood does not hit its bystanders.
     public var ownedBytesLimit: Int {
         get { core.pointee.ownedBytesLimit }
         set { core.pointee.ownedBytesLimit = newValue }

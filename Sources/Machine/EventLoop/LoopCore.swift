@@ -43,6 +43,10 @@ struct LoopCore: ~Copyable {
     var liveBlocks = 0
     /// Bytes of those blocks, and of the buffers of layers such as TLS.
     var ownedBytes = 0
+    /// The part of them that streams will free at the end of this turn, because they were closed to make room.
+    var closingBytes = 0
+    /// Counts each time a stream begins to own memory.
+    var lastOwnerNumber = 0
     /// What all streams together may own; see `EventLoop.ownedBytesLimit`.
     var ownedBytesLimit = 1 << 30
     /// When the operator may be told again that it is too much.

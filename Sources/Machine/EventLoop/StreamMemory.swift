@@ -5,6 +5,16 @@ import Platform
 
 // What streams own beyond the loop's shared buffers, counted over all of them.
 
+/// A stream that owns memory. Idle streams own none, so this is not in `StreamState`.
+struct MemoryOwner {
+    /// It removes itself before it ends.
+    unowned(unsafe) let stream: TCPStream
+    /// Lower for those that have owned memory for longer.
+    let number: Int
+    /// The buffers of the layer above, such as TLS.
+    var layerBytes = 0
+}
+
 extension TCPStream {
     /// Time between two warnings: one that repeats itself hides the others.
     private static let warningInterval = Duration.seconds(10)
@@ -16,26 +26,70 @@ extension TCPStream {
         return change(&state.pointee.held)
     }
 
-    /// Whether all streams together own too much and this one more than an equal share of it.
-    ///
-    /// - Parameter layerBytes: the buffers of the layer above it.
-    func ownsTooMuch(with layerBytes: Int = 0) -> Bool {
+    /// What this stream owns, with the buffers of the layer above it.
+    private var ownBytes: Int {
+        state.pointee.held.capacity + Int(state.pointee.tcp.write_queue_size) + (loop.owners[id]?.layerBytes ?? 0)
+    }
+
+    func becomeOwner() {
+        guard state.pointee.flags.insert(.ownsMemory).inserted else { return }
+        loop.core.pointee.lastOwnerNumber += 1
+        loop.owners[id] = MemoryOwner(stream: self, number: loop.core.pointee.lastOwnerNumber)
+    }
+
+    /// Call it after the stream has given memory back.
+    func didFree() {
+        guard state.pointee.flags.contains(.ownsMemory), ownBytes == 0 else { return }
+        state.pointee.flags.remove(.ownsMemory)
+        loop.owners[id] = nil
+    }
+
+    /// Call it after the stream has taken memory. If all streams together own too much, it closes some, and perhaps this one.
+    func didGrow() {
         let core = loop.core
-        guard core.pointee.ownedBytes > core.pointee.ownedBytesLimit else { return false }
-        let own = state.pointee.held.capacity + Int(state.pointee.tcp.write_queue_size) + layerBytes
-        return own > core.pointee.ownedBytesLimit / max(core.pointee.openStreams, 1)
+        becomeOwner()
+        guard core.pointee.ownedBytes - core.pointee.closingBytes > core.pointee.ownedBytesLimit else { return }
+        if isLargeOwner { makeRoom() }
+    }
+
+    /// The other streams together own at most half of the limit, so closing them is never needed.
+    private var isLargeOwner: Bool {
+        2 * ownBytes > loop.core.pointee.ownedBytesLimit / max(loop.core.pointee.openStreams, 1)
+    }
+
+    /// Whether it holds only frames that its handler has yet to take. That is not its peer's fault.
+    private var waitsForHandler: Bool { state.pointee.isPaused && state.pointee.tcp.write_queue_size == 0 }
+
+    /// Closes the large owners that have owned memory for longest: a peer that works gives it back soon, and one that has stalled
+    /// does not. It frees an eighth of the limit, because finding them takes a sort.
+    @inline(never)
+    private func makeRoom() {
+        let core = loop.core
+        let owners = loop.owners.values.sorted { $0.number < $1.number }.map(\.stream)
+        core.pointee.closingBytes = owners.reduce(0) { $0 + ($1.state.pointee.phase == .closed ? $1.ownBytes : 0) }
+        guard core.pointee.ownedBytes - core.pointee.closingBytes > core.pointee.ownedBytesLimit else { return }
+        let older = owners.prefix { $0 !== self }.filter {
+            $0.state.pointee.phase != .closed && $0.isLargeOwner && !$0.waitsForHandler
+        }
+        for stream in older
+        where core.pointee.ownedBytes - core.pointee.closingBytes > core.pointee.ownedBytesLimit / 8 * 7 {
+            stream.giveUp()
+        }
+        if core.pointee.ownedBytes - core.pointee.closingBytes > core.pointee.ownedBytesLimit { giveUp() }
     }
 
     /// Closes the stream for the sake of the others.
-    func giveUp() {
+    private func giveUp() {
         let core = loop.core
         let now = loop.now
         if now > core.pointee.nextOwnedWarning {
             core.pointee.nextOwnedWarning = now + Self.warningInterval
             loop.onWarning?(
                 "\(core.pointee.openStreams) connections use more than \(core.pointee.ownedBytesLimit) bytes for "
-                    + "partial frames and unsent responses: closing the largest, for example \(remoteAddress)")
+                    + "partial frames and unsent responses: closing those that have used much for longest, "
+                    + "for example \(remoteAddress)")
         }
+        core.pointee.closingBytes += ownBytes
         finish(.system(PlatformError("buffer data for \(remoteAddress)", errno: ENOMEM)))
     }
 }

@@ -117,7 +117,7 @@ extension TCPStream {
         if readsDirectly {
             state.pointee.held.filled(count)
             if held + count >= state.pointee.needed { return deliver(state.pointee.held.bytes) }
-            return ownsTooMuch() ? giveUp() : ()
+            return didGrow()
         }
         let buffer = loop.core.pointee.readBuffer
         if held + count < state.pointee.needed {
@@ -125,7 +125,7 @@ extension TCPStream {
             if held == 0 { loop.core.pointee.liveBlocks += 1 }
             let new = UnsafeRawBufferPointer(start: buffer + held, count: count)
             changeHeld { $0.append(new, needed: state.pointee.needed) }
-            return ownsTooMuch() ? giveUp() : ()
+            return didGrow()
         }
         if held > 0 { buffer.copyMemory(from: state.pointee.held.bytes.baseAddress!, byteCount: held) }
         deliver(UnsafeRawBufferPointer(start: buffer, count: held + count))
@@ -174,7 +174,7 @@ extension TCPStream {
             // A complete frame that waits for its turn does not grow.
             return
         }
-        if ownsTooMuch() { giveUp() }
+        didGrow()
     }
 
     func releaseHeld() {
@@ -184,6 +184,7 @@ extension TCPStream {
             held = HeldBytes()
         }
         core.pointee.liveBlocks -= 1
+        didFree()
     }
 
     // MARK: The end of the peer's bytes
@@ -220,7 +221,9 @@ extension TCPStream: LargeFrameStream {
 
     func countBuffers(_ bytes: Int, before: Int) {
         loop.core.pointee.ownedBytes += bytes - before
-        if bytes > before, ownsTooMuch(with: bytes) { giveUp() }
+        if bytes > 0 { becomeOwner() }
+        loop.owners[id]?.layerBytes = bytes
+        if bytes > before { didGrow() } else { didFree() }
     }
 
     func takeSpare(atLeast bytes: Int) -> UnsafeMutableRawBufferPointer? {

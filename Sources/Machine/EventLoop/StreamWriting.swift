@@ -78,7 +78,7 @@ extension TCPStream {
         }
         loop.core.pointee.liveBlocks += 1
         loop.core.pointee.ownedBytes += header + bytes.count
-        if ownsTooMuch() { return giveUp() }
+        didGrow()
         if queuedBytes > options.highWaterMark, !state.pointee.isThrottled {
             state.pointee.isThrottled = true
             updateReading()
@@ -88,6 +88,7 @@ extension TCPStream {
     private func didWrite(_ status: Int32) {
         guard state.pointee.phase != .closed else { return }
         if status < 0 { return failWriting(status) }
+        didFree()
         state.pointee.group.idle?.touch(state)
         if state.pointee.isThrottled, queuedBytes <= state.pointee.group.options.highWaterMark / 2 {
             state.pointee.isThrottled = false

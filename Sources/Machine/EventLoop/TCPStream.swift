@@ -61,6 +61,8 @@ struct StreamState {
         static let awaitsRedelivery = Flags(rawValue: 16)
         /// The layer above waits for the rest of a large frame; see `LargeFrameStream`.
         static let carriesLargeFrame = Flags(rawValue: 32)
+        /// It is in `EventLoop.owners`.
+        static let ownsMemory = Flags(rawValue: 64)
     }
 
     init(handler: (any StreamHandler)?, group: StreamGroup, remote: Address) {
@@ -129,6 +131,7 @@ final class TCPStream: HandleOwner, ByteStream {
     }
 
     deinit {
+        if state.pointee.flags.contains(.ownsMemory) { loop.owners[id] = nil }
         state.deinitialize(count: 1)
         state.deallocate()
     }

@@ -18,6 +18,7 @@ final class TurnStart: HandleOwner {
         uv_prepare_start(prepare) {
             Unmanaged<TurnStart>.fromOpaque($0!.pointee.data)._withUnsafeGuaranteedRef {
                 $0.core.pointee.bulkBytesLeft = LoopCore.bulkBytesPerTurn
+                $0.core.pointee.closingBytes = 0
             }
         }
     }

@@ -101,6 +101,59 @@ import Testing
         }
     }
 
+    /// Peers that have stopped reading fill the buffers. A larger frame than any of theirs must still get through.
+    @Test func closesStalledPeersBeforeANewSender() throws {
+        let (stalled, frameBytes) = (16, 3 << 20)
+        try withLoop { loop in
+            var options = StreamOptions()
+            options.highWaterMark = .max
+            var servers: [any ByteStream] = []
+            var (givenUp, isReceived, hasSenderEnded) = (0, false, false)
+            let listener = try loop.listen(options: options) { stream in
+                servers.append(stream)
+                let (handler, isSender) = (TestHandler(), servers.count > stalled)
+                handler.onBytes = { _, bytes, _ in
+                    guard bytes.count == frameBytes else { return Consumption(consumed: 0, needed: frameBytes) }
+                    isReceived = true
+                    return Consumption(consumed: frameBytes)
+                }
+                handler.onClose = { _, reason in
+                    if case .system(let error) = reason, error.name == "ENOMEM" { givenUp += 1 }
+                    if isSender { hasSenderEnded = true }
+                }
+                return handler
+            }
+            for _ in 0..<stalled {
+                let client = TestHandler()
+                client.onOpen = { $0.pauseReading() }
+                loop.connect(to: listener.address, client)
+            }
+            let (piece, address) = (pattern(256 << 10), listener.address)
+            var poll: (any PlatformTimer)?
+            var isSending = false
+            poll = loop.makeTimer {
+                if hasSenderEnded {
+                    #expect(isReceived && givenUp > 0 && givenUp < stalled)
+                    poll = nil
+                    return loop.stop()
+                }
+                poll?.start(at: loop.now + .milliseconds(1))
+                guard !isSending, servers.count == stalled else { return }
+                let unfilled = servers.filter { $0.unsentBytes < 1 << 20 }
+                for server in unfilled { server.write(piece) }
+                guard unfilled.isEmpty else { return }
+                (loop.ownedBytesLimit, isSending) = (loop.ownedBytes, true)
+                loop.offload {
+                    let client = RawClient(address)
+                    client.send(pattern(frameBytes))
+                    client.close()
+                } completion: {
+                }
+            }
+            poll?.start(at: loop.now)
+        }
+    }
+
     @Test func dropsAPeerAtTheLimit() throws {
         try withLoop { loop in
             var options = StreamOptions()
