@@ -43,6 +43,8 @@ final class HTTPConnection: StreamHandler {
     private var request: HTTPRequest?
     private var events: HTTPEventStream?
     private var chatter = 0
+    /// Whether it goes on reading while it answers, so that it notices when the peer closes its side.
+    var watchesPeer = false
 
     init(_ stream: any ByteStream, server: HTTPServer) {
         self.stream = stream
@@ -65,7 +67,9 @@ final class HTTPConnection: StreamHandler {
         switch phase {
         case .reading: break
         case .closing: return Consumption(consumed: bytes.count)
-        case .answering: return Consumption(consumed: 0)
+        case .answering:
+            stream.pauseReading()
+            return Consumption(consumed: 0)
         case .streaming:
             chatter += bytes.count
             if chatter > Self.chatterBytes { stream.close() }
@@ -95,12 +99,13 @@ final class HTTPConnection: StreamHandler {
                 return Consumption(consumed: bytes.count)
             }
         }
+        if phase == .answering, !watchesPeer || consumed < bytes.count { stream.pauseReading() }
         return Consumption(consumed: phase == .closing ? bytes.count : consumed)
     }
 
     private func serve(_ request: HTTPRequest) {
         self.request = request
-        hasPart = false
+        (hasPart, watchesPeer) = (false, false)
         phase = .answering
         let isHealthCheck = server.handler?.isHealthCheck(request) == true
         guard isHealthCheck || server.admits(stream.remoteAddress.host) else {
@@ -118,7 +123,6 @@ final class HTTPConnection: StreamHandler {
             return answer(HTTPResponse(.serviceUnavailable, text: "503 Service Unavailable: too many unread responses"))
         }
         server.handler?.respond(to: request, HTTPReply(self))
-        if phase == .answering { stream.pauseReading() }
     }
 
     /// Writes the answer to the present request.

@@ -18,6 +18,10 @@ public final class HTTPReply {
     /// The address of this machine that was asked; nil when nobody waits any more.
     public var localAddress: Address? { connection?.localAddress }
 
+    /// Makes `isVoid` true as soon as the reader closes its side, as a browser does when it abandons a request. Without this, such
+    /// a reader still gets its answer. Call it before `respond` returns.
+    package func endWithReader() { connection?.watchesPeer = true }
+
     /// Answers.
     public func send(_ response: HTTPResponse) {
         let connection = connection

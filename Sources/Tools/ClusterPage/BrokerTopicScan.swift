@@ -94,8 +94,7 @@ final class BrokerTopicScan {
     }
 
     private static func matching(_ all: [String], _ query: Query) -> [String] {
-        let wanted = query.search.lowercased()
-        let names = all.filter { wanted.isEmpty || $0.lowercased().contains(wanted) }.sorted()
+        let names = all.filter(SearchText(query.search).matches).sorted()
         return names.filter { !query.system.contains($0) } + names.filter(query.system.contains)
     }
 

@@ -12,12 +12,10 @@ enum ClientListing {
 
     /// The clients whose address, language, release, view, consumer groups or topics contain `search`, in any case.
     static func json(_ report: CallerReport, matching search: String) -> [UInt8] {
-        let wanted = search.lowercased()
+        let wanted = SearchText(search)
         let clients = report.clients.filter { client in
-            let texts =
-                [client.address, client.language, client.release ?? "", client.view ?? ""] + client.groups
-                + client.topics.map(\.name)
-            return wanted.isEmpty || texts.contains { $0.lowercased().contains(wanted) }
+            [client.address, client.language, client.release ?? "", client.view ?? ""].contains(where: wanted.matches)
+                || client.groups.contains(where: wanted.matches) || client.topics.contains { wanted.matches($0.name) }
         }
         return JSONWriter.object { json in
             json.member("count", clients.count)

@@ -2,8 +2,7 @@
 //
 //     browser ◀── HTML, CSS, JS ── PageAssets
 //             ◀── events ───────── PageWatch ◀── ClusterPoller (only while somebody watches)
-//             ◀── topics, routes, clients, history ── PageQuestions
-//             ◀── key-values ───── KeyValueListing (readers on this host only)
+//             ◀── topics, routes, clients, history, key-values (on this host only) ── PageQuestions
 //             ── switches ───────▶ PageSwitches (`hearsay run` and `hearsay demo` only)
 //
 // It is whole in itself: no other server is asked for anything, and it works through this one port.
@@ -20,8 +19,12 @@ public final class ClusterPage {
     private let platform: any Platform
     private let site: PageSite
     private var control: PageControl?
-    private lazy var watch = PageWatch(platform: platform, site: site) { [weak self] in self?.questions.close() }
-    private lazy var questions = PageQuestions(platform: platform, site: site)
+    private lazy var watch: PageWatch = PageWatch(platform: platform, site: site) { [weak self] in
+        self?.questions.close()
+    }
+    private lazy var questions: PageQuestions = PageQuestions(platform: platform, site: site) { [weak self] in
+        self?.watch.model
+    }
 
     /// - Parameter switches: what the page may switch; nil for nothing.
     public init(platform: any Platform, site: PageSite, switches: (any PageSwitches)? = nil) {
@@ -64,7 +67,7 @@ public final class ClusterPage {
         case "topics":
             questions.topics(
                 .init(text: request.parameter("search") ?? "", includesSystem: request.parameter("system") != "hidden"),
-                watch.model, reply)
+                reply)
         case "route":
             guard let topic = named("topic", request, reply) else { return }
             let view = request.parameter("view")
@@ -73,7 +76,7 @@ public final class ClusterPage {
                 of: topic, inView: view, showsValues: ValueReaders.admits(request, from: reply.remoteAddress), reply)
         case "clients":
             guard let topic = named("topic", request, reply) else { return }
-            questions.clients(of: topic, reply)
+            questions.clients(of: topic, matching: "", reply)
         case "broker-topics":
             guard let broker = named("broker", request, reply), let cluster = named("cluster", request, reply),
                 let node = named("node", request, reply)
@@ -83,14 +86,14 @@ public final class ClusterPage {
                 system: SystemTopics(of: watch.model), isRouted: request.parameter("routed") != "false")
             questions.brokerTopics(query, watch.model, reply)
         case "client-list":
-            questions.clientList(matching: request.parameter("search") ?? "", SystemTopics(of: watch.model), reply)
+            questions.clients(of: nil, matching: request.parameter("search") ?? "", reply)
         case "key-values": keyValues(request, reply)
         case "history":
             guard let span = span(request, reply) else { return }
             questions.history(of: span, reply)
         case "events":
             guard let span = span(request, reply) else { return }
-            questions.events(of: span, watch.model, reply)
+            questions.events(of: span, reply)
         default: reply.send(PageAssets.parts[part] ?? .failure(.notFound, "the page has no such path"))
         }
     }
@@ -100,17 +103,7 @@ public final class ClusterPage {
             return reply.send(
                 .failure(.forbidden, "key-values are shown only on this host; run hearsay admin kv export instead"))
         }
-        // Neither the signature nor the TLS certificate of the page is used: the reader could send the same request.
-        let nodes = ClusterClient(platform: platform, nodes: site.nodes(), sign: nil)
-        let search = request.parameter("search") ?? ""
-        nodes.askAll(RemotingCommand(request: RequestCode.getAllKVConfig)) { [platform] answers in
-            nodes.close()
-            platform.offload {
-                KeyValueListing(answers).json(matching: search)
-            } completion: {
-                reply.send(.json($0))
-            }
-        }
+        questions.keyValues(matching: request.parameter("search") ?? "", reply)
     }
 
     /// Ends all streams.

@@ -33,10 +33,10 @@ struct KeyValueListing {
 
     /// The keys whose `namespace/key` contains `search`, in any case. Keys on which the nodes differ come first.
     func json(matching search: String) -> [UInt8] {
-        let wanted = search.lowercased()
+        let wanted = SearchText(search)
         var keys: Set<Key> = []
         for (namespace, values) in tables.flatMap(\.table) {
-            for name in values.keys where wanted.isEmpty || "\(namespace)/\(name)".lowercased().contains(wanted) {
+            for name in values.keys where wanted.matches("\(namespace)/\(name)") {
                 keys.insert(Key(namespace: namespace, name: name))
             }
         }

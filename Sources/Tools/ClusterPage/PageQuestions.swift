@@ -6,12 +6,12 @@ import NodeReport
 import Platform
 import Remoting
 
-/// Answers what a reader asks about one broker or topic.
+/// Answers what a reader asks about one broker or topic. Whatever grows with the site goes through a `SharedReading`.
 final class PageQuestions {
     /// Bytes of a name that may be asked for, as RocketMQ's nodes take.
     static let nameBytes = 1_024
 
-    /// How long a node's list of topics is used: it may have megabytes, and is asked for while somebody types.
+    /// How long a node's list of topics is used at least: it may have megabytes, and is asked for while somebody types.
     private static let listLife = Duration.seconds(5)
     /// Scans of a broker's topics that may run at once. Each one sends route lookups to a node.
     private static let scanLimit = 4
@@ -20,17 +20,36 @@ final class PageQuestions {
     private let site: PageSite
     private var opened: ClusterClient?
     private var runningScans = 0
-    private var list: (at: Instant, topics: TopicTable.Source)?
-    /// Searches that wait for the list.
-    private var waiting: [(search: TopicTable.Search, reply: HTTPReply)] = []
+    private let model: () -> ClusterModel?
+    private typealias Answers = [(node: String, answer: CallResult)]
+    private lazy var topicLists = SharedReading<Bool, Result<TopicTable.Source, any Error>>(
+        platform: platform, shortestLife: Self.listLife
+    ) { [unowned self] _, isWanted, done in readTopics(while: isWanted, done) }
+    /// By topic; nil for the clients of all topics.
+    private lazy var callers = SharedReading<String?, CallerReport>(platform: platform) {
+        [unowned self] topic, isWanted, done in readCallers(of: topic, while: isWanted, done)
+    }
+    private lazy var histories = SharedReading<HistoryKey, Answers>(platform: platform) {
+        [unowned self] key, _, done in readHistory(key, done)
+    }
+    private lazy var keyValueLists = SharedReading<Bool, KeyValueListing>(platform: platform) {
+        [unowned self] _, _, done in readKeyValues(done)
+    }
+    /// It reads nothing, and only lets one explanation be computed at a time.
+    private lazy var explanations = SharedReading<Bool, Void>(platform: platform) { _, _, done in done(()) }
 
-    init(platform: any Platform, site: PageSite) { (self.platform, self.site) = (platform, site) }
+    /// - Parameter model: what polling has seen; nil while no page is open.
+    init(platform: any Platform, site: PageSite, model: @escaping () -> ClusterModel?) {
+        (self.platform, self.site, self.model) = (platform, site, model)
+    }
 
     /// Hangs up; what is under way is answered with errors.
     func close() {
         let closing = opened
-        (opened, list) = (nil, nil)
+        opened = nil
         closing?.close()
+        topicLists.forget()
+        callers.forget()
     }
 
     /// The connections to the nodes, which are opened on first use.
@@ -44,10 +63,10 @@ final class PageQuestions {
 
     /// Why each node sends clients to a broker, or does not: what `hearsay explain` says.
     func explain(_ broker: String, _ model: ClusterModel, _ reply: HTTPReply) {
-        platform.offload {
-            JSONWriter.text { $0.add(encoding: BrokerExplanation(broker, model.nodes.map(\.reading))) }
-        } completion: {
-            reply.send(.json($0))
+        explanations.ask(true, reply) { [platform] _, done in
+            platform.send(to: reply, done) {
+                JSONWriter.text { $0.add(encoding: BrokerExplanation(broker, model.nodes.map(\.reading))) }
+            }
         }
     }
 
@@ -64,6 +83,7 @@ final class PageQuestions {
             return reply.send(.failure(.serviceUnavailable, "too many topic lists are being read; try again"))
         }
         runningScans += 1
+        reply.endWithReader()
         BrokerTopicScan(query, client: own, reply: reply) { [weak self] in
             self?.runningScans -= 1
         }.start()
@@ -72,51 +92,54 @@ final class PageQuestions {
     // MARK: Topics
 
     /// The table of the topics that match, as `hearsay topics` prints it.
-    ///
-    /// - Parameter model: what polling has seen; nil while no page is open.
-    func topics(_ search: TopicTable.Search, _ model: ClusterModel?, _ reply: HTTPReply) {
-        if let list, platform.now - list.at < Self.listLife { return find(search, in: list.topics, reply) }
-        waiting.append((search, reply))
-        guard waiting.count == 1 else { return }
-        let nodes = nodes
-        nodes.askAll(RemotingCommand(request: RequestCode.getAllTopicListFromNameServer)) {
-            [weak self, platform] lists in
-            nodes.askAll(RemotingCommand(request: RequestCode.getNodeStatus, fields: ["sinceEvent": "\(Int64.max)"])) {
-                statuses in
-                nodes.readCallers(of: nil) { answers in
-                    platform.offload {
-                        Result {
-                            let callers = CallerReport(answers, system: SystemTopics(of: nil))
-                            var source = try TopicTable.Source(lists: lists, callers, model)
-                            source.putBrokenFirst(statuses.map(\.answer))
-                            return source
-                        }
-                    } completion: {
-                        self?.listed($0)
+    func topics(_ search: TopicTable.Search, _ reply: HTTPReply) {
+        topicLists.ask(true, reply) { [unowned self] result, done in
+            let failure: String
+            switch result {
+            case .success(let source):
+                if let opened, let node = opened.nodes.firstIndex(where: { $0.name == source.node }) {
+                    return TopicListing(client: opened, node: node, reply: reply, done: done).start(search, in: source)
+                }
+                failure = "the connection to \(source.node) was closed; try again"
+            case .failure(let error): failure = "\(error)"
+            }
+            topicLists.forget()
+            reply.send(.failure(.serviceUnavailable, failure))
+            done()
+        }
+    }
+
+    private func readTopics(
+        while isWanted: @escaping () -> Bool, _ done: @escaping (Result<TopicTable.Source, any Error>?) -> Void
+    ) {
+        let busy = TopicTable.Unavailable(description: "too many questions about clients are waiting; try again")
+        let question = SharedReading<String?, CallerReport>.Question(
+            key: nil, isWanted: isWanted, refuse: { done(isWanted() ? .failure(busy) : nil) },
+            answer: { [unowned self] report, answered in
+                readLists(adding: report, done)
+                answered()
+            })
+        callers.ask(question)
+    }
+
+    private func readLists(
+        adding report: CallerReport, _ done: @escaping (Result<TopicTable.Source, any Error>) -> Void
+    ) {
+        let (nodes, model) = (nodes, model())
+        let status = RemotingCommand(request: RequestCode.getNodeStatus, fields: ["sinceEvent": "\(Int64.max)"])
+        nodes.askAll(RemotingCommand(request: RequestCode.getAllTopicListFromNameServer)) { [platform] lists in
+            nodes.askAll(status) { statuses in
+                platform.offload {
+                    Result {
+                        var source = try TopicTable.Source(lists: lists, report, model)
+                        source.putBrokenFirst(statuses.map(\.answer))
+                        return source
                     }
+                } completion: {
+                    done($0)
                 }
             }
         }
-    }
-
-    private func listed(_ result: Result<TopicTable.Source, any Error>) {
-        let searches = waiting
-        waiting = []
-        list = (try? result.get()).map { (platform.now, $0) }
-        for (search, reply) in searches {
-            switch result {
-            case .success(let source): find(search, in: source, reply)
-            case .failure(let error): reply.send(.failure(.serviceUnavailable, "\(error)"))
-            }
-        }
-    }
-
-    private func find(_ search: TopicTable.Search, in source: TopicTable.Source, _ reply: HTTPReply) {
-        guard let opened, let node = opened.nodes.firstIndex(where: { $0.name == source.node }) else {
-            list = nil
-            return reply.send(.failure(.serviceUnavailable, "the connection to \(source.node) was closed; try again"))
-        }
-        TopicListing(client: opened, node: node, reply: reply).start(search, in: source)
     }
 
     // MARK: Routes
@@ -146,24 +169,45 @@ final class PageQuestions {
 
     // MARK: Clients
 
-    /// The clients that look up a topic, as `hearsay clients --topic` lists them.
-    func clients(of topic: String, _ reply: HTTPReply) {
-        listClients(of: topic, search: "", SystemTopics(of: nil), reply)
+    /// The clients of a topic, or of all, that match `search`, as `hearsay clients` lists them.
+    func clients(of topic: String?, matching search: String, _ reply: HTTPReply) {
+        callers.ask(topic, reply) { [platform] report, done in
+            platform.send(to: reply, done) { ClientListing.json(report, matching: search) }
+        }
     }
 
-    /// All clients that match `search`, as `hearsay clients` lists them.
-    func clientList(matching search: String, _ system: SystemTopics, _ reply: HTTPReply) {
-        listClients(of: nil, search: search, system, reply)
+    private func readCallers(
+        of topic: String?, while isWanted: @escaping () -> Bool, _ done: @escaping (CallerReport?) -> Void
+    ) {
+        let nodes = nodes
+        var isAbandoned = false
+        func goesOn() -> Bool {
+            isAbandoned = isAbandoned || !isWanted()
+            return !isAbandoned
+        }
+        let finish: ([NodeAnswer<NodeCallers>]) -> Void = { [platform] answers in
+            guard goesOn() else { return done(nil) }
+            platform.offload({ CallerReport(answers, system: SystemTopics(of: nil)) }, completion: done)
+        }
+        gather(nodes.nodes.indices, finish) {
+            nodes.readCallers(of: topic, at: $0, withUnasked: false, while: goesOn, completion: $1)
+        }
     }
 
-    private func listClients(of topic: String?, search: String, _ system: SystemTopics, _ reply: HTTPReply) {
-        nodes.readCallers(of: topic) { [platform] answers in
-            platform.offload {
-                let report = CallerReport(answers, system: system)
-                return ClientListing.json(report, matching: search)
-            } completion: {
-                reply.send(.json($0))
-            }
+    // MARK: Key-values
+
+    func keyValues(matching search: String, _ reply: HTTPReply) {
+        keyValueLists.ask(true, reply) { [platform] listing, done in
+            platform.send(to: reply, done) { listing.json(matching: search) }
+        }
+    }
+
+    private func readKeyValues(_ done: @escaping (KeyValueListing) -> Void) {
+        // Neither the signature nor the TLS certificate of the page is used: the reader could send the same request.
+        let nodes = ClusterClient(platform: platform, nodes: site.nodes(), sign: nil)
+        nodes.askAll(RemotingCommand(request: RequestCode.getAllKVConfig)) { [platform] answers in
+            nodes.close()
+            platform.offload({ KeyValueListing(answers) }, completion: done)
         }
     }
 
@@ -174,17 +218,25 @@ final class PageQuestions {
     /// Samples of traffic told of each node.
     private static let sampleLimit: Int64 = 120
 
-    /// Events and traffic of the last `span`, as the nodes remember them.
-    func history(of span: Duration, _ reply: HTTPReply) {
-        let millis = span.wholeMilliseconds
+    private struct HistoryKey: Equatable {
+        var span: Duration
+        /// The most events, and the milliseconds between two samples of traffic.
+        var latest: Int, every: Int64
+    }
+
+    private func readHistory(_ key: HistoryKey, _ done: @escaping (Answers) -> Void) {
+        let since = platform.wallTime.milliseconds - key.span.wholeMilliseconds
         let request = RemotingCommand(
             request: RequestCode.getHistory,
-            fields: [
-                "since": "\(platform.wallTime.milliseconds - millis)", "latest": "\(Self.eventLimit)",
-                "every": "\(millis / Self.sampleLimit)",
-            ])
-        nodes.askAll(request) { [platform] answers in
-            platform.offload {
+            fields: ["since": "\(since)", "latest": "\(key.latest)", "every": "\(key.every)"])
+        nodes.askAll(request, completion: done)
+    }
+
+    /// Events and traffic of the last `span`, as the nodes remember them.
+    func history(of span: Duration, _ reply: HTTPReply) {
+        let key = HistoryKey(span: span, latest: Self.eventLimit, every: span.wholeMilliseconds / Self.sampleLimit)
+        histories.ask(key, reply) { [platform] answers, done in
+            platform.send(to: reply, done) {
                 let told = answers.compactMap { node, answer in answer.document(NodeHistory.self).map { (node, $0) } }
                 let events = ClusterHistory(told.map { ($0.0, $0.1.events) }).events.suffix(Self.eventLimit)
                 return JSONWriter.object { json in
@@ -201,28 +253,16 @@ final class PageQuestions {
                         }
                     }
                 }
-            } completion: {
-                reply.send(HTTPResponse(contentType: "application/json", body: $0))
             }
         }
     }
 
     /// The events of the last `span`, one line for each cause.
-    ///
-    /// - Parameter model: what polling has seen; nil while no page is open.
-    func events(of span: Duration, _ model: ClusterModel?, _ reply: HTTPReply) {
-        let since = platform.wallTime.milliseconds - span.wholeMilliseconds
-        let request = RemotingCommand(
-            request: RequestCode.getHistory,
-            fields: [
-                "since": "\(since)", "latest": "\(EventListing.eventLimit)", "every": "\(span.wholeMilliseconds)",
-            ])
-        nodes.askAll(request) { [platform] answers in
-            platform.offload {
-                EventListing(answers, polled: model?.eventGroups ?? [], since: since).json
-            } completion: {
-                reply.send(.json($0))
-            }
+    func events(of span: Duration, _ reply: HTTPReply) {
+        let (since, polled) = (platform.wallTime.milliseconds - span.wholeMilliseconds, model()?.eventGroups ?? [])
+        let key = HistoryKey(span: span, latest: EventListing.eventLimit, every: span.wholeMilliseconds)
+        histories.ask(key, reply) { [platform] answers, done in
+            platform.send(to: reply, done) { EventListing(answers, polled: polled, since: since).json }
         }
     }
 
@@ -262,6 +302,17 @@ final class PageQuestions {
                     }
                 }
             }
+        }
+    }
+}
+
+extension Platform {
+    /// Makes a JSON body on a worker, sends it, and calls `done`.
+    fileprivate func send(to reply: HTTPReply, _ done: @escaping () -> Void, _ body: @escaping @Sendable () -> [UInt8])
+    {
+        offload(body) {
+            reply.send(.json($0))
+            done()
         }
     }
 }

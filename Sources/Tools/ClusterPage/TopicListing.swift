@@ -14,6 +14,7 @@ struct TopicListing {
     /// The position of the table's node.
     let node: Int
     let reply: HTTPReply
+    let done: () -> Void
 
     func start(_ search: TopicTable.Search, in source: TopicTable.Source) {
         client.platform.offload {
@@ -25,7 +26,10 @@ struct TopicListing {
 
     private func fill(_ table: TopicTable) {
         let requests = table.nextRequests
-        if requests.isEmpty || reply.isVoid { return reply.send(.json(Self.json(table))) }
+        if requests.isEmpty || reply.isVoid {
+            reply.send(.json(Self.json(table)))
+            return done()
+        }
         client.call(requests, at: node) { answers in
             client.platform.offload {
                 var table = table

@@ -88,6 +88,15 @@ import Testing
         try connection.expectClose()
     }
 
+    @Test func aWatchedReplyEndsWithItsReader() throws {
+        let server = try ServerUnderTest()
+        let (reader, other) = (try RawConnection(port: server.port), try RawConnection(port: server.port))
+        try reader.send("GET /never/watched HTTP/1.1\r\nHost: a\r\n\r\n")
+        #expect(try poll { try other.get("/waiting").text == "1\n" })
+        reader.closeWriting()
+        #expect(try poll { try other.get("/waiting").text == "0\n" })
+    }
+
     @Test func streamsEvents() throws {
         let server = try ServerUnderTest()
         let readers = try (0..<3).map { _ in try RawConnection(port: server.port) }

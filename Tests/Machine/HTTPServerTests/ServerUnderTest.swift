@@ -8,7 +8,7 @@ import TestSupport
 /// A server on a loop and a thread of its own, until the last reference goes.
 ///
 /// It answers `/hello/NAME` with a greeting, `/size/N` with N bytes, `/later` in a later turn, `/never` not at all,
-/// `/events` with an event stream, and anything else with 404.
+/// `/waiting` with the number of readers that wait for that, `/events` with an event stream, and anything else with 404.
 final class ServerUnderTest: Sendable {
     let port: UInt16
     private let loop: Mailbox<LoopTask>
@@ -89,7 +89,10 @@ final class TestSite: HTTPHandler {
             let timer = platform.makeTimer { reply.send(HTTPResponse(.ok, text: "later")) }
             timer.start(at: platform.now + .milliseconds(20))
             timers.append(timer)
-        case "never": unanswered.append(reply)
+        case "never":
+            if request.path.last == "watched" { reply.endWithReader() }
+            unanswered.append(reply)
+        case "waiting": reply.send(HTTPResponse(.ok, text: "\(unanswered.count { !$0.isVoid })"))
         case "events":
             guard let stream = reply.openEventStream() else { return }
             streams.append(stream)

@@ -29,7 +29,7 @@ struct TopicsCommand: ParsableCommand {
         let model = ClusterModel(cluster: "", readings: try target.readings())
         let lists = try target.answers(RemotingCommand(request: RequestCode.getAllTopicListFromNameServer))
         let callers = try target.callers(
-            of: nil, system: SystemTopics(of: model), pollPeriod: clients.pollPeriod.duration
+            of: nil, system: SystemTopics(of: model), pollPeriod: clients.pollPeriod.duration, withUnasked: false
         ).report
         let source: TopicTable.Source
         do {

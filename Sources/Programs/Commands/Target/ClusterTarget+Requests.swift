@@ -31,7 +31,7 @@ extension ClusterTarget {
     }
 
     /// The clients of the whole cluster, which includes the reported nodes, and whether any node has listed its clients.
-    func callers(of topic: String?, system: SystemTopics, pollPeriod: Duration) throws -> (
+    func callers(of topic: String?, system: SystemTopics, pollPeriod: Duration, withUnasked: Bool = true) throws -> (
         report: CallerReport, isAnswered: Bool
     ) {
         let whole = try widened()
@@ -40,7 +40,7 @@ extension ClusterTarget {
                 if let failure = whole.nodes[index].failure {
                     return done(NodeAnswer(whole.nodes[index].name, .failure(failure)))
                 }
-                client.readCallers(of: topic, at: index, completion: done)
+                client.readCallers(of: topic, at: index, withUnasked: withUnasked, completion: done)
             }
         }
         let report = CallerReport(answers, system: system, leftOut: whole.notes, pollPeriod: pollPeriod)

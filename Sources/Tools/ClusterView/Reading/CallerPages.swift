@@ -7,18 +7,26 @@ extension ClusterClient {
     private static let pageLimit = 20_000
 
     /// Reads a node's callers page by page, so that it serves lookups in between. Nodes of earlier releases send a single page.
-    package func readCallers(of topic: String?, at node: Int, completion: @escaping (NodeAnswer<NodeCallers>) -> Void) {
+    ///
+    /// - Parameters:
+    ///   - withUnasked: whether the topics that nobody has asked for are needed.
+    ///   - isWanted: asked before each further page. If it is false, the answer is marked as cut.
+    package func readCallers(
+        of topic: String?, at node: Int, withUnasked: Bool = true, while isWanted: @escaping () -> Bool = { true },
+        completion: @escaping (NodeAnswer<NodeCallers>) -> Void
+    ) {
         var collected: NodeCallers?
         func read(page number: Int) {
             var request = RemotingCommand(request: RequestCode.getCallers)
             (request["topic"], request["page"]) = (topic, collected?.nextPage ?? "0")
+            if !withUnasked { request["unasked"] = "false" }
             call(request, at: node) { [platform, name = nodes[node].name] result in
                 platform.offload {
-                    NodeAnswer<NodeCallers>(name, result)
+                    NodeAnswer(name, result) { $0.body.flatMap { NodeCallers(body: $0, keepsUnasked: withUnasked) } }
                 } completion: { answer in
                     guard let page = answer.content else { return completion(answer) }
                     if collected == nil { collected = page } else { collected?.append(page) }
-                    if page.nextPage != nil, number < Self.pageLimit { return read(page: number + 1) }
+                    if page.nextPage != nil, number < Self.pageLimit, isWanted() { return read(page: number + 1) }
                     if page.nextPage != nil { collected?.isCut = true }
                     var whole = answer
                     whole.content = collected
@@ -27,10 +35,6 @@ extension ClusterClient {
             }
         }
         read(page: 1)
-    }
-
-    package func readCallers(of topic: String?, completion: @escaping ([NodeAnswer<NodeCallers>]) -> Void) {
-        gather(nodes.indices, completion) { readCallers(of: topic, at: $0, completion: $1) }
     }
 }
 

@@ -42,6 +42,11 @@ public struct NodeAnswer<Content: Decodable & Sendable>: Sendable {
 
     /// Reads what a call returned.
     public init(_ node: String, _ result: Result<RemotingCommand, RemotingCallError>) {
+        self.init(node, result) { $0.document(Content.self) }
+    }
+
+    /// - Parameter decode: reads a successful answer.
+    init(_ node: String, _ result: CallResult, decode: (CallResult) -> Content?) {
         self.node = node
         switch result {
         case .failure(let error): (problem, isAnswered) = ("it does not answer: \(error)", false)
@@ -50,7 +55,7 @@ public struct NodeAnswer<Content: Decodable & Sendable>: Sendable {
         case .success(let answer) where answer.code != ResponseCode.success:
             problem = "code \(answer.code): \(answer.remark ?? "no reason given")"
         case .success:
-            content = result.document(Content.self)
+            content = decode(result)
             if content == nil { problem = result.reason }
         }
     }

@@ -8,12 +8,12 @@ import TerminalText
 package struct TopicTable: Encodable, Sendable {
     /// Which topics the table has.
     package struct Search: Sendable {
-        var text: String
+        var text: SearchText
         var includesSystem: Bool
 
         /// - Parameter text: a part of the name, in any case.
         package init(text: String, includesSystem: Bool) {
-            (self.text, self.includesSystem) = (text.lowercased(), includesSystem)
+            (self.text, self.includesSystem) = (SearchText(text), includesSystem)
         }
     }
 
@@ -42,6 +42,8 @@ package struct TopicTable: Encodable, Sendable {
     /// No node has listed its topics.
     package struct Unavailable: Error, CustomStringConvertible {
         package var description: String
+
+        package init(description: String) { self.description = description }
     }
 
     /// The names and the clients of all topics, from which several tables can be made.
@@ -53,8 +55,7 @@ package struct TopicTable: Encodable, Sendable {
         fileprivate let isReady: Bool
         /// False for Apache's NameServer, whose release 4 does not answer an unknown request.
         fileprivate let explains: Bool
-        fileprivate let listed: Set<String>
-        fileprivate let rows: [Row]
+        fileprivate var index: TopicIndex
         fileprivate let callers: (notes: [String], knownForMillis: Int64)
         fileprivate let system: SystemTopics
         fileprivate var broken: Set<String> = []
@@ -78,14 +79,18 @@ package struct TopicTable: Encodable, Sendable {
             func rank(_ index: Int) -> (Int, Int, Int) {
                 (isReady(index) ? 1 : 0, model?.nodes[index].reading.replicas.count ?? 0, -index)
             }
-            let names = lists.map { $0.answer.decoded(TopicList.self)?.topicList }
-            guard let best = lists.indices.filter({ names[$0] != nil }).max(by: { rank($0) < rank($1) }) else {
+            let ranked = lists.indices.sorted { rank($0) > rank($1) }
+            var index: TopicIndex?
+            let first = ranked.first {
+                index = lists[$0].answer.decoded(TopicList.self).map { TopicIndex(listed: $0.topicList) }
+                return index != nil
+            }
+            guard let best = first, var index = index.take() else {
                 let reasons = lists.map { "; \($0.node): \($0.answer.reason)" }
                 throw Unavailable(description: "no node lists its topics\(reasons.joined())")
             }
             (node, position, self.isReady) = (lists[best].node, best, isReady(best))
             explains = model.map { $0.nodes[best].status != nil || !$0.nodes[best].reading.isUp } ?? true
-            listed = Set(names[best] ?? [])
             system = SystemTopics(of: model)
             // A node does not record the lookups that it refuses.
             let unready = lists.indices.filter { !isReady($0) }.map {
@@ -93,27 +98,20 @@ package struct TopicTable: Encodable, Sendable {
             }
             let notes = callers.notes + unready
             self.callers = (notes, callers.knownForMillis)
-            rows = Self.rows(names.flatMap { $0 ?? [] }, callers, isComplete: notes.isEmpty, system)
+            // The nodes usually have the same list, of megabytes.
+            var bodies = [lists[best].answer.body]
+            for (_, answer) in lists where !bodies.contains(answer.body) {
+                bodies.append(answer.body)
+                index.add(answer.decoded(TopicList.self)?.topicList ?? [])
+            }
+            index.add(callers.clients, system)
+            self.index = index
         }
 
-        private static func rows(_ names: [String], _ callers: CallerReport, isComplete: Bool, _ system: SystemTopics)
-            -> [Row]
-        {
-            var rows: [String: Row] = [:]
-            for name in names { rows[name] = Row(name: name, clients: isComplete ? 0 : nil) }
-            func count(_ name: String, age: Int64?) {
-                // Clients ask for RocketMQ's own topics whether they exist or not.
-                if rows[name] == nil, system.contains(name) { return }
-                var row = rows[name] ?? Row(name: name)
-                row.clients = (row.clients ?? 0) + 1
-                if let age { row.lastAskedMillis = min(age, row.lastAskedMillis ?? age) }
-                rows[name] = row
-            }
-            for client in callers.clients {
-                for topic in client.topics { count(topic.name, age: topic.ageMillis) }
-                for group in client.groups { count("%RETRY%\(group)", age: nil) }
-            }
-            return rows.values.sorted { $0.name < $1.name }
+        fileprivate func row(_ entry: TopicIndex.Entry) -> Row {
+            Row(
+                name: entry.name, clients: entry.clients > 0 || callers.notes.isEmpty ? Int(entry.clients) : nil,
+                lastAskedMillis: entry.lastAskedMillis == .max ? nil : entry.lastAskedMillis)
         }
     }
 
@@ -139,15 +137,26 @@ package struct TopicTable: Encodable, Sendable {
     package private(set) var hasAllRoutes: Bool
     private let source: Source
     private var done = 0
+    private var lastState = LastDecoded<TopicState>(), lastRoute = LastDecoded<TopicRouteData>()
 
     private enum CodingKeys: CodingKey { case node, topics, hidden, hasAllClients, hasAllRoutes, knownForMillis, notes }
 
     package init(_ search: Search, in source: Source, limit: Int = .max) {
-        let all = source.rows.filter { search.text.isEmpty || $0.name.lowercased().contains(search.text) }
-        let found = all.filter { search.includesSystem || !source.system.contains($0.name) }
-        let sorted =
-            found.filter { source.broken.contains($0.name) } + found.filter { !source.broken.contains($0.name) }
-        (topics, count, hidden) = (Array(sorted.prefix(limit)), found.count, all.count - found.count)
+        var (broken, others, count, hidden) = ([Row](), [Row](), 0, 0)
+        for entry in source.index.entries where search.text.matches(entry.name) {
+            guard search.includesSystem || !source.system.contains(entry.name) else {
+                hidden += 1
+                continue
+            }
+            count += 1
+            if source.broken.contains(entry.name) {
+                broken.append(source.row(entry))
+            } else if others.count < limit {
+                others.append(source.row(entry))
+            }
+        }
+        topics = broken.isEmpty ? others : Array((broken + others).prefix(limit))
+        (self.count, self.hidden) = (count, hidden)
         (self.source, node) = (source, source.node)
         (hasAllClients, hasAllRoutes) = (source.callers.notes.isEmpty, source.isReady)
         knownForMillis = min(source.callers.knownForMillis, Self.memoryMillis)
@@ -167,7 +176,7 @@ package struct TopicTable: Encodable, Sendable {
     }
 
     /// A needless lookup of a missing topic would raise the node's count of misses.
-    private func looksUp(_ row: Row) -> Bool { !source.explains || source.listed.contains(row.name) }
+    private func looksUp(_ row: Row) -> Bool { !source.explains || source.index[row.name]?.isListed == true }
 
     /// Takes the answers to `nextRequests`, which may end at the first failure. A node that fails is asked no more.
     package mutating func take(_ answers: [CallResult]) {
@@ -177,7 +186,7 @@ package struct TopicTable: Encodable, Sendable {
         }
         var rest = answers[...]
         for index in batch {
-            let state = source.explains ? rest.removeFirst().document(TopicState.self) : nil
+            let state = source.explains ? lastState.value(of: rest.removeFirst()) { $0.document(TopicState.self) } : nil
             if state?.state != .writable { topics[index].cause = state?.state }
             if state?.obstacles != [] { topics[index].state = state }
             guard looksUp(topics[index]) else {
@@ -185,7 +194,7 @@ package struct TopicTable: Encodable, Sendable {
                 continue
             }
             let answer = rest.removeFirst()
-            if let route = answer.decoded(TopicRouteData.self) {
+            if let route = lastRoute.value(of: answer, { $0.decoded(TopicRouteData.self) }) {
                 topics[index].take(route)
             } else if answer.code == ResponseCode.topicNotExist {
                 topics[index].take(TopicRouteData())
@@ -231,6 +240,17 @@ package struct TopicTable: Encodable, Sendable {
         let system = hidden > 0 ? "; --system adds \(counted(hidden, "system topic"))" : ""
         let summary = "\(counted(count, "topic")), with the routes of \(node)\(system)"
         return (topics.isEmpty ? [] : table.lines + [""]) + (causes + [summary]).map(printable)
+    }
+}
+
+/// Saves decoding an answer that equals the previous one, as those for neighbouring topics often do.
+private struct LastDecoded<Value: Sendable>: Sendable {
+    private var body: [UInt8]?
+    private var value: Value?
+
+    mutating func value(of answer: CallResult, _ decode: (CallResult) -> Value?) -> Value? {
+        if answer.body != body { (body, value) = (answer.body, decode(answer)) }
+        return value
     }
 }
 
