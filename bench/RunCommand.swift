@@ -30,6 +30,8 @@ struct RunCommand: ParsableCommand {
     @OptionGroup(title: "Pace") var pace: PaceOptions
     @Option(help: "Number of connections for the workload `idle`; 0 means as many as possible. Default: 1000.")
     var idle: Int?
+    @Option(help: "New topics each second in the workload `fleet`, at one more broker. Default: none.")
+    var newTopics: Double?
     @Option(help: "A custom workload file (example: workloads/busy-day.yaml); may be repeated.", completion: .file)
     var file: [String] = []
     @Option(help: "Write all results to this file as JSON.", completion: .file) var json: String?
@@ -38,7 +40,16 @@ struct RunCommand: ParsableCommand {
 
     func run() throws {
         try exiting {
-            let steps = try steps
+            var steps = try steps
+            if let newTopics {
+                guard WorkloadSettings.newTopicRange.contains(newTopics) else {
+                    throw LoadError(.usage, "--new-topics \(newTopics): \(WorkloadSettings.newTopicRequirement)")
+                }
+                guard steps.contains(where: { $0.kind == .fleet }) else {
+                    throw LoadError(.usage, "--new-topics needs the workload fleet")
+                }
+                for index in steps.indices { steps[index].settings.newTopics = newTopics }
+            }
             for step in steps where Workload(rawValue: step.kind.rawValue) == nil {
                 try target.requirePlain(for: "the workload \(step.kind)")
             }
@@ -86,7 +97,7 @@ struct RunCommand: ParsableCommand {
 
     private struct Step {
         let kind: Kind
-        let settings: WorkloadSettings
+        var settings: WorkloadSettings
     }
 
     private var steps: [Step] {

@@ -14,14 +14,16 @@ import Testing
 
     private let home = TemporaryDirectory()
 
-    private func compare(mqnamesrv: String?) throws -> (ending: NodeProcess.Ending, text: String) {
+    private func compare(mqnamesrv: String?, work: [String] = ["100 topics", "depth 16"]) throws -> (
+        ending: NodeProcess.Ending, text: String
+    ) {
         try FileManager.default.createDirectory(atPath: home.file("bin"), withIntermediateDirectories: true)
         if let mqnamesrv { try home.write(mqnamesrv, to: "bin/mqnamesrv") }
-        let arguments = [
-            Repository.path("scripts/compare"), "--hearsay", ProductsDirectory.executable("hearsay"), "--output",
-            home.file("raw.json"), "--rounds", "2", "--seconds", "0.02", "--warm-up", "0", "--shared", "--work",
-            "100 topics", "depth 16",
-        ]
+        let arguments =
+            [
+                Repository.path("scripts/compare"), "--hearsay", ProductsDirectory.executable("hearsay"), "--output",
+                home.file("raw.json"), "--rounds", "2", "--seconds", "0.02", "--warm-up", "0", "--shared", "--work",
+            ] + work
         let process = try NodeProcess(
             OptionalTool.python.path(), arguments: arguments, environment: ["ROCKETMQ_HOME": home.path])
         let ending = try process.waitForExit(within: .seconds(600))
@@ -45,6 +47,13 @@ import Testing
             // A shell has less memory than this.
             #expect(turn["rss_mb", default: 0] > 6)
         }
+    }
+
+    @Test(.slow) func measuresTheCPUTimeAtASite() throws {
+        let script = "'\(ProductsDirectory.executable("hearsay"))' serve \"$@\" &\nwait\n"
+        let (ending, said) = try compare(mqnamesrv: script, work: ["medium site"])
+        try #require(ending == .exit(0), "\(said)")
+        #expect(said.contains(/\| medium site, one new topic a second \| \d.* MiB \| \d.* MiB \| \d/), "\(said)")
     }
 
     @Test(arguments: [(nil, "has no bin/mqnamesrv"), ("echo Please set JAVA_HOME; exit 1", "Please set JAVA_HOME")])

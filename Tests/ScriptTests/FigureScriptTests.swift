@@ -80,7 +80,9 @@ import Testing
             "repetitions": [{"answered": 1, "seconds": 1, "cpuMicroseconds": 1, "residentBytes": 1}]}]}
             """,
         ])
-        let prepare = "chmod +x bin/*; echo 'def busy_cores(): return 0' >>scripts/measuring/host.py; "
+        let prepare =
+            "chmod +x bin/*; echo 'def busy_cores(): return 0' >>scripts/measuring/host.py; "
+            + "echo 'def measure(*site): return 1' >>scripts/measuring/peak.py; "
         let (ending, said) = try checkout.run(prepare + script("benchmarks --programs bin --measure sites"))
         #expect(ending == .exit(refusal == nil ? 0 : 1), "\(said)")
         #expect(said.contains(refusal ?? "| many brokers | 1,000 |"), "\(said)")

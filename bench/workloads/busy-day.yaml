@@ -10,6 +10,7 @@ bystanders: 0       # more registered brokers, with ten topics each
 compressed: false   # deflated registrations
 binary: false       # binary headers instead of JSON
 style: "5.3"        # or "4.9"
+# newTopics: 1      # each second, at one more broker; only with `send: fleet`
 
 # Sent meanwhile, so many a second; the answers are checked. `changed` and `churn` come from as many brokers again.
 beside:

@@ -7,7 +7,7 @@ import socket
 import subprocess
 import time
 from contextlib import ExitStack, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 # Seconds after which a server counts as hung. A JVM on one busy core needs a fraction of this to start.
@@ -23,6 +23,9 @@ class Server:
     port: int
     pid: int
     start_seconds: float
+    command: list[str]
+    environment: dict[str, str]
+    http_port: int | None = None
 
     def cpu_seconds(self) -> float:
         fields = _status(self.pid)
@@ -31,6 +34,10 @@ class Server:
     def megabytes(self) -> float:
         pages = int(Path(f"/proc/{self.pid}/statm").read_text().split()[1])
         return round(pages * os.sysconf("SC_PAGESIZE") / 2**20, 2)
+
+    def peak_bytes(self) -> int:
+        found = re.findall(r"VmHWM:\s*(\d+) kB", Path(f"/proc/{self.pid}/status").read_text())
+        return 1024 * int(found[0])
 
     def heap_options(self) -> str:
         """A JVM's heap sizes and garbage collector; empty for another program."""
@@ -47,28 +54,39 @@ class Launcher:
         self.environment = {name: value for name, value in os.environ.items() if not name.startswith("HEARSAY_")}
 
     def mqnamesrv(self, home: Path) -> Server:
-        port = self._port()
+        port = self.port()
         # Apache's NameServer writes its logs below user.home.
         options = f"{os.environ.get('JAVA_OPT_EXT', '')} -Duser.home={self.directory}"
         environment = self.environment | {"ROCKETMQ_HOME": str(home), "JAVA_OPT_EXT": options}
         return self._start(["sh", str(home / "bin/mqnamesrv"), "-c", self._properties(port)], port, environment)
 
     def node(self, hearsay: Path) -> Server:
-        port = self._port()
+        port = self.port()
         return self._serve(hearsay, ["-c", self._properties(port)], port)
 
     def cluster(self, hearsay: Path, mode: str) -> Server:
         """Starts three nodes, and returns the last one."""
-        ports = [self._port() for _ in range(3)]
-        text = f"cluster:\n  name: {mode}\ngossip:\n  mode: {mode}\nnodes:\n"
-        for port in ports:
-            text += f"  - name: ns-{port}\n    listen: 127.0.0.1:{port}\n    gossip: 127.0.0.1:{self._port()}\n"
-            text += f"    dataDirectory: {self.directory}/{port}\n"
+        return self.nodes(hearsay, mode)[-1]
+
+    def nodes(self, hearsay: Path, mode: str, more: str = "", has_console: bool = False) -> list[Server]:
+        """Starts three nodes. `more` is added to their cluster.yaml."""
+        ports = {self.port(): self.port() if has_console else None for _ in range(3)}
+        text = f"{more}cluster:\n  name: {mode}\ngossip:\n  mode: {mode}\nnodes:\n"
+        for port, http in ports.items():
+            text += f"  - name: ns-{port}\n    listen: 127.0.0.1:{port}\n    gossip: 127.0.0.1:{self.port()}\n"
+            text += f"    dataDirectory: {self.directory}/{port}\n" + (f"    http: 127.0.0.1:{http}\n" if http else "")
         file = self.directory / f"{mode}.yaml"
         file.write_text(text)
-        return [self._serve(hearsay, ["--config", str(file), "--node", f"ns-{port}"], port) for port in ports][-1]
+        servers = [self._serve(hearsay, ["--config", str(file), "--node", f"ns-{port}"], port) for port in ports]
+        return [replace(server, http_port=ports[server.port]) for server in servers]
 
-    def _port(self) -> int:
+    def restart(self, server: Server) -> Server:
+        """Kills a server that has no start script, and starts it again."""
+        os.kill(server.pid, signal.SIGKILL)
+        os.waitid(os.P_PID, server.pid, os.WEXITED | os.WNOWAIT)
+        return replace(self._start(server.command, server.port, server.environment), http_port=server.http_port)
+
+    def port(self) -> int:
         """A bound socket that does not listen reserves the port, and still lets a server with SO_REUSEADDR take it."""
         holder = self.cleanup.enter_context(socket.socket())
         holder.bind(("127.0.0.1", 0))
@@ -104,7 +122,7 @@ class Launcher:
                 raise ServerError(f"{' '.join(command[:2])} did not start. Its output:\n{printed}")
             time.sleep(0.002)
         seconds = round(time.monotonic() - begin, 4)
-        return Server(port, _largest_process(process.pid), seconds)
+        return Server(port, _largest_process(process.pid), seconds, command, environment)
 
 
 def _listens(port: int) -> bool:

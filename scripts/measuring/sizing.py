@@ -21,6 +21,9 @@ SITES = {
     "large": (300, 5_000, 10, 20_000),
     "many brokers": (1_000, 1_000, 10, 2_000),
 }
+# The sites that are also measured with one new topic a second, and what that adds to the name of a run.
+GROWING_SITES, GROWING = ["medium", "large"], ", one new topic a second"
+SITE_OPTIONS = {name: "--brokers {} --topics {} --spread {} --rate {}".format(*site) for name, site in SITES.items()}
 # For each step, the command, and the options that each of its runs adds.
 STEPS = {
     "registrations": (
@@ -28,10 +31,9 @@ STEPS = {
         {f"{topics} topics, {name}": f"--topics {topics} {more}" for topics in TOPICS for name, more in SETUPS.items()},
     ),
     "sites": (
-        # The warm-up is one heartbeat period, and a repetition is three probe intervals. A run ends within a minute,
-        # after which hearsay-bench would register all brokers again at once.
-        "run fleet --nodes 3 --gossip protect --warm-up 30 --seconds 6 --repetitions 3 --no-ceiling",
-        {name: "--brokers {} --topics {} --spread {} --rate {}".format(*site) for name, site in SITES.items()},
+        # The warm-up is one heartbeat period, and so are the repetitions together.
+        "run fleet --nodes 3 --gossip protect --warm-up 30 --seconds 10 --repetitions 3 --no-ceiling",
+        SITE_OPTIONS | {name + GROWING: SITE_OPTIONS[name] + " --new-topics 1" for name in GROWING_SITES},
     ),
 }
 
@@ -70,26 +72,35 @@ def registrations_chart(runs: Runs) -> str:
     return chart("Registrations a second, with one core for each node", values, list(SETUPS))
 
 
-def sites_table(runs: Runs) -> str:
+def milliseconds(repetitions: list[dict[str, Any]]) -> list[float]:
+    """The CPU time of the busiest node in each second."""
+    return [1000 * rate(one) / per_core(one) for one in repetitions]
+
+
+def sites_table(runs: Runs, peaks: dict[str, int]) -> str:
+    def cpu(name: str) -> str:
+        return pages.spread(milliseconds(runs[name]), 2) if name in runs else ""
+
     rows = []
-    for name in runs:
-        brokers, topics, spread, lookups = SITES[name]
-        memory = [one["residentBytes"] / 2**20 for one in runs[name]]
-        load = [100 * rate(one) / per_core(one) for one in runs[name]]
+    for name, (brokers, topics, spread, lookups) in SITES.items():
+        memory = max(one["residentBytes"] for one in runs[name]) / 2**20
+        peak = f"{peaks[name] / 2**20:,.0f}" if name in peaks else ""
         sizes = (f"{size:,}" for size in (brokers, topics, brokers * topics // spread, lookups))
-        rows.append([name, *sizes, f"{max(memory):,.0f} MiB", f"{pages.spread(load, 2)} %"])
-    head = ["site", "brokers", "topics of a broker", "topics", "lookups/s", "memory of a node", "CPU, of one core"]
-    return pages.table(head, rows)
+        rows.append([name, *sizes, f"{memory:,.0f}", peak, cpu(name), cpu(name + GROWING)])
+    head = ["site", "brokers", "topics of a broker", "topics", "lookups/s", "MiB, steady", "MiB, peak", "CPU ms/s"]
+    return pages.table([*head, "with one new topic a second"], rows)
 
 
 def site_fault(name: str, measurement: dict[str, Any]) -> str | None:
     """Why a run did not put the load of its row on the nodes; None if it did."""
-    brokers, probes = SITES[name][0], measurement.get("probes", {})
+    brokers, probes = SITES[name.removesuffix(GROWING)][0], measurement.get("probes", {})
     if (answering := probes.get("answeringBrokers", 0)) < brokers:
         reason = f": {probes['reason']}" if "reason" in probes else ""
         return f"{answering:,} of {brokers:,} brokers answered probes{reason}"
     return next((note for note in measurement["notes"] if note.startswith("saturated")), None)
 
 
-def table(step: str, runs: Runs, limited: list[str]) -> str:
-    return registrations_table(runs, limited) if step == "registrations" else sites_table(runs)
+def table(step: str, raw: dict[str, Any]) -> str:
+    if step == "registrations":
+        return registrations_table(raw["runs"], raw.get("generator_limited", []))
+    return sites_table(raw["runs"], raw.get("peak_bytes", {}))

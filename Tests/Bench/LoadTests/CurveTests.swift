@@ -111,6 +111,7 @@ struct CurveTests {
         ("brokers: 3", "send"), ("send: hit\ntopcs: 3", "topics"), ("send: hit\nbeside: [{send: miss}]", "rate"),
         ("send: hit\nbeside: [{send: miss, rate: nan}]", "above 0"), ("send: hit\nchanged: 101", "up to 100,"),
         ("send: hit\ntopics:\u{A0}3", "2: this line contains a no-break space"), ("send：hit", "full-width"),
+        ("send: hit\nnewTopics: 1", "needs send: fleet"), ("send: fleet\nnewTopics: nan", "from 0.1 to 10,000"),
     ])
     func faultsOfAFileAreNamed(text: String, word: String) throws {
         let directory = TemporaryDirectory()

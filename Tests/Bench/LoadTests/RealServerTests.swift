@@ -55,6 +55,19 @@ struct RealServerTests {
         }
     }
 
+    @Test("the brokers of fleet register once, and one more gets new topics", .slow) func fleetWithNewTopics() throws {
+        let server = try node()
+        defer { server.stop() }
+        var settings = WorkloadSettings(fleet: Fleet(brokers: 3, topics: 6, spread: 3))
+        (settings.bystanders, settings.newTopics) = (Fleet(brokers: 1, topics: 2, label: "other"), 1_000)
+        let plan = Workload.fleet.plan(settings)
+        let measurement = try Session(server: server, phases: short).measure(plan, .rate(500)).measurement
+        #expect(measurement.wrong == 0, "\(measurement.notes)")
+        #expect(plan.traffics.map(\.name).contains("new topics"))
+        // Only the bystander has no other connection, and must register again.
+        #expect(plan.preparation.indices.filter { plan.handedOver?.lanes.contains($0) != true } == [0])
+    }
+
     @Test("a cluster gets each registration at every node", .slow, arguments: [false, true])
     func cluster(usesTLS: Bool) throws {
         let cluster = try ServerUnderTest.cluster(

@@ -101,6 +101,10 @@ extension Generator {
     /// Brokers that were registered before the run heartbeat.
     mutating func refreshPreparation(_ now: Int64) {
         for lane in plan.preparation.indices {
+            if let (lanes, keepAlive) = plan.handedOver, lanes.contains(lane) {
+                send(keepAlive, lane: lane, due: now)
+                continue
+            }
             for request in lanes[lane].requests { send(request, lane: lane, due: now) }
         }
     }

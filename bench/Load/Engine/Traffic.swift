@@ -50,6 +50,8 @@ public struct Plan {
     var spins = true
     /// Whether the preparation is sent again every minute, so that its brokers do not expire.
     var refreshesPreparation = true
+    /// The lanes of the preparation whose brokers go on over other connections, and the request that keeps those lanes open.
+    var handedOver: (lanes: Set<Int>, keepAlive: RequestBook.RequestID)?
     /// Where its brokers answer probes. The ports stay open as long as the plan exists.
     var ports = BrokerPorts.closed(reason: nil)
 

@@ -16,6 +16,8 @@ struct PlanBuilder {
     let book: RequestBook
     private(set) var preparation: [[RequestBook.RequestID]] = []
     private var bodies: [State: RequestBook.Body] = [:]
+    /// By set: the check of its topics' routes.
+    private var routeChecks: [Int: Int] = [:]
     private var fleet: Fleet { settings.fleet }
 
     /// Begins with the bystanders' registrations.
@@ -114,6 +116,26 @@ struct PlanBuilder {
         return add(fleet.registration(of: broker, bodyCRC32: body.crc32), .code(0), body: body)
     }
 
+    /// What broker 0 sends for each of `count` new topics, as RocketMQ's do: that topic alone, under a new DataVersion. It then
+    /// leaves and returns, so that the topics are new again.
+    mutating func newTopics(_ count: Int) -> [RequestBook.RequestID] {
+        let increments = (0..<count).map { number in
+            let bytes = RegistrationBody.encode(
+                topics: [TopicConfig(topicName: fleet.topic(fleet.topics + number, of: 0))],
+                dataVersion: fleet.dataVersion(2 + number), compressed: fleet.isCompressed, version: fleet.style.version
+            )
+            let body = book.keep(bytes)
+            return add(fleet.registration(of: 0, bodyCRC32: body.crc32), .code(0), body: body)
+        }
+        return increments + [unregistration(of: 0), registration(of: 0)]
+    }
+
+    /// A request that costs a server next to nothing.
+    mutating func keepAlive() -> RequestBook.RequestID {
+        let fields = [("namespace", fleet.label), ("key", "none")]
+        return add(fleet.command(RequestCode.getKVConfig, fields), .code(ResponseCode.queryNotFound))
+    }
+
     mutating func unregistration(of broker: Int) -> RequestBook.RequestID {
         add(fleet.command(RequestCode.unregisterBroker, fleet.identity(of: broker)), .code(0))
     }
@@ -133,8 +155,9 @@ struct PlanBuilder {
     }
 
     mutating func lookup(_ topic: Int, of set: Int) -> RequestBook.RequestID {
-        let brokers = fleet.members(of: set).map(fleet.name(of:)).sorted()
-        let check = book.keep(BodyCheck(.route(brokers)))
+        let check =
+            routeChecks[set] ?? book.keep(BodyCheck(.route(fleet.members(of: set).map(fleet.name(of:)).sorted())))
+        routeChecks[set] = check
         book.askedTopics.insert(fleet.topic(topic, of: set))
         return add(fleet.lookup(fleet.topic(topic, of: set)), .body(check: check))
     }
@@ -146,6 +169,12 @@ struct PlanBuilder {
     mutating func topicList() -> RequestBook.RequestID {
         let check = book.keep(BodyCheck(.topics(fleet.sets * fleet.topics)))
         return add(fleet.command(RequestCode.getAllTopicListFromNameServer), .body(check: check))
+    }
+
+    /// The requests dealt out to `count` lanes. If there are fewer requests than lanes, each lane has them all.
+    func dealt(_ requests: [RequestBook.RequestID], over count: Int) -> [[RequestBook.RequestID]] {
+        guard requests.count >= count else { return rotated(requests, over: count) }
+        return (0..<count).map { lane in stride(from: lane, to: requests.count, by: count).map { requests[$0] } }
     }
 
     /// The same requests for each of `count` lanes, each beginning elsewhere.

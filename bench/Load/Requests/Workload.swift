@@ -21,7 +21,7 @@ public enum Workload: String, CaseIterable, Codable, Sendable {
     case mix
     /// Brokers leave and register again.
     case churn
-    /// Routes of topics that exist, while all brokers heartbeat as RocketMQ's do.
+    /// Routes of all topics, while all brokers heartbeat as RocketMQ's do.
     case fleet
 }
 
@@ -37,6 +37,8 @@ public struct WorkloadSettings: Hashable, Codable, Sendable {
     public var clients = 8
     /// Other brokers that the server knows meanwhile.
     public var bystanders: Fleet?
+    /// The topics that one more broker of `fleet` gets each second; nil for no such broker.
+    package var newTopics: Double?
     /// What else is sent meanwhile.
     public var beside: [Background] = []
 
@@ -57,6 +59,10 @@ extension Workload {
     private static let heartbeatPeriod = 30.0
     /// Topics that lookups ask for in turn.
     private static let askedTopics = 64
+    /// The same for `fleet`. More would not fit into a node's default `limits.clientLookups`.
+    private static let askedTopicsOfFleet = 250_000
+    /// The new topics after which their broker leaves, and begins again.
+    private static let newTopicLimit = 10_000
     /// The brokers that it has unless others are asked for.
     public var usualFleet: Fleet {
         switch self {
@@ -81,13 +87,16 @@ extension Workload {
             (sum, traffic: Workload) in
             sum + (traffic.isOfClients ? settings.clients : brokers) + 2 * PlanBuilder.preparingConnections
         }
-        let ports = BrokerPorts(brokers: brokers + bystanders, for: servers, connections: connections, pinning: pinning)
+        let growing = settings.newTopics == nil ? 0 : 1
+        let ports = BrokerPorts(
+            brokers: brokers + bystanders + growing, for: servers, connections: connections + 2 * growing,
+            pinning: pinning)
         var settings = settings
         if let addresses = ports.responder?.addresses {
             settings.fleet.listenAddresses = Array(addresses[..<brokers])
-            settings.bystanders?.listenAddresses = Array(addresses[brokers...])
+            settings.bystanders?.listenAddresses = Array(addresses[brokers..<brokers + bystanders])
         }
-        var plan = plan(settings)
+        var plan = plan(settings, growingAt: ports.responder?.addresses.last)
         plan.ports = ports
         if settings.beside.contains(where: \.workload.changesTables) {
             plan.notes.append("changed and churn have additional brokers, which answer no probes")
@@ -96,8 +105,12 @@ extension Workload {
     }
 
     /// Everything that this workload sends. The pace is one request at a time on each connection; see `Plan.paced`.
-    public func plan(_ settings: WorkloadSettings) -> Plan {
+    public func plan(_ settings: WorkloadSettings) -> Plan { plan(settings, growingAt: nil) }
+
+    /// - Parameter address: where the broker of `newTopics` answers probes.
+    private func plan(_ settings: WorkloadSettings, growingAt address: String?) -> Plan {
         var builder = PlanBuilder(settings)
+        let bystanderLanes = builder.preparation.count
         if self != .churn { builder.registerFleet() }
         var plan = Plan(title(settings), book: builder.book, preparation: builder.preparation)
         plan.traffics = [Traffic(rawValue, lanes: lanes(&builder), pacing: .closed(depth: 1))]
@@ -105,6 +118,8 @@ extension Workload {
         plan.spins = self != .heartbeat
         var beside = settings.beside
         if self == .fleet {
+            plan.handedOver = (Set(bystanderLanes..<plan.preparation.count), builder.keepAlive())
+            if let rate = settings.newTopics { addNewTopics(rate, settings.fleet, at: address, to: &plan) }
             beside.append(.init(workload: .heartbeat, perSecond: Double(settings.fleet.brokers) / Self.heartbeatPeriod))
         }
         for (number, other) in beside.enumerated() {
@@ -133,6 +148,20 @@ extension Workload {
         return plan
     }
 
+    /// Adds a broker of the same style as `fleet` that gets so many new topics each second.
+    private func addNewTopics(_ rate: Double, _ fleet: Fleet, at address: String?, to plan: inout Plan) {
+        var own = fleet
+        (own.brokers, own.topics, own.spread, own.label) = (1, 2, 1, "growing")
+        own.listenAddresses = address.map { [$0] }
+        var builder = PlanBuilder(WorkloadSettings(fleet: own), book: plan.book)
+        builder.registerFleet()
+        plan.handedOver?.lanes.insert(plan.preparation.count)
+        plan.preparation += builder.preparation
+        plan.cleanup += builder.unregistrations()
+        plan.traffics.append(
+            Traffic("new topics", lanes: [builder.newTopics(Self.newTopicLimit)], pacing: .open(perSecond: rate)))
+    }
+
     /// What each connection sends in turn.
     private func lanes(_ builder: inout PlanBuilder) -> [[RequestBook.RequestID]] {
         let (fleet, clients) = (builder.settings.fleet, builder.settings.clients)
@@ -142,7 +171,8 @@ extension Workload {
         case .changed: return brokers.map { builder.changes(of: $0) }
         case .light: return brokers.map { [builder.add(fleet.lightHeartbeat(of: $0), .code(0))] }
         case .version: return brokers.map { [builder.versionQuery(of: $0)] }
-        case .hit, .fleet: return builder.rotated(builder.lookups(Self.askedTopics), over: clients)
+        case .hit: return builder.rotated(builder.lookups(Self.askedTopics), over: clients)
+        case .fleet: return builder.dealt(builder.lookups(Self.askedTopicsOfFleet), over: clients)
         case .miss: return .init(repeating: [builder.missingLookup()], count: clients)
         case .list: return .init(repeating: [builder.topicList()], count: clients)
         case .mix:
@@ -163,6 +193,7 @@ extension Workload {
         let topics = "\(fleet.brokers) × \(fleet.topics) topics\(form)"
         var behind = settings.bystanders.map { ", beside \($0.brokers) × \($0.topics)" } ?? ""
         for other in settings.beside { behind += " + \(other.perSecond.short) \(other.workload.rawValue)/s" }
+        if self == .fleet, let rate = settings.newTopics { behind += " + \(rate.short) new topics/s" }
         return switch self {
         case .heartbeat: "heartbeat, \(topics)\(behind)"
         case .changed: "registration, \(settings.changedTopics) changed, \(topics)\(behind)"

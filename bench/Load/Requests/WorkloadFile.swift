@@ -8,7 +8,7 @@ public struct WorkloadFile {
     public var settings: WorkloadSettings
 
     private enum Key: String, SectionKey {
-        case send, brokers, topics, spread, changed, clients, bystanders, compressed, binary, style, beside
+        case send, brokers, topics, spread, changed, clients, bystanders, compressed, binary, style, beside, newTopics
         static let section = "the file"
     }
 
@@ -64,6 +64,14 @@ public struct WorkloadFile {
         }
         settings.clients = root.integer(.clients, in: WorkloadSettings.clientRange, default: settings.clients)
         settings.setBystanders(root.integer(.bystanders, in: 0...Fleet.brokerLimit, default: 0))
+        if let text = root.text(.newTopics) {
+            settings.newTopics = Double(text).flatMap { WorkloadSettings.newTopicRange.contains($0) ? $0 : nil }
+            if settings.newTopics == nil {
+                root.report(.newTopics, "\(quoted(text)) \(WorkloadSettings.newTopicRequirement)")
+            } else if workload != .fleet {
+                root.report(.newTopics, "needs send: fleet")
+            }
+        }
         settings.beside = root.list(.beside, of: BesideKey.self, limit: Self.besideLimit).compactMap(Self.background)
     }
 

@@ -45,6 +45,10 @@ extension WorkloadSettings {
     /// The valid numbers of client connections. Linux allows a process about a million descriptors.
     package static let clientRange = 1...1_000_000
 
+    /// The valid values of `newTopics`. At a lower rate its broker would expire.
+    package static let newTopicRange = 0.1...10_000
+    package static let newTopicRequirement = "must be a number from 0.1 to 10,000"
+
     /// Sets the number of bystanders, which have ten topics each.
     package mutating func setBystanders(_ count: Int) {
         bystanders = count > 0 ? Fleet(brokers: count, topics: 10, spread: 10, label: "other") : nil
