@@ -52,15 +52,31 @@ import Testing
         try Promtool.check(["test", "rules", directory.write(test, to: "test.yml")])
     }
 
-    /// systemd cannot prepare a private /dev while the root disk is full.
-    @Test func theSandboxClosesDevicesWithoutAPrivateDirectory() throws {
+    /// systemd cannot prepare a private /dev or /tmp while the root disk is full.
+    @Test func theSandboxNeedsNoPrivateDirectory() throws {
         let settings = try file("systemd/sandbox.in").split(separator: "\n").filter { !$0.hasPrefix("#") }
         #expect(settings.filter { $0.contains("Device") } == ["DevicePolicy=closed"])
+        #expect(settings.contains("ProtectSystem=strict") && !settings.contains { $0.hasPrefix("PrivateTmp") })
     }
 
     /// Otherwise `docker compose up --wait` can take the job's exit for a failure.
-    @Test(arguments: ["broker-volume", "topics"]) func aServiceWaitsForEachJob(job: String) throws {
-        #expect(
-            try file("compose/compose.yaml").contains("\n      \(job): {condition: service_completed_successfully}"))
+    @Test(arguments: ["gossip-key", "broker-volume", "topics"]) func aServiceWaitsForEachJob(job: String) throws {
+        let lines = try file("compose/compose.yaml").split(separator: "\n").map { $0.drop { $0 == " " } }
+        #expect(lines.contains { $0.hasPrefix("\(job): {condition: service_completed_successfully") })
+    }
+
+    /// Helm reads only files inside the chart. After an edit of the rules, copy them there.
+    @Test func theChartHasTheRules() throws {
+        #expect(try file("kubernetes/chart/hearsay.rules.yml") == file("monitoring/hearsay.rules.yml"))
+    }
+
+    /// A checkout on Windows has a text file in the place of each symbolic link.
+    @Test(arguments: ["deploy", "Sources", "bench", "scripts"]) func theBuildNeedsNoSymbolicLink(folder: String) throws
+    {
+        let root = Repository.path(folder)
+        let links = try FileManager.default.subpathsOfDirectory(atPath: root).filter {
+            (try? FileManager.default.destinationOfSymbolicLink(atPath: "\(root)/\($0)")) != nil
+        }
+        #expect(links == [])
     }
 }

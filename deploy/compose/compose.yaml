@@ -1,12 +1,15 @@
 # Three Hearsay nodes, a RocketMQ broker with the topic Orders, and RocketMQ's dashboard. From the repository's root:
 #
-#   make package && docker build -t hearsay -f deploy/container/Containerfile .build/package
-#   echo "HEARSAY_GOSSIP_KEY=$(openssl rand -hex 32)" >deploy/compose/.env
-#   docker compose -f deploy/compose/compose.yaml up
+#   docker compose -f deploy/compose/compose.yaml up --build
 #
 # Hearsay's page is at http://127.0.0.1:9878/ and the dashboard at http://localhost:8082/. Clients inside the compose network use
 # ns-1:9876;ns-2:9876;ns-3:9876. Clients on this host use 127.0.0.1:9876;127.0.0.1:9886;127.0.0.1:9896, which is an address view.
 # It refuses the requests of admin tools, so run those inside: docker compose exec ns-1 hearsay status
+#
+# Optional variables, also from a file .env beside this one:
+#   HEARSAY_IMAGE       an image that you have built or pulled; then leave out --build
+#   HEARSAY_GOSSIP_KEY  64 hexadecimal digits; by default the first start generates a key
+#   HEARSAY_REGISTRY    a mirror of Docker Hub, such as mirror.example.com
 name: hearsay
 
 x-nodes: &nodes "ns-1:9876;ns-2:9876;ns-3:9876"
@@ -21,9 +24,12 @@ x-node: &node
     test: [CMD, hearsay, health]
     interval: 10s
     timeout: 5s
+  depends_on:
+    # A node reads the key when it starts, so a new key restarts it.
+    gossip-key: {condition: service_completed_successfully, restart: true}
   environment:
     HEARSAY_PEERS: *nodes
-    HEARSAY_GOSSIP_KEY: ${HEARSAY_GOSSIP_KEY:?set it to the output of openssl rand -hex 32}
+    HEARSAY_GOSSIP_KEY_FILE: /run/gossip/gossip.key
     HEARSAY_NODES_HTTP: 0.0.0.0:9878
     HEARSAY_VIEWS: '[{name: host, port: 19876, clientsOnly: true, default: "127.0.0.1:{port}"}]'
 
@@ -33,25 +39,50 @@ x-healthy: &healthy
   ns-3: {condition: service_healthy}
 
 services:
+  # Puts the key into a volume. This service alone builds the image, because concurrent builds of one name can fail.
+  gossip-key:
+    image: ${HEARSAY_IMAGE:-hearsay}
+    build:
+      context: ../..
+      dockerfile: deploy/container/Containerfile
+      args:
+        SWIFT: ${HEARSAY_REGISTRY:-docker.io}/library/swift:6.3-bookworm
+        BASE: ${HEARSAY_REGISTRY:-docker.io}/library/debian:12-slim
+        TOOLS: ""
+    command:
+      - sh
+      - -ec
+      - |
+        cd /var/lib/hearsay
+        [ -n "$$KEY" ] || [ ! -s gossip.key ] || exit 0
+        umask 077
+        echo "$${KEY:-$$(od -An -tx1 -N32 -v /dev/urandom | tr -d ' \n')}" >new.key
+        mv new.key gossip.key
+    read_only: true
+    healthcheck: {disable: true}
+    environment:
+      KEY: ${HEARSAY_GOSSIP_KEY:-}
+    volumes: ["gossip-key:/var/lib/hearsay"]
+
   ns-1:
     <<: *node
     hostname: ns-1
     ports: ["127.0.0.1:9876:19876", "127.0.0.1:9878:9878"]
-    volumes: ["ns-1:/var/lib/hearsay"]
+    volumes: ["ns-1:/var/lib/hearsay", "gossip-key:/run/gossip:ro"]
   ns-2:
     <<: *node
     hostname: ns-2
     ports: ["127.0.0.1:9886:19876"]
-    volumes: ["ns-2:/var/lib/hearsay"]
+    volumes: ["ns-2:/var/lib/hearsay", "gossip-key:/run/gossip:ro"]
   ns-3:
     <<: *node
     hostname: ns-3
     ports: ["127.0.0.1:9896:19876"]
-    volumes: ["ns-3:/var/lib/hearsay"]
+    volumes: ["ns-3:/var/lib/hearsay", "gossip-key:/run/gossip:ro"]
 
   # A new volume belongs to root, and the broker runs as the user rocketmq.
   broker-volume:
-    image: &rocketmq apache/rocketmq:5.3.3
+    image: &rocketmq ${HEARSAY_REGISTRY:-docker.io}/apache/rocketmq:5.3.3
     user: root
     command: chown rocketmq:rocketmq /home/rocketmq/store
     volumes: &store ["broker:/home/rocketmq/store"]
@@ -84,7 +115,7 @@ services:
     depends_on: [broker]
 
   dashboard:
-    image: apacherocketmq/rocketmq-dashboard:2.1.0
+    image: ${HEARSAY_REGISTRY:-docker.io}/apacherocketmq/rocketmq-dashboard:2.1.0
     restart: unless-stopped
     environment:
       JAVA_OPTS: -Drocketmq.namesrv.addr=ns-1:9876;ns-2:9876;ns-3:9876 -Dserver.port=8082
@@ -96,6 +127,7 @@ services:
 
 volumes:
   broker:
+  gossip-key:
   ns-1:
   ns-2:
   ns-3:
