@@ -81,7 +81,7 @@ public struct ClusterConfiguration: Hashable, Sendable {
             try log.check()
         }
         var document = try ConfigurationFile.document(in: bytes, name: fileName)
-        document?.nestDottedKeys(log)
+        document?.nestDottedKeys(deepSection: AccessConfiguration.Key.section, log)
         edit(&document, log)
         let files = RelativePaths(folder: ConfigurationFile.folder(of: fileName), log: log)
         var reader = ClusterReader(log: log, files: files)

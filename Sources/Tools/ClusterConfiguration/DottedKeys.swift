@@ -1,17 +1,36 @@
 // The manual and the programs name a setting as `log.format`, and people paste that into cluster.yaml.
 
 extension YAMLNode {
-    /// The parts of the longest key, such as `access.lookup.networks`.
-    private static let deepestKey = 3
-
     /// Rewrites `log.format: json` as `log: {format: json}`, and merges it with the rest of that section.
     ///
     /// A setting that is given in both forms then stands twice in its section, which the reader reports with both lines.
-    /// Lists are left as they are: the keys in a view are addresses, which contain dots.
-    package mutating func nestDottedKeys(_ log: FaultLog) { nestDottedKeys(levels: Self.deepestKey - 1, log) }
+    ///
+    /// - Parameter deepSection: the one whose keys are split again, as in `access.lookup.networks`. Elsewhere a key may be a name
+    ///   or an address that contains dots.
+    package mutating func nestDottedKeys(deepSection: String, _ log: FaultLog) {
+        guard case .mapping(var sections) = content else { return }
+        for index in sections.indices { sections[index].value.removeFromKeys(prefix: sections[index].key + ".") }
+        content = .mapping(sections)
+        splitKeys(againIn: deepSection, log)
+    }
 
-    private mutating func nestDottedKeys(levels: Int, _ log: FaultLog) {
-        guard levels > 0, case .mapping(let written) = content else { return }
+    /// Lets `nodes.http` stand in an entry of `nodes`, and `log.format` in the section `log`.
+    private mutating func removeFromKeys(prefix: String) {
+        switch content {
+        case .mapping(var entries):
+            for index in entries.indices where entries[index].key.hasPrefix(prefix) {
+                entries[index].key.removeFirst(prefix.count)
+            }
+            content = .mapping(entries)
+        case .sequence(var items):
+            for index in items.indices { items[index].removeFromKeys(prefix: prefix) }
+            content = .sequence(items)
+        default: break
+        }
+    }
+
+    private mutating func splitKeys(againIn section: String?, _ log: FaultLog) {
+        guard case .mapping(let written) = content else { return }
         var entries: [YAMLEntry] = []
         var dotted: [String: [YAMLEntry]] = [:]
         var sections = Set(written.map(\.key))
@@ -26,7 +45,7 @@ extension YAMLNode {
         }
         for index in entries.indices {
             if let inner = dotted.removeValue(forKey: entries[index].key) { entries[index].add(inner, log) }
-            entries[index].value.nestDottedKeys(levels: levels - 1, log)
+            if entries[index].key == section { entries[index].value.splitKeys(againIn: nil, log) }
         }
         content = .mapping(entries)
     }

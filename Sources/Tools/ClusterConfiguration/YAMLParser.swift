@@ -221,6 +221,11 @@ struct YAMLParser: ~Copyable {
             let line = 1 + input.prefix(error.problem_offset).count { $0 == 0x0A }
             return YAMLSyntaxError(line: line, message: "not valid UTF-8: \(problem)")
         }
+        if problem == "could not find expected ':'", !mayNeedQuotes(line: error.context_mark.line) {
+            // libyaml notices it only at the next key.
+            let message = "not valid YAML: write key: value, with a colon and a space"
+            return YAMLSyntaxError(line: error.context_mark.line + 1, message: message)
+        }
         let position = error.problem_mark
         var message = "not valid YAML: \(problem)"
         if let context = error.context { message += " (\(String(cString: context)))" }

@@ -85,6 +85,11 @@ import Testing
         #expect(try ScenarioFaultTests.read("  - {at: 1m, \(entry)}").map(\.text) == [text])
     }
 
+    @Test func aScenarioTakesDottedKeys() {
+        #expect(
+            ScenarioText.faults(ScenarioText.minimal + "\nprobes.drainAfter: 8s\nclients.consumers.count: 2\n") == [])
+    }
+
     @Test func valuesOfFaults() throws {
         let faults = try ScenarioFaultTests.read(
             """

@@ -69,7 +69,7 @@ extension CoreNode {
             node.caller.view = .mainPort
             #expect((node.route("both").text, node.clusterInfo()) == inner)
         }
-        #expect(node.core.counters.cachedRoutes == 4)
+        #expect(node.core.counters.cachedRoutes == (expected.isEmpty ? 3 : 4))
     }
 
     @Test func newRulesCountAtOnce() {

@@ -66,7 +66,7 @@ extension Scenario {
     {
         let log = FaultLog(
             file: fileName + (changes.isEmpty ? "" : " (with \(changes.map(\.text).joined(separator: ", ")))"))
-        document?.nestDottedKeys(log)
+        document?.nestDottedKeys(deepSection: ScenarioKey.clients.rawValue, log)
         for change in changes {
             do {
                 try document?.set(change.key.split(separator: ".")[...], to: change.value)
