@@ -87,6 +87,7 @@ import struct Foundation.URL
         #expect(try answer(of: node, "--version", "1.2", "--ciphers", "AESGCM")?.opaque == 7)
         let old = try answer(of: node, "--version", "1.2", "--ciphers", "ECDHE-ECDSA-AES128-SHA")
         #expect(old?.opaque == (isRestricted ? nil : 7))
+        #expect(!node.process.errorText.contains("no effect"), "\(node.process.errorText)")
     }
 
     /// On a busy host an RSA key takes longer than clients wait.

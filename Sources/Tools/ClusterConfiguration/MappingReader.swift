@@ -279,6 +279,10 @@ package struct MappingReader<Key: SectionKey> {
         return text.isEmpty
     }
 
+    func isEmptyList(_ key: Key) -> Bool {
+        if case .sequence(let items)? = entries[key]?.value.content { items.isEmpty } else { false }
+    }
+
     func optionalPath(_ key: Key) -> String? {
         isGiven(key) ? checkedPath(key) : nil
     }

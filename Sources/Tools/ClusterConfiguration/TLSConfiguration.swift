@@ -97,10 +97,11 @@ extension TLSConfiguration {
             let names = reader.values(key, limit: Self.nameLimit) { (text) throws(ValueFault) in
                 guard text.utf8.count <= 80, text.utf8.allSatisfy({ (33...126).contains($0) }), !text.contains(",")
                 else {
-                    throw ValueFault("is not one name")
+                    throw ValueFault("is not one name; write a list without quotes, as in [A, B]")
                 }
                 return text
             }
+            if reader.isEmptyList(key) { reader.report(key, "is empty; remove the key to allow the defaults") }
             return names.isEmpty ? nil : names
         }
         (protocols, ciphers) = (names(.protocols), names(.ciphers))

@@ -38,6 +38,9 @@ private let node = "nodes: [{name: a, listen: 'h:1'}]\n"
             "c.yaml:2: tls.ciphers: 'ECDHE-RSA-AES128-GCM-SHA256' is not a known cipher; use names such as "
                 + "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"),
         WrongFile(
+            "no suite", node + "tls: {ciphers: []}\n",
+            "c.yaml:2: tls.ciphers: is empty; remove the key to allow the defaults"),
+        WrongFile(
             "no version in common", node + "tls:\n  protocols: [TLSv1.2]\n  ciphers: [TLS_AES_256_GCM_SHA384]\n",
             "c.yaml:4: tls.ciphers: no usable protocol and cipher remain; TLSv1.2 and TLSv1.3 are supported, each with its "
                 + "own ciphers"),

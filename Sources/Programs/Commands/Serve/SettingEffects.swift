@@ -26,7 +26,9 @@ extension NodeSource {
     }
 
     private func reasonForNoEffect(of key: String, _ command: ServeCommand?) -> String? {
-        if let key = TLSProperties.Key(rawValue: key) {
+        // These two are also the names of Hearsay's own settings.
+        let isOwn = [TLSProperties.Key.protocols, .ciphers].contains { $0.rawValue == key && rocketMQ?.tls[$0] == nil }
+        if let key = TLSProperties.Key(rawValue: key), !isOwn {
             guard let rocketMQ else { return "with a cluster.yaml, its section tls decides" }
             return rocketMQ.options.tls?.reasonForNoEffect(of: key, rocketMQ.tls)
         }
