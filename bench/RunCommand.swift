@@ -30,7 +30,7 @@ struct RunCommand: ParsableCommand {
     @OptionGroup(title: "Pace") var pace: PaceOptions
     @Option(help: "Number of connections for the workload `idle`; 0 means as many as possible. Default: 1000.")
     var idle: Int?
-    @Option(help: "New topics each second in the workload `fleet`, at one more broker. Default: none.")
+    @Option(help: "Adds a broker to the workload `fleet` that gets so many new topics each second, from 0.1 to 10000.")
     var newTopics: Double?
     @Option(help: "A custom workload file (example: workloads/busy-day.yaml); may be repeated.", completion: .file)
     var file: [String] = []
@@ -43,7 +43,7 @@ struct RunCommand: ParsableCommand {
             var steps = try steps
             if let newTopics {
                 guard WorkloadSettings.newTopicRange.contains(newTopics) else {
-                    throw LoadError(.usage, "--new-topics \(newTopics): \(WorkloadSettings.newTopicRequirement)")
+                    throw LoadError(.usage, "--new-topics \(WorkloadSettings.newTopicRequirement)")
                 }
                 guard steps.contains(where: { $0.kind == .fleet }) else {
                     throw LoadError(.usage, "--new-topics needs the workload fleet")

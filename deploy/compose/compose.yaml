@@ -2,12 +2,14 @@
 #
 #   docker compose -f deploy/compose/compose.yaml up --build
 #
-# Hearsay's page is at http://127.0.0.1:9878/ and the dashboard at http://localhost:8082/. Clients inside the compose network use
+# Hearsay's console is at http://127.0.0.1:9878/ and the dashboard at http://localhost:8082/. Clients inside the compose network use
 # ns-1:9876;ns-2:9876;ns-3:9876. Clients on this host use 127.0.0.1:9876;127.0.0.1:9886;127.0.0.1:9896, which is an address view.
-# It refuses the requests of admin tools, so run those inside: docker compose exec ns-1 hearsay status
+# It refuses the requests of admin tools, so run those inside:
+#
+#   docker compose -f deploy/compose/compose.yaml exec ns-1 hearsay status
 #
 # Optional variables, also from a file .env beside this one:
-#   HEARSAY_IMAGE       an image that you have built or pulled; then leave out --build
+#   HEARSAY_IMAGE       an image that you have built; then leave out --build
 #   HEARSAY_GOSSIP_KEY  64 hexadecimal digits; by default the first start generates a key
 #   HEARSAY_REGISTRY    a mirror of Docker Hub, such as mirror.example.com
 name: hearsay

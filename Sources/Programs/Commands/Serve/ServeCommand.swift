@@ -26,6 +26,7 @@ struct ServeCommand: ParsableCommand {
 
             SIGHUP reloads the configuration and logs the settings that need a restart; if the configuration is \
             invalid, nothing changes. On SIGTERM or SIGINT the node answers the requests in flight and exits with 0. \
+            A SIGINT that is ignored at the start, as in the background of a script, stays ignored. \
             On SIGQUIT, SIGUSR1 or SIGUSR2 it logs its state and keeps running.
             """)
 
