@@ -168,7 +168,7 @@ spec:
             periodSeconds: 2
             timeoutSeconds: 2
           resources:
-            requests: {cpu: 100m, memory: 64Mi}
+            requests: {cpu: 100m, memory: 128Mi}
             # Bounded by limits in cluster.yaml; docs/benchmarks.md has the memory by size of site.
             limits: {memory: 2Gi}
           securityContext:

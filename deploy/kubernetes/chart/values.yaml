@@ -90,7 +90,7 @@ storage:
   whenScaled: Retain
 
 resources:
-  requests: {cpu: 100m, memory: 64Mi}
+  requests: {cpu: 100m, memory: 128Mi}
   limits: {memory: 2Gi}
 
 # hard: never two pods on one host. soft: only where there are not enough hosts, as on a laptop.
