@@ -122,11 +122,14 @@ def dependency_faults(program, helm, chart):
 
 
 def reuse_faults(_, helm, chart):
-    """With the defaults of an earlier chart, the objects must be the same as with today's."""
+    """With the defaults of an earlier chart, the objects must be the same as with today's, but for the request for memory.
+
+    Helm keeps each earlier default, and a template cannot distinguish it from an operator's value. deploy/README.md has the step.
+    """
     choices = CHOICES + [["hearsay", "configuration.views[0].name=outside", "configuration.views[0].port=19876"]]
     # Chart 0.1.0 had another default for the Secret.
     choices = [choice + ["gossipSecret=mine"] for choice in choices]
-    expected = [comparable(render(helm, chart, *choice)) for choice in choices]
+    expected = [comparable(render(helm, chart, *choice, "resources.requests.memory=64Mi")) for choice in choices]
     for values in sorted(pathlib.Path(HERE, "earlier").iterdir()):
         shutil.copy(values, chart / "values.yaml")
         for choice, objects in zip(choices, expected):
