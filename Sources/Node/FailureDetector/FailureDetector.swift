@@ -78,6 +78,7 @@ public struct FailureDetector: ~Copyable {
             guard brokers.contains(id) else { return }
             // An idle connection can close at the timeout, just before the timer fires.
             if case .disconnected = event { decideEnd(of: id, &step) }
+            if case .probeEnded = event, brokers[id].connection.state == .closedAsIdle { noteReturnOfCluster(of: id) }
             brokers[id].handle(event, &step)
             // A registration of its group is being applied, so the broker must not be removed now. Its deadlines have not changed.
             if case .displaced = event { return }
@@ -139,6 +140,14 @@ public struct FailureDetector: ~Copyable {
         let cluster = step.clusters[name] ?? ClusterHeartbeats(of: name, in: brokers)
         step.clusters[name] = cluster
         brokers[id].postponement = (expiry, cluster.end(for: brokers[id], now: step.now))
+    }
+
+    /// Visits all brokers, so it is only for one that waits for the others of its cluster.
+    private mutating func noteReturnOfCluster(of id: BrokerID) {
+        let (cluster, expiry) = (brokers[id].cluster, brokers[id].expiry)
+        for other in brokers.ids where brokers[other].evidence.lastSign > expiry && brokers[other].cluster == cluster {
+            return brokers[id].clusterIsBack()
+        }
     }
 
     // MARK: Drain and exclusion

@@ -5,7 +5,7 @@ struct RegistrationConnection {
     enum State {
         /// A refused probe is silence, because a process that ends also closes its connections.
         case open
-        /// It closed while the broker waited for the others of its cluster. A refusal is silence until the port answers.
+        /// It closed while the broker waited for the others of its cluster. A refusal is silence until any of them is back.
         case closedAsIdle
         /// The probe connection stands in for it, so a refusal counts. A learned broker begins here.
         case closed
@@ -22,7 +22,7 @@ struct RegistrationConnection {
 
     mutating func opened() { state = .open }
     mutating func closed(asIdle: Bool) { state = asIdle ? .closedAsIdle : .closed }
-    mutating func portAnswered() { if state == .closedAsIdle { state = .closed } }
+    mutating func clusterIsBack() { if state == .closedAsIdle { state = .closed } }
     mutating func registered(timeout: Duration) { self.timeout = timeout }
     mutating func heartbeatRead(at now: Instant) { timeoutStart = max(timeoutStart, now) }
     mutating func excuse(_ pauses: Duration, until end: Instant) { heartbeatRead(at: min(end, timeoutStart + pauses)) }

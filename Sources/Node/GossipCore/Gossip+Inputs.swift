@@ -215,7 +215,12 @@ extension Gossip {
 
     /// - Parameter contact: nil for an accepted connection.
     public mutating func linkOpened(_ link: LinkID, contact: Int?, now: Instant) {
-        links.opened(link, contact: contact, now: now)
+        links.opened(link, contact: contact, hosts: nil, now: now)
+    }
+
+    /// The same with the hosts that the report of a copy names.
+    package mutating func linkOpened(_ link: LinkID, contact: Int?, hosts: LinkHosts, now: Instant) {
+        links.opened(link, contact: contact, hosts: hosts, now: now)
     }
 
     /// A connection has closed, at either end.

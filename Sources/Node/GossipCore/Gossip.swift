@@ -97,7 +97,7 @@ public struct Gossip: ~Copyable {
     /// When `advance` must be called at the latest.
     public var nextWake: Instant {
         if witnesses.needsReview { return .zero }
-        var next = links.nextDial(before: min(nextPeriod, consultations.sendAt))
+        var next = links.nextWake(before: min(nextPeriod, consultations.sendAt))
         for peer in peers where peer.link != nil { next = min(next, exchangeDue(peer)) }
         return next
     }
@@ -118,7 +118,7 @@ public struct Gossip: ~Copyable {
         }
         if witnesses.needsReview { witnesses.reviewLeases(tables, now: now) }
         if consultations.sendAt <= now { consultations.send(now: now) }
-        links.advance(now: now)
+        for peer in links.advance(now: now) { beginSession(with: peer, now: now) }
         for peer in peers where peer.link != nil && exchangeDue(peer) <= now {
             if sessions[peer].syn == nil { sendSyn(to: peer, tables, now: now) } else { timedOut(peer, now: now) }
         }
@@ -221,6 +221,7 @@ public struct Gossip: ~Copyable {
         context.counters.exchanges += 1
         context.localHealth.succeeded()
         sessions[peer].missed = 0
+        links.answered(by: peer, sentAt: response.round.sentAt)
         peer.exchanges += 1
         (peer.lastExchange, peer.roundTrip) = (now, now - response.round.sentAt)
         if let pause = clocks.measure(response) {
@@ -415,18 +416,21 @@ public struct Gossip: ~Copyable {
         }
     }
 
-    /// Nil if the message belongs to a handshake or to a superseded link. A completed handshake begins a session.
+    /// Nil if the message belongs to a handshake. A completed handshake begins a session.
     func sender(of message: GossipMessage, on link: LinkID, now: Instant) -> Peer? {
         switch links.received(message, on: link, now: now) {
         case .message(let peer): return peer
         case .nothing: break
-        case .connected(let peer):
-            sessions.reset(peer)
-            sessions[peer].nextExchange = now + settings.period * 2
-            clocks.connected(peer)
-            witnesses.sendUnregistrations(to: peer, now: now)
+        case .connected(let peer): beginSession(with: peer, now: now)
         }
         return nil
+    }
+
+    private func beginSession(with peer: Peer, now: Instant) {
+        sessions.reset(peer)
+        sessions[peer].nextExchange = now + settings.period * 2
+        clocks.connected(peer)
+        witnesses.sendUnregistrations(to: peer, now: now)
     }
 
     /// Notes a difference that was just found, as soon as the peer has named all its items.

@@ -6,7 +6,7 @@ public enum NodeState: UInt8, Hashable, Sendable, CaseIterable {
     case ready = 1
     /// Cut off: no peer is connected, and all brokers are silent.
     case isolated = 2
-    /// About to stop.
+    /// About to stop. In a handshake: the sender only asks who answers, and does not want the link.
     case draining = 3
 
     /// In lower case, as status shows it.

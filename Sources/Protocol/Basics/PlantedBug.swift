@@ -159,7 +159,7 @@ public enum PlantedBug: String, CaseIterable, Sendable {
     case timingsUntold
     /// Frames of a link that a newer life has replaced are taken.
     case oldLinkSpeaks
-    /// Two nodes of one name both vouch.
+    /// A copy of a node takes its place.
     case trustDuplicates
     /// A link over which nothing comes any more is never given up.
     case deadLinkKept

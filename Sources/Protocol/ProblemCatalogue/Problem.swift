@@ -635,11 +635,13 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
         case .duplicateNode:
             Entry(
                 kind: .nodeMisfit, alert: "HearsayDuplicateNode",
-                sentence: Text("two running nodes are named '{subject}'", "有两个运行中的节点都名为 {subject}"),
+                sentence: Text(
+                    "two running nodes are named '{subject}'[: the copy on {host} is refused][{host?}, and the node on {address} keeps the name]",
+                    "有两个运行中的节点都名为 {subject}[：{host} 上的副本已被拒绝][{host?}，该名称仍属于 {address} 上的节点]"),
                 advice: Text(
-                    "give each node a unique name (--node), and check for a second process with this name; until "
-                        + "then, the heartbeat reports of both are ignored",
-                    "请为每个节点指定唯一的名称（--node），并检查是否有同名进程。在此之前，两者的心跳报告都会被忽略。"))
+                    "stop the copy, or give it its own gossip key and its own list of nodes; if it is meant to be another node, "
+                        + "correct its name (--node)",
+                    "请停止该副本，或为其配置独立的 Gossip 密钥和节点列表。如果它本应是另一个节点，请更正其名称（--node）。"))
         case .otherTimings:
             Entry(
                 kind: .nodeMisfit, alert: "HearsayGossipMisfit",

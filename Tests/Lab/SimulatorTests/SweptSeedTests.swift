@@ -107,6 +107,8 @@ import Testing
             (7_710_108, .protect, nil, 765),
             // An excluded master stops while the node's host is suspended, so the close is lost. Its slave acts for it.
             (11_311_122, .replicate, [16, 22, 178], 360),
+            // A broker is killed while it waits for the others of its cluster at an isolated node, which then returns.
+            (9_667_393, .protect, [119, 135], 1_215),
         ] as [(UInt64, GossipMode, Set<Int>?, Int)])
     func holdsInItsSurroundings(seed: UInt64, mode: GossipMode, faults: Set<Int>?, until end: Int) {
         var cluster = ClusterOptions(seed: seed)

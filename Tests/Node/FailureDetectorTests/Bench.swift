@@ -17,14 +17,22 @@ final class Bench {
     private(set) var connections: [(id: ProbeID, isOpen: Bool)] = []
 
     /// The broker has just registered.
-    init(_ policy: DetectorPolicy, timeouts: DetectorTimeouts = .init(), otherHosts: UInt32 = 2, outageShare: Int = 50)
-    {
-        detector = FailureDetector(policy: policy, timeouts: timeouts, outageShare: outageShare)
-        handle(.connectedPeers(policy.isWatching ? 1 : 0))
+    convenience init(
+        _ policy: DetectorPolicy, timeouts: DetectorTimeouts = .init(), otherHosts: UInt32 = 2, outageShare: Int = 50
+    ) {
+        self.init(
+            FailureDetector(policy: policy, timeouts: timeouts, outageShare: outageShare),
+            peers: policy.isWatching ? 1 : 0, otherHosts: otherHosts)
+    }
+
+    /// - Parameter port: nil for a broker that is not probed.
+    init(_ detector: consuming FailureDetector, peers: Int, otherHosts: UInt32 = 2, port: UInt16? = 10_911) {
+        self.detector = detector
+        handle(.connectedPeers(peers))
         for number in 0..<otherHosts {
             add(number + 100, host: "other-\(number)", timeout: .seconds(100_000), port: nil)
         }
-        add(0, host: "10.0.0.1")
+        add(0, host: "10.0.0.1", port: port)
     }
 
     func add(_ number: UInt32, host: String, timeout: Duration = .seconds(120), port: UInt16? = 10_911) {

@@ -58,4 +58,15 @@ import Testing
         }
         #expect(left == [140, 140, 140])
     }
+
+    /// The refusals can be a firewall's only while the others of its cluster are silent too.
+    @Test(arguments: [("aaa", 125...128), ("aab", 130...130)])
+    func aRefusalCountsOnceAnotherBrokerIsBack(clusters: String, expected: ClosedRange<Int>) {
+        let left = departures(clusters: clusters) {
+            if $1 < 25 { $0.answer() } else { $0.end(.refused) }
+            if $1 == 121 { $0.send(.disconnected) }
+            if $1 == 125 { $0.handle(.heartbeat(Self.id(2), overdueAfter: Bench.overdue)) }
+        }
+        #expect(expected.contains(left[0]))
+    }
 }

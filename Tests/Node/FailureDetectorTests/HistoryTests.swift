@@ -1,27 +1,34 @@
-import Basics
-import FailureDetector
+import ClusterSettings
 import TestTraits
 import Testing
 
-/// Drives the detector through every sequence of events and waits up to a depth, beside Apache's rule.
+/// Drives the detector of a node through every sequence of events and waits up to a depth, beside Apache's rule.
 @Suite struct HistoryTests {
-    private static let starts = DetectorPolicy.allCases.flatMap { [($0, true), ($0, false)] }
+    private static let settings =
+        [HistoryStart(mode: nil)]
+        + GossipConfiguration.Mode.allCases.flatMap { mode in
+            [false, true].map { HistoryStart(mode: mode, hasFastFailover: $0) }
+        }
 
-    @Test(arguments: starts) func allOfTwoSteps(policy: DetectorPolicy, hasAnswered: Bool) {
-        var search = HistorySearch(policy: policy, hasAnswered: hasAnswered)
-        search.run(depth: 2)
-        #expect(search.failures == [:] && search.count > 100)
+    private func search(_ settings: HistoryStart, depth: Int) -> Int {
+        HistoryStart.Port.allCases.reduce(0) { count, port in
+            var search = HistorySearch(
+                HistoryStart(mode: settings.mode, hasFastFailover: settings.hasFastFailover, port: port))
+            search.run(depth: depth)
+            #expect(search.failures == [:], "\(port)")
+            return count + search.count
+        }
     }
 
-    /// A port that has not answered gets four steps, which halves the time.
-    @Test(.slow) func allOfFiveSteps() {
-        var count = 0
-        for (policy, hasAnswered) in Self.starts {
-            var search = HistorySearch(policy: policy, hasAnswered: hasAnswered)
-            search.run(depth: hasAnswered ? 5 : 4)
-            #expect(search.failures == [:], "\(policy)")
-            count += search.count
-        }
-        #expect(count > 1_000_000)
+    @Test(arguments: settings) func allOfTwoSteps(settings: HistoryStart) { #expect(search(settings, depth: 2) > 200) }
+
+    @Test(.slow, arguments: settings) func allOfFourSteps(settings: HistoryStart) {
+        #expect(search(settings, depth: 4) > 5_000)
+    }
+
+    @Test func apachesRuleFailsTheChecksOfProtection() {
+        var search = HistorySearch(HistoryStart(mode: nil), expectsProtection: true)
+        search.run(depth: 0)
+        #expect(search.failures.keys.sorted() == ["not excluded in time", "not served although a peer receives it"])
     }
 }

@@ -13,6 +13,8 @@ final class CoreCluster {
     var cut: Set<String> = []
     /// The nodes that are reached in place of others, as with outdated DNS.
     var misdirected: [String: String] = [:]
+    /// The nodes that can dial but cannot be dialled, as behind a NAT.
+    var unreachable: Set<String> = []
     /// Senders and kinds of frames, "a 7", that never arrive.
     var dropped: [String] = []
     /// Names of nodes that speak version 1 of the protocol only.
@@ -247,8 +249,10 @@ final class CoreCluster {
     private func dial(_ contact: Int, _ node: CoreNode) {
         dials += 1
         let other = self[misdirected[node.settings.peers[contact]] ?? node.settings.peers[contact]]
-        guard passes(node, other), passes(other, node) else {
+        let incarnation = node.core.incarnation
+        guard passes(node, other), passes(other, node), !unreachable.contains(other.name) else {
             at(now + .seconds(1)) {
+                guard node.core.incarnation == incarnation else { return }
                 self.input(node) { core in
                     core.dialFailed(contact: contact, problem: "unreachable", now: self.clock(node))
                 }

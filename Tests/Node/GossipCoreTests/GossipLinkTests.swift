@@ -44,34 +44,6 @@ struct GossipLinkTests {
         #expect(a.core.links.contacts.map(\.name) == ["b"])
     }
 
-    /// The second handshake is from a running process, or from an ended one, whose connection closes at once.
-    @Test(arguments: [false, true]) func onlyTwoConnectedIncarnationsAreDuplicates(hasEnded: Bool) {
-        let cluster = CoreCluster(["a"]) { $0.acceptsUnlistedPeers = true }
-        let (a, now) = (cluster["a"], cluster.now)
-        for life in 1...2 as ClosedRange<UInt64> {
-            a.core.linkOpened(LinkID(life), contact: nil, now: now)
-            cluster.hand(.hello(hello(from: "b", life: life)), to: a, on: LinkID(life))
-        }
-        if hasEnded { a.core.linkClosed(LinkID(2), problem: "its connection closed", now: now) }
-        _ = a.core.links.received(.bye(.init(reason: "")), on: LinkID(1), now: now + .seconds(2))
-        #expect(a.core.divergences.table.sorted.contains { $0.kind == .duplicateID } == !hasEnded)
-        #expect(a.core.links.open[LinkID(1)] == nil)
-    }
-
-    @Test func theLinkOfAFormerLifeIsWatchedForFivePeriods() {
-        let cluster = CoreCluster(["a"]) { $0.acceptsUnlistedPeers = true }
-        let (a, now) = (cluster["a"], cluster.now)
-        for life in 1...2 as ClosedRange<UInt64> {
-            a.core.linkOpened(LinkID(life), contact: nil, now: now)
-            cluster.hand(.hello(hello(from: "b", life: life)), to: a, on: LinkID(life))
-        }
-        let links = [5_000, 5_001].map { milliseconds in
-            a.core.links.advance(now: now + .milliseconds(milliseconds))
-            return a.core.links.open.keys.sorted()
-        }
-        #expect(links == [[LinkID(1), LinkID(2)], [LinkID(2)]])
-    }
-
     /// The first link closes during the handshake of a second one, which this incarnation answers, or none.
     @Test(
         arguments: [(1, [.peerUp]), (2, [.peerUp, .peerDown, .peerUp]), (nil, [.peerUp, .peerDown])]
@@ -87,7 +59,7 @@ struct GossipLinkTests {
         if let life {
             cluster.hand(.helloAck(.init(hello: hello(from: "b", life: life), refusal: nil)), to: a, on: LinkID(2))
         }
-        cluster.input(a) { $0.links.advance(now: now + .seconds(6)) }
+        cluster.input(a) { _ = $0.links.advance(now: now + .seconds(6)) }
         #expect(a.events.map(\.kind) == logged)
     }
 }

@@ -160,21 +160,17 @@ struct GossipProtectTests {
         #expect(cluster["a"].held[token] != nil)
     }
 
-    @Test("two nodes of one name are witnesses neither of them")
+    @Test("a copy of a peer does not end that peer's protection")
     func duplicateName() {
         let cluster = CoreCluster(["a", "b"], mode: .protect)
         for node in cluster.nodes { cluster.register(1, at: node) }
         cluster.run(.seconds(3))
-        // Another process calls itself b and dials a; the first b goes on.
-        var settings = cluster["b"].settings
-        settings.peers = ["a"]
-        let impostor = CoreNode(settings, incarnation: 77, offset: .seconds(5), now: cluster.now)
-        cluster.nodes.append(impostor)
+        cluster.nodes.append(CoreNode(cluster["b"].settings, incarnation: 77, offset: .seconds(5), now: cluster.now))
         cluster.run(.seconds(20))
         beat(cluster, at: ["b"], times: 2)
         let a = cluster["a"]
         #expect(a.core.divergences.table.sorted.contains { $0.kind == .duplicateID && $0.peer == "b" })
-        #expect(a.held[token] == nil)
+        #expect(a.held[token] != nil)
     }
 
     @Test("replayed answers change nothing")

@@ -207,6 +207,9 @@ struct GossipLearnedLivenessTests {
         }
         let end = cluster.clock(a) + .seconds(120)
         cluster.restart(c, incarnation: 11)
+        // Of two peers with equal first-hand tables, only the one that connects first hands over.
+        cluster.run(.milliseconds(2))
+        cluster.input(a) { $0.redial(1, now: cluster.clock(a)) }
         cluster.run(.seconds(4))
         #expect(a.learned[master]?.usableUntil == end && c.learned[master]?.originSource == "a")
         cluster.input(a) {

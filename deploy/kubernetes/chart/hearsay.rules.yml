@@ -315,7 +315,7 @@ groups:
           severity: warning
         annotations:
           summary: "Two nodes use the name {{ $labels.peer }}"
-          description: "The other nodes ignore the reports of both. Start each node with its own --node."
+          description: "The other nodes refuse the copy. hearsay status names both hosts. Stop the copy, or give it its own gossip key."
       - alert: HearsayGossipMisfit
         expr: hearsay_divergences{kind=~"configuration|clock"} > 0
         for: 1m

@@ -67,7 +67,7 @@ public final class SimulatedNode: SimulatedMachine {
     /// Starts the node, and its shadow before it.
     public override func launch(on platform: SimulatedPlatform, seed: UInt64) {
         starts += 1
-        (startedAt, startedByItsClock) = (host.world.time, host.now)
+        (startedAt, startedByItsClock, firstContact) = (host.world.time, host.now, .distantFuture)
         readBrokerFiles()
         platform.owner = owner
         platform.failsFileWrites = isDiskFull
@@ -96,13 +96,23 @@ public final class SimulatedNode: SimulatedMachine {
     /// The phase of the running process.
     var phase: ServingPhase? { node?.inspectTables { $0.serving.phase } }
 
-    /// Whether the node has put off its waits because it has reached nobody. Invariant 11 checks that it may.
-    var isAlone: Bool { node?.inspectTables { $0.serving.waitsSince == nil } == true }
+    /// When the running process has had its first contact with a node or a broker, by its clock. `Wire` sets it.
+    private var firstContact = Instant.distantFuture
 
-    /// For how long the waits of its start have run, by its own clock.
-    var waited: Duration { host.now - (node?.inspectTables { $0.serving.waitsSince } ?? host.now) }
+    func noteContact(at instant: Instant) { firstContact = min(firstContact, instant) }
 
-    /// How long after the start those waits began, in nanoseconds. It allows for a slow clock, but not for a paused one.
+    /// When the waits of its start begin at the latest. Only a node that expects brokers may put them off until its first contact.
+    private var waitsBegin: Instant {
+        rememberedBrokers.isEmpty || startedWith?.otherNodes.isEmpty != false ? startedByItsClock : firstContact
+    }
+
+    /// Whether the node may still put off its waits.
+    var isAlone: Bool { isUp && host.now < waitsBegin }
+
+    /// For how long the waits of its start have run at least, by its own clock.
+    var waited: Duration { isUp ? host.now - min(host.now, waitsBegin) : .zero }
+
+    /// How long after the start those waits began at the latest, in nanoseconds. It allows for a slow clock, but not for a paused one.
     var timeAlone: Int64 { (host.now - startedByItsClock - waited).wholeNanoseconds / 1_000 * 1_001 }
 
     private func readBrokerFiles() {

@@ -8,7 +8,7 @@ public enum Mistake: CaseIterable, Sendable {
     case label, key
     /// It says that it scans at another pace.
     case timings
-    /// It is that of another node.
+    /// It is a copy of another node's. The node dials the others under that name, and none of them can dial it.
     case name
 
     func apply(to gossip: inout GossipOptions, ofNode index: Int) {
@@ -18,6 +18,7 @@ public enum Mistake: CaseIterable, Sendable {
         case .timings: gossip.settings.scan += .seconds(1)
         case .name:
             gossip.settings.node = SimulatedNode.name(index == 0 ? 1 : 0)
+            gossip.listen.port += 100
             guard let place = gossip.settings.peers.firstIndex(of: gossip.settings.node) else { return }
             gossip.settings.peers.remove(at: place)
             gossip.peers.remove(at: place)

@@ -115,7 +115,7 @@ extension FaultScenario {
         run.add(stage.finish())
     }
 
-    /// A fourth node calls itself ns-2 as well: told, and neither of the two is a witness.
+    /// A fourth node calls itself ns-2 as well. It is reported, and invariant 12 checks that it is refused.
     private static func twins(_ run: ScenarioRun) {
         guard run.gossips else { return }
         let stage = run.stage(

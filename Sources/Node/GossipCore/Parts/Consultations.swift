@@ -86,7 +86,6 @@ final class Consultations: GossipPart {
             return context.ignoreResponse()
         }
         let response = Response(peer: peer, round: link.rounds.remove(at: index), clock: answer.clock, receivedAt: now)
-        guard peer.duplicateUntil == nil else { return }
         func instant(of age: Duration?) -> Instant? { age.flatMap { clocks.bound(age: $0, in: response)?.earliest } }
         let asked = Set(response.round.asked)
         for report in answer.reports where asked.contains(report.replica) {

@@ -1,6 +1,9 @@
 // Keeps one link to each peer. A contact is an address that the shell can dial, a link is one connection, and a peer is a node that
 // has named itself in a handshake. Both nodes of a pair may dial; if their links cross, the one that the lower name dialled stays.
 // Peers and contacts keep their numbers when the list of nodes changes, because evidence and connections refer to them.
+//
+// The handshake of an unknown incarnation is a claim to a name. It waits while this node dials the name's address, and
+// `PeerIdentity` has the rule that decides it. If this node must not use a link that it dials, its handshake is only a question.
 
 import Basics
 import ProblemCatalogue
@@ -22,6 +25,9 @@ final class PeerLinks {
         var phase: Phase
         /// Consecutive failed attempts.
         var failures = 0
+        var dialledAt = Instant.never
+        /// Whether its last dial has ended without a response from its node.
+        var isUnanswered = false
         /// It is never dialled again, because it has left the list or DNS, or is a discovered address of this node.
         var isUnused = false
     }
@@ -29,13 +35,30 @@ final class PeerLinks {
     struct Link {
         var openedAt: Instant
         var isDialled: Bool
-        /// Nil for an accepted link, and for one that has reached another listed peer than the contact's.
+        /// Nil for an accepted link, and for one that has left its contact free for another dial.
         var contact: Int?
+        var hosts: LinkHosts?
         /// Nil before the handshake.
         var peer: Peer?
         var lastReceived: Instant
-        /// When a link of another incarnation of the peer took its place, and its own incarnation.
-        var superseded: (at: Instant, incarnation: UInt64?)?
+        /// Whether this node has only asked who answers there.
+        var isQuestion = false
+        /// The refusal of the node that was dialled.
+        var refusal: HelloRefusal?
+    }
+
+    /// The handshake of an incarnation that is neither admitted nor known as a copy.
+    private struct Claim {
+        let hello: GossipMessage.Hello
+        /// The link that waits for the response; nil if it has had one.
+        let link: LinkID?
+        let arrivedAt: Instant
+    }
+
+    private enum Verdict {
+        case pending, admitted, copy
+        /// Both nodes wait for each other's response. The lower name responds `busy`, which shows its incarnation.
+        case crossed
     }
 
     /// What a frame means to the rest of gossip.
@@ -63,6 +86,12 @@ final class PeerLinks {
     private var keepsKeyUntil = Instant.zero
     /// When this node last refused a running node, or was refused by one.
     private var refusedAt: Instant?
+    /// Whether a peer has refused this node as a copy, and none has dialled it since. It then only asks questions, so that a
+    /// peer which has restarted and forgotten it does not admit it.
+    private var isTakenForCopy = false
+    private var claims: [Claim] = []
+    /// When the claims are judged again.
+    private var claimsDue = Instant.zero
     /// The disconnections that have not been logged yet.
     private var unreported: [(peer: Peer, problem: String)] = []
     private let context: GossipContext
@@ -185,9 +214,9 @@ final class PeerLinks {
 
     // MARK: Dialling
 
-    /// The next dial, or `limit` if that is earlier.
-    func nextDial(before limit: Instant) -> Instant {
-        var next = limit
+    /// When the next dial or claim is due, or `limit` if that is earlier.
+    func nextWake(before limit: Instant) -> Instant {
+        var next = claims.isEmpty ? limit : min(limit, claimsDue)
         for contact in contacts.indices {
             if case .idle(let until) = contacts[contact].phase, until < next, needsLink(contact) { next = until }
         }
@@ -201,22 +230,36 @@ final class PeerLinks {
         return (contact < peers.count && peers[contact].name == name ? peers[contact] : peer(named: name))?.link == nil
     }
 
-    /// Dials the contacts that are due, and drops the links whose time is up.
-    func advance(now: Instant) {
+    /// Dials the contacts that are due, drops the links whose time is up, and returns the peers whose claims have connected them.
+    func advance(now: Instant) -> [Peer] {
         for contact in contacts.indices {
-            guard case .idle(let until) = contacts[contact].phase, until <= now, needsLink(contact) else { continue }
-            contacts[contact].phase = .dialling
-            context.outbox.append(.dial(contact: contact))
-        }
-        var overdue: [LinkID] = []
-        for (id, link) in open {
-            let isStuck = link.peer == nil && now - link.openedAt > Self.handshakeTimeout
-            if isStuck || link.superseded.map({ now - $0.at > settings.supersededLinkLifetime }) == true {
-                overdue.append(id)
+            if case .idle(let until) = contacts[contact].phase, until <= now, needsLink(contact) {
+                dial(contact, now: now)
             }
+        }
+        let connected = claims.isEmpty ? [] : judgeClaims(now: now)
+        var overdue: [LinkID] = []
+        for (id, link) in open where link.peer == nil && now - link.openedAt > Self.handshakeTimeout {
+            overdue.append(id)
         }
         for link in overdue.sorted() { drop(link, "its handshake timed out", now: now) }
         if !unreported.isEmpty { reportDisconnections { !mayBeReplaced($0) } }
+        return connected
+    }
+
+    private func dial(_ contact: Int, now: Instant) {
+        if case .linked(let link) = contacts[contact].phase { open[link]?.contact = nil }
+        (contacts[contact].phase, contacts[contact].dialledAt) = (.dialling, now)
+        context.outbox.append(.dial(contact: contact))
+    }
+
+    /// Whether the contact's last dial waits for its connection, or for the response to its handshake.
+    private func isDialling(_ contact: Int) -> Bool {
+        switch contacts[contact].phase {
+        case .idle: false
+        case .dialling: true
+        case .linked(let link): open[link]?.peer == nil
+        }
     }
 
     func redial(_ contact: Int, now: Instant) {
@@ -227,6 +270,7 @@ final class PeerLinks {
 
     func dialFailed(_ contact: Int, problem: String, now: Instant) {
         contacts[contact].failures += 1
+        (contacts[contact].isUnanswered, claimsDue) = (true, now)
         if let peer = peer(named: contacts[contact].name), peer.link == nil { peer.problem = problem }
         backOff(contact, now: now)
     }
@@ -250,22 +294,29 @@ final class PeerLinks {
 
     // MARK: Opening and closing
 
-    func opened(_ link: LinkID, contact: Int?, now: Instant) {
+    func opened(_ link: LinkID, contact: Int?, hosts: LinkHosts?, now: Instant) {
         guard open.count < max(GossipLimits.links, 2 * settings.peers.count) else {
             context.counters.refusedLinks += 1
             if let contact { backOff(contact, now: now) }
             return context.outbox.append(.close(link))
         }
-        open[link] = Link(openedAt: now, isDialled: contact != nil, contact: contact, lastReceived: now)
+        open[link] = Link(openedAt: now, isDialled: contact != nil, contact: contact, hosts: hosts, lastReceived: now)
         guard let contact else { return }
-        contacts[contact].phase = .linked(link)
-        context.send(.hello(ownHello(now: now)), on: link)
+        (contacts[contact].phase, claimsDue) = (.linked(link), now)
+        var hello = ownHello(now: now)
+        if isTakenForCopy || peer(named: contacts[contact].name)?.link != nil { hello.state = .draining }
+        open[link]?.isQuestion = hello.isQuestion
+        context.send(.hello(hello), on: link)
     }
 
     func closed(_ link: LinkID, problem: String, now: Instant) {
         guard let old = open.removeValue(forKey: link) else { return }
+        claims.removeAll { $0.link == link }
+        claimsDue = now
         if let contact = old.contact {
-            if old.peer == nil { dialFailed(contact, problem: problem, now: now) } else { backOff(contact, now: now) }
+            let hasFailed = old.peer == nil && old.refusal != .busy
+            if hasFailed { dialFailed(contact, problem: problem, now: now) } else { backOff(contact, now: now) }
+            if old.refusal != nil { contacts[contact].isUnanswered = false }
         }
         guard let peer = old.peer, peer.link == link else { return }
         peer.problem = problem
@@ -330,7 +381,7 @@ final class PeerLinks {
             linkClosed(peer, now: now)
         }
         context.outbox += open.keys.sorted().map { .close($0) }
-        open = [:]
+        (open, claims) = ([:], [])
     }
 
     // MARK: The handshake
@@ -339,20 +390,10 @@ final class PeerLinks {
     func received(_ message: GossipMessage, on id: LinkID, now: Instant) -> Arrival {
         open[id]?.lastReceived = now
         guard let link = open[id] else { return .nothing }
-        if let peer = link.peer {
-            if peer.link == id || planted(.oldLinkSpeaks) { return .message(from: peer) }
-            // A frame may still have been under way when the link was superseded.
-            guard let (since, incarnation) = link.superseded, now - since > settings.period else { return .nothing }
-            if peer.link != nil, peer.incarnation != incarnation {
-                foundDuplicate(of: peer, on: id, now: now)
-            } else {
-                // The other incarnation is gone. TCP can deliver the handshake of an ended process minutes later.
-                drop(id, "another link has replaced it", now: now)
-            }
-            return .nothing
-        }
+        // A link that another one has replaced is closed, so this is the peer's present one.
+        if let peer = link.peer { return .message(from: peer) }
         switch (message, link.contact) {
-        case (.hello(let hello), nil): return accept(hello, on: id, now: now)
+        case (.hello(let hello), nil) where !claims.contains { $0.link == id }: return accept(hello, on: id, now: now)
         case (.helloAck(let answer), let contact?): return complete(answer, on: id, of: contact, now: now)
         case (.hello, _): refuseFrame(on: id, "a second handshake", now: now)
         case (.helloAck, _): refuseFrame(on: id, "an unexpected handshake response", now: now)
@@ -385,28 +426,50 @@ final class PeerLinks {
             drop(link, "it is this node itself", now: now)
         } else if let key = keyToFollow(hello, now: now) {
             keySwitch = (key, (hello, link))
+        } else if let refusal = misfit(of: hello, now: now) {
+            respond(to: hello, refusing: refusal, on: link, now: now)
         } else {
-            let refusal = refusal(of: hello, isDialled: false, now: now)
-            context.send(.helloAck(.init(hello: ownHello(now: now), refusal: refusal)), on: link)
-            guard let refusal else { return .connected(establish(hello, on: link, now: now)) }
-            refuse(hello, refusal, on: link, now: now)
+            isTakenForCopy = false
+            if let peer = take(hello, on: link, now: now) { return .connected(peer) }
         }
         return .nothing
     }
 
+    /// Responds to a handshake, and returns the peer if that has connected it.
+    @discardableResult
+    private func respond(to hello: GossipMessage.Hello, refusing: HelloRefusal?, on link: LinkID, now: Instant) -> Peer?
+    {
+        let refusal = refusing ?? misfit(of: hello, now: now) ?? preference(over: hello, isDialled: false, now: now)
+        context.send(.helloAck(.init(hello: ownHello(now: now), refusal: refusal)), on: link)
+        guard let refusal else { return establish(hello, on: link, now: now) }
+        refuse(hello, refusal, on: link, now: now)
+        return nil
+    }
+
     private func complete(_ answer: GossipMessage.HelloAck, on link: LinkID, of contact: Int, now: Instant) -> Arrival {
-        if isOwn(answer.hello) {
+        let hello = answer.hello
+        if isOwn(hello) {
             if !contacts[contact].isListed { contacts[contact].isUnused = true }
             drop(link, Self.misdirected(to: settings.node), now: now)
-        } else if let key = keyToFollow(answer.hello, now: now) {
+        } else if let key = keyToFollow(hello, now: now) {
             keySwitch = (key, nil)
-        } else if let refusal = answer.refusal ?? refusal(of: answer.hello, isDialled: true, now: now) {
-            refuse(answer.hello, refusal, on: link, now: now)
+        } else if let refusal = misfit(of: hello, now: now) {
+            refuse(hello, answer.refusal ?? refusal, on: link, now: now)
+        } else if contact != address(of: hello.node), hasRival(hello, now: now) {
+            remember(hello, from: open[link]?.hosts, now: now)
+            drop(link, Self.misdirected(to: hello.node), now: now)
+        } else if let refusal = answer.refusal, refusal != .busy, refusal != .duplicate {
+            refuse(hello, refusal, on: link, now: now)
         } else {
-            identify(contact, as: answer.hello.node, on: link, now: now)
-            let peer = establish(answer.hello, on: link, now: now)
-            peer.isUrgent = true
-            return .connected(peer)
+            identify(contact, as: hello.node, on: link, now: now)
+            let peer = admit(hello, on: link, now: now)
+            peer.identity.answered(sentAt: open[link]?.openedAt ?? .never)
+            guard let refusal = answer.refusal ?? preference(over: hello, isDialled: true, now: now) else {
+                peer.isUrgent = true
+                return .connected(establish(hello, on: link, now: now))
+            }
+            open[link]?.refusal = refusal
+            refuse(hello, refusal, on: link, now: now)
         }
         return .nothing
     }
@@ -415,6 +478,7 @@ final class PeerLinks {
     /// again. If the peer is not listed, discovery is on and finds the right address.
     private func identify(_ contact: Int, as name: String, on link: LinkID, now: Instant) {
         if !contacts[contact].isListed { contacts[contact].name = name }
+        contacts[contact].isUnanswered = contacts[contact].name != name
         guard contacts[contact].name != name, peer(named: name)?.isListed == true else { return }
         open[link]?.contact = nil
         dialFailed(contact, problem: Self.misdirected(to: name), now: now)
@@ -422,22 +486,30 @@ final class PeerLinks {
 
     private static func misdirected(to name: String) -> String { "its address leads to \(name)" }
 
-    private func refusal(of hello: GossipMessage.Hello, isDialled: Bool, now: Instant) -> HelloRefusal? {
+    /// Why the node of a handshake cannot be a peer, whichever process it is.
+    private func misfit(of hello: GossipMessage.Hello, now: Instant) -> HelloRefusal? {
         if hello.label != settings.label { return .label }
         if !hello.protocols.contains(GossipFrame.version) { return .version }
         if hello.salt != settings.salt, !planted(.anyKeyFits) { return .key }
         if hello.node == settings.node { return .duplicate }
-        guard let peer = member(named: hello.node) else {
-            let hasRoom =
-                peer(named: hello.node) != nil || peers.count < GossipLimits.peers || replaceablePeer(now: now) != nil
-            return settings.acceptsUnlistedPeers && hasRoom ? nil : .unknownNode
-        }
-        guard let current = peer.link.flatMap({ open[$0] }), peer.incarnation == hello.incarnation else { return nil }
-        // Of two links between the same incarnations, the one that the lower name dialled stays, unless it is silent.
-        let isSilent = now - current.lastReceived > settings.period * 2
-        let hasSameDialler = current.isDialled == isDialled
+        if member(named: hello.node) != nil { return nil }
+        let hasRoom =
+            peer(named: hello.node) != nil || peers.count < GossipLimits.peers || replaceablePeer(now: now) != nil
+        return settings.acceptsUnlistedPeers && hasRoom ? nil : .unknownNode
+    }
+
+    /// Of two links between the same incarnations, the one that the lower name dialled stays, unless it is silent.
+    private func preference(over hello: GossipMessage.Hello, isDialled: Bool, now: Instant) -> HelloRefusal? {
+        guard let peer = peer(named: hello.node), peer.incarnation == hello.incarnation,
+            let current = liveLink(of: peer, now: now)
+        else { return nil }
         let isDialledByLower = (settings.node < hello.node) == isDialled
-        return hasSameDialler || isDialledByLower || isSilent ? nil : .busy
+        return current.isDialled == isDialled || isDialledByLower ? nil : .busy
+    }
+
+    /// The peer's link, unless it has been silent for two periods.
+    private func liveLink(of peer: Peer?, now: Instant) -> Link? {
+        peer?.link.flatMap { open[$0] }.flatMap { now - $0.lastReceived > settings.period * 2 ? nil : $0 }
     }
 
     /// Closes the link, and reports on this node too what does not match.
@@ -449,14 +521,21 @@ final class PeerLinks {
             statement = Statement(.otherLabel, name, [.node: node, .theirs: hello.label, .ours: settings.label])
         case .key: statement = Statement(.otherKey, name, [.node: node])
         case .unknownNode: statement = Statement(.unlistedNode, name, [.node: node])
-        case .duplicate: statement = Statement(.duplicateNode, name)
+        case .duplicate where name == node: statement = Statement(.duplicateNode, name)
+        case .duplicate where open[link]?.isDialled == true:
+            isTakenForCopy = true
+            statement = Statement(
+                .duplicateNode, node, [.address: open[link]?.hosts?.listed, .host: open[link]?.hosts?.own])
+        case .duplicate:
+            // `reportCopy` has the report.
+            context.counters.refusedLinks += 1
+            return drop(link, "it is a copy of \(name)", now: now)
         case .version:
             let versions = "\(hello.protocols.lowerBound)-\(hello.protocols.upperBound)"
             statement = Statement(
                 .otherProtocol, name, [.node: node, .theirs: versions, .ours: "\(GossipFrame.version)"])
         case .busy:
-            // Two dials have crossed, which is no fault. A contact from DNS now has a name.
-            if let contact { identify(contact, as: name, on: link, now: now) }
+            // Two dials have crossed, or it was a question. Neither is a fault.
             return drop(link, "another connection is preferred", now: now)
         }
         context.counters.refusedLinks += 1
@@ -483,22 +562,17 @@ final class PeerLinks {
     }
 
     private func establish(_ hello: GossipMessage.Hello, on link: LinkID, now: Instant) -> Peer {
-        let peer = peer(named: hello.node) ?? addPeer(hello.node, now: now)
+        let peer = admit(hello, on: link, now: now)
         for contact in contacts.indices where contacts[contact].name == hello.node { contacts[contact].failures = 0 }
         if peer.incarnation != hello.incarnation { reportDisconnections { $0 === peer } }
         let wasConnected = peer.link != nil || unreported.contains { $0.peer === peer }
         unreported.removeAll { $0.peer === peer }
         if let old = peer.link {
             linkClosed(peer, now: now)
-            if peer.incarnation == hello.incarnation {
-                if let contact = open.removeValue(forKey: old)?.contact { backOff(contact, now: now) }
-                context.outbox.append(.close(old))
-            } else {
-                // The link of an earlier incarnation stays open for a while. If frames keep arriving, two nodes use one name.
-                open[old]?.superseded = (now, peer.incarnation)
-            }
+            if let contact = open.removeValue(forKey: old)?.contact { backOff(contact, now: now) }
+            context.outbox.append(.close(old))
         }
-        peer.connect(link, hello, now: now)
+        peer.connect(link, hello, arrivedAt: open[link]?.lastReceived ?? now)
         open[link]?.peer = peer
         compareTimings(hello.timings, of: peer, now: now)
         if !wasConnected {
@@ -526,13 +600,119 @@ final class PeerLinks {
         divergences.note(.configuration, peer, statement, now: now)
     }
 
-    private func foundDuplicate(of peer: Peer, on link: LinkID, now: Instant) {
-        if planted(.trustDuplicates) { return }
-        let statement = Statement(.duplicateNode, peer.name)
+    // MARK: Claims to a name
+
+    /// Responds to a handshake that fits, or lets it wait as a claim. Returns the peer if it is connected now.
+    private func take(_ hello: GossipMessage.Hello, on link: LinkID, now: Instant) -> Peer? {
+        guard hello.isQuestion || isCopy(hello) else {
+            return settle(Claim(hello: hello, link: link, arrivedAt: now), now: now)
+        }
+        remember(hello, from: open[link]?.hosts, now: now)
+        return respond(to: hello, refusing: isCopy(hello) ? .duplicate : .busy, on: link, now: now)
+    }
+
+    /// Follows up a handshake whose link is not used.
+    private func remember(_ hello: GossipMessage.Hello, from hosts: LinkHosts?, now: Instant) {
+        let peer = peer(named: hello.node)
+        if let peer, isCopy(hello) {
+            reportCopy(of: peer, hello.incarnation, at: hosts?.other, now: now)
+            // The address may have moved to the copy.
+            if let contact = address(of: peer.name), !isDialling(contact) { dial(contact, now: now) }
+        } else if peer?.identity.admitted == hello.incarnation {
+            if peer?.link == nil, let contact = address(of: hello.node) { redial(contact, now: now) }
+        } else if !claims.contains(where: { $0.link == nil && $0.hello.node == hello.node }),
+            claims.count < GossipLimits.links
+        {
+            _ = settle(Claim(hello: hello, link: nil, arrivedAt: now), now: now)
+        }
+    }
+
+    private func judgeClaims(now: Instant) -> [Peer] {
+        let connected = exchange(&claims, with: []).compactMap { settle($0, now: now) }
+        claimsDue = now + settings.addressWait / 10
+        return connected
+    }
+
+    /// Acts on the verdict about a claim, or keeps the claim. Returns the peer if it is connected now.
+    private func settle(_ claim: Claim, now: Instant) -> Peer? {
+        let verdict = verdict(on: claim, now: now)
+        if verdict == .pending {
+            claims.append(claim)
+        } else if let link = claim.link {
+            let refusal: HelloRefusal? = verdict == .copy ? .duplicate : verdict == .crossed ? .busy : nil
+            return respond(to: claim.hello, refusing: refusal, on: link, now: now)
+        }
+        return nil
+    }
+
+    /// Makes the requests that can prove another process, and waits for them only while there may be one.
+    private func verdict(on claim: Claim, now: Instant) -> Verdict {
+        let (name, incarnation) = (claim.hello.node, claim.hello.incarnation)
+        let peer = peer(named: name)
+        if peer?.identity.admitted == incarnation || planted(.trustDuplicates) { return .admitted }
+        if isCopy(claim.hello) { return .copy }
+        let isLinked = liveLink(of: peer, now: now) != nil
+        if isLinked, claim.arrivedAt == now { peer?.isUrgent = true }
+        // Any discovered address that has not answered yet may be that of the name.
+        let addresses =
+            address(of: name).map { [$0] }
+            ?? contacts.indices.filter { !contacts[$0].isUnused && contacts[$0].name == nil }
+        var isAsking = false
+        for contact in addresses where isLinked || !contacts[contact].isUnanswered {
+            if !isDialling(contact), contacts[contact].dialledAt < claim.arrivedAt { dial(contact, now: now) }
+            guard isDialling(contact), now - contacts[contact].dialledAt < settings.addressWait else { continue }
+            if case .linked(let link) = contacts[contact].phase, open[link]?.isQuestion == false,
+                claim.link != nil, settings.node < name
+            {
+                return .crossed
+            }
+            isAsking = true
+        }
+        if isAsking { return .pending }
+        if peer?.identity.proveCopy(incarnation, arrivedAt: claim.arrivedAt, now: now) == true { return .copy }
+        return isLinked ? .pending : .admitted
+    }
+
+    /// The contact at which the node of a name must answer: the listed one, or else the first discovered one.
+    private func address(of name: String) -> Int? {
+        contacts.firstIndex { $0.name == name && !$0.isUnused && $0.isListed }
+            ?? contacts.firstIndex { $0.name == name && !$0.isUnused }
+    }
+
+    private func isCopy(_ hello: GossipMessage.Hello) -> Bool {
+        peer(named: hello.node)?.identity.copySince(hello.incarnation) != nil
+    }
+
+    /// Whether another process with the name of the handshake is connected, or has run beside it.
+    private func hasRival(_ hello: GossipMessage.Hello, now: Instant) -> Bool {
+        guard let peer = peer(named: hello.node), !planted(.trustDuplicates) else { return false }
+        return isCopy(hello) || peer.incarnation != hello.incarnation && liveLink(of: peer, now: now) != nil
+    }
+
+    /// Makes the process of a handshake the peer, and disconnects any other.
+    private func admit(_ hello: GossipMessage.Hello, on link: LinkID, now: Instant) -> Peer {
+        let peer = peer(named: hello.node) ?? addPeer(hello.node, now: now)
+        if let old = peer.link, peer.incarnation != hello.incarnation {
+            let problem = "a new process has its name"
+            if planted(.oldLinkSpeaks) { linkClosed(peer, now: now) } else { drop(old, problem, now: now) }
+        }
+        peer.identity.admit(hello.incarnation, host: open[link]?.hosts?.other, isDialled: open[link]?.isDialled == true)
+        claimsDue = now
+        return peer
+    }
+
+    /// The peer has completed an exchange.
+    func answered(by peer: Peer, sentAt: Instant) {
+        peer.identity.answered(sentAt: sentAt)
+        claimsDue = .zero
+    }
+
+    /// A copy is reported when it returns. Its first handshake may be that of an ended process, which TCP has delivered late.
+    private func reportCopy(of peer: Peer, _ incarnation: UInt64, at host: String?, now: Instant) {
+        guard let since = peer.identity.copySince(incarnation), now - since >= settings.period else { return }
         peer.duplicateUntil = now + settings.duplicateMemory
+        let statement = Statement(.duplicateNode, peer.name, [.address: peer.identity.host, .host: host])
         divergences.note(.duplicateID, peer, statement, now: now)
-        witnesses.distrust(peer, now: now)
-        drop(link, statement.sentence, now: now)
     }
 
     func forgetOldDuplicate(of peer: Peer, now: Instant) {
@@ -584,4 +764,21 @@ final class PeerLinks {
         }
         redialAll(now: now)
     }
+}
+
+/// The hosts of a link, for reports.
+package struct LinkHosts {
+    /// This node's end, and its host in the list of nodes.
+    let own: String?, listed: String?
+    let other: String?
+
+    package init(own: String?, listed: String?, other: String?) {
+        (self.own, self.listed, self.other) = (own, listed, other)
+    }
+}
+
+extension GossipMessage.Hello {
+    /// Whether its sender only asks who answers at this address, and does not want the link. A node that stops dials nobody, so
+    /// that state is free for this meaning. Releases up to 0.7.0 take it for an ordinary handshake.
+    fileprivate var isQuestion: Bool { state == .draining }
 }

@@ -105,12 +105,6 @@ final class Witnesses: GossipPart {
         reviewAll(now: now)
     }
 
-    /// Two nodes use the peer's name.
-    func distrust(_ peer: Peer, now: Instant) {
-        evidence.distrust(peer.number)
-        reviewAll(now: now)
-    }
-
     /// The peer's number now belongs to another node.
     func forget(_ peer: Peer, now: Instant) {
         evidence.removeAll(of: peer.number)

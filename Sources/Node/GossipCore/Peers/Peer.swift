@@ -32,7 +32,8 @@ final class Peer {
     var isListed: Bool
     /// Whether it was found by DNS, and has left DNS and disconnected since.
     var isForgotten = false
-    /// Two nodes use its name, so neither is a witness until then.
+    var identity = PeerIdentity()
+    /// Until when a copy of it is reported.
     var duplicateUntil: Instant?
     var problem: String?
     var downSince: Instant
@@ -57,8 +58,8 @@ final class Peer {
         (downSince, budget) = (now, ReplyBudget(at: now))
     }
 
-    /// Whether its reports count: it is connected and ready, and no other node uses its name.
-    var isWitness: Bool { link != nil && digest?.state == .ready && duplicateUntil == nil }
+    /// Whether its reports count: it is connected and ready.
+    var isWitness: Bool { link != nil && digest?.state == .ready }
 
     var handsOver: Bool { protocols.contains(GossipFrame.handoverVersion) }
     /// Whether it reports answers to probes.
@@ -73,9 +74,9 @@ final class Peer {
         readsTargets && target?.isCarriable == true ? target : nil
     }
 
-    func connect(_ link: LinkID, _ hello: GossipMessage.Hello, now: Instant) {
+    func connect(_ link: LinkID, _ hello: GossipMessage.Hello, arrivedAt: Instant) {
         (self.link, incarnation, protocols) = (link, hello.incarnation, hello.protocols)
-        (startedAt, problem, isForgotten) = (now + (.zero - hello.uptime), nil, false)
+        (startedAt, problem, isForgotten) = (arrivedAt + (.zero - hello.uptime), nil, false)
     }
 
     func disconnect(at now: Instant) { (link, digest, asks, downSince) = (nil, nil, [], now) }

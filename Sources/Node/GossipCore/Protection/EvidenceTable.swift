@@ -105,14 +105,6 @@ struct EvidenceTable {
         }
     }
 
-    /// A peer that two nodes claim to be vouches for nothing.
-    mutating func distrust(_ peer: Int) {
-        for (replica, var list) in table {
-            for index in list.indices where list[index].peer == peer { list[index].evidence.trusted = nil }
-            table[replica] = list
-        }
-    }
-
     /// A peer that is forgotten: its number is another's from now on.
     mutating func removeAll(of peer: Int) {
         for replica in Array(table.keys) { remove(replica, from: peer) }

@@ -22,7 +22,7 @@ struct PeerReports {
     func usableLives(of replica: UInt64, timeout: Duration) -> [(peer: Int, life: AgeBound)] {
         var lives: [(peer: Int, life: AgeBound)] = []
         for (peer, known) in evidence.evidence(of: replica) {
-            guard let life = known.trusted, peers[peer].duplicateUntil == nil,
+            guard let life = known.trusted,
                 life.usableUntil(timeout: timeout) > now, !departures.covers(life, of: replica)
             else { continue }
             lives.append((peer, life))
@@ -55,7 +55,7 @@ struct PeerReports {
 
     /// The newest known heartbeat, trusted or not. It bounds a provisional entry, and a handover reports its age.
     func latestLife(of replica: UInt64, handedOn: HandedOn?) -> HandedOn? {
-        var lives = evidence.evidence(of: replica).filter { peers[$0.peer].duplicateUntil == nil }
+        var lives = evidence.evidence(of: replica)
             .map { HandedOn(life: $0.evidence.life, reporter: $0.peer) }
         if let handedOn { lives.append(handedOn) }
         return lives.filter {

@@ -32,7 +32,7 @@ public enum HelloRefusal: UInt8, Hashable, Sendable, CaseIterable {
     case unknownNode = 3
     /// No protocol version is known to both.
     case version = 4
-    /// A live session with another incarnation of the same name exists.
+    /// Another running process has the same name.
     case duplicate = 5
     /// No room for a further session.
     case busy = 6

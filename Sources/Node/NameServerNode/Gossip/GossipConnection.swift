@@ -32,7 +32,7 @@ final class GossipConnection: StreamHandler {
     func streamOpened(_ stream: any ByteStream) {
         attach(stream)
         isOpen = true
-        shell?.opened(self, LinkID(stream.id))
+        shell?.opened(self, LinkID(stream.id), local: stream.localAddress)
     }
 
     func stream(

@@ -202,9 +202,14 @@ final class GossipShell {
         }
     }
 
-    func opened(_ connection: GossipConnection, _ link: LinkID) {
+    /// - Parameter local: this node's end of the connection.
+    func opened(_ connection: GossipConnection, _ link: LinkID, local: Address?) {
         connections[link] = connection
-        input { core, _, now in core.linkOpened(link, contact: connection.contact, now: now) }
+        let hosts = LinkHosts(
+            own: ["0.0.0.0", "::"].contains(options.listen.host) ? local?.host : options.listen.host,
+            listed: options.nodes.first { $0.name == options.settings.node }?.address.host,
+            other: connection.remote?.host)
+        input { core, _, now in core.linkOpened(link, contact: connection.contact, hosts: hosts, now: now) }
     }
 
     func received(_ frame: UnsafeRawBufferPointer, on link: LinkID) {

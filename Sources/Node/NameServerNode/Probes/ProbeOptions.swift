@@ -44,7 +44,7 @@ public struct ProbeOptions: Hashable, Sendable {
 
 extension FailureDetector {
     /// The detector that the options ask for.
-    init(_ options: NodeOptions) {
+    package init(_ options: NodeOptions) {
         let gossip = options.gossip?.settings
         let mode = gossip?.mode ?? .off
         var timeouts = DetectorTimeouts()

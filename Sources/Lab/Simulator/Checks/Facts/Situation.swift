@@ -43,8 +43,7 @@ struct Situation {
         return max(sound, resumedAt[node.host.index], resumedAt[broker.host.index], broker.host.poweredAt)
     }
 
-    /// A host that refuses for an ended process does not count.
-    var reachesBroker: Int64 { broker.platform == nil ? now : max(reachesHost ?? now, broker.startedAt) }
+    var reachesBroker: Int64 { max(reachesHost ?? now, broker.startedAt) }
 
     /// When a closed connection or a refused probe has shown the node that the broker was killed ("Limits of closeGrace").
     var proofOfKill: Int64? {

@@ -3,6 +3,7 @@ import BrokerAgent
 import GossipCore
 import Platform
 import Remoting
+import Serving
 
 /// What each node has read from its sockets. It never looks at what a node has made of that. All times are true times.
 final class Wire {
@@ -96,6 +97,8 @@ final class Wire {
         )
         if port == SimulatedNode.gossipPort { return noteGossip(in: bytes, at: node.index) }
         if stream.listener != nil, port == node.address.port { return noteRequests(in: bytes, on: stream, at: node) }
+        // Another node has answered request 106. The answers of all nodes count together, at their timeout at the latest.
+        if port == node.address.port { return node.noteContact(at: node.host.now + ServingTimeouts.answer) }
         guard let broker = brokers[stream.remoteAddress.host] else { return }
         contacts[node.index][broker, default: Contact()].answeredAt = cluster.world.time
         contacts[node.index][broker]?.lacksTarget = false
@@ -133,6 +136,7 @@ final class Wire {
         while case .frame(let frame)? = try? Frame.first(in: rest), (try? header.decode(frame)) != nil {
             rest = UnsafeRawBufferPointer(rebasing: rest[frame.length...])
             onRequest?(header, node)
+            if header.code == RequestCode.registerBroker { node.noteContact(at: node.host.now) }
             if sender == cluster.administrator.host.ip {
                 commands["\(header.code) \(header.string("topic") ?? header.string("brokerName") ?? "")"] = time
             }
@@ -169,6 +173,9 @@ final class Wire {
                 UnsafeRawBufferPointer(rebasing: rest[..<length]), GossipMessage.Kind(rawValue: rest[5])
             )
             rest = UnsafeRawBufferPointer(rebasing: rest[length...])
+            if kind == .syn || kind == .synAck, cluster.options.mode >= .protect {
+                cluster.nodes[node].noteContact(at: cluster.nodes[node].host.now)
+            }
             if kind == .doubts, case .doubts(let doubts)? = try? GossipMessage.decode(frame) {
                 for broker in doubts.reports.compactMap({ $0.doubt == .refused ? refusing[$0.replica] : nil }) {
                     contacts[node][broker, default: Contact()].refusalReportedAt = cluster.world.time

@@ -224,34 +224,34 @@ final class FrameChecks: GossipChecks, Invariant {
     }
 }
 
-/// 12, of names: while two living nodes go by one name, neither is a witness for long.
+/// 12, of names: no node is connected to a copy of a peer while it can reach that peer.
 final class OneNodeAName: GossipCheck, Invariant {
     let number = 12
     let name = "one incarnation"
-    /// Seconds that it was believed, by node, name, and the lives of the node and the bearers.
-    private var believed: [String: Int] = [:]
-    /// Until it is noticed: the first frames of the one after the other has taken its place.
-    private static let grace = 10
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         if node != nil || watch.sharedNames.isEmpty { return nil }
-        for node in cluster.nodes where node.host.pause == nil {
-            for peer in watch.peers[node.index] where peer.isWitness {
-                let bearers = cluster.nodes.filter { $0.node?.inspectGossip { $0.settings.node } == peer.name }
-                guard bearers.count(where: { $0.runs && isConnected($0, node) }) > 1 else { continue }
-                let key = "\(node.index) \(peer.name) \(([node] + bearers).map(\.starts))"
-                believed[key, default: 0] += 1
-                if believed[key, default: 0] <= Self.grace { continue }
-                return "\(node.host.name) believes two nodes that both call themselves \(peer.name)"
+        for node in cluster.nodes where node.runs {
+            for peer in watch.peers[node.index] where peer.isLinked {
+                guard let original = cluster.nodes.first(where: { $0.host.name == peer.name }), haveMet(original, node),
+                    original.node?.inspectGossip({ $0.settings.node }) == peer.name,
+                    let copy = cluster.nodes.first(where: {
+                        $0 !== original && $0.node?.inspectGossip { $0.incarnation } == peer.incarnation
+                    })
+                else { continue }
+                return "\(node.host.name) is connected to the copy of \(peer.name) on \(copy.host.name)"
             }
         }
         return nil
     }
 
-    /// After a fault of their link, two nodes have 21 s to connect (invariant 36). The grace is a part of that.
-    private func isConnected(_ first: SimulatedNode, _ second: SimulatedNode) -> Bool {
-        guard let since = watch.cluster.world.soundSince(first.host, second.host) else { return false }
-        return watch.time - since >= Duration.seconds(21 - Self.grace).wholeNanoseconds
+    /// Whether the two have had the time of invariant 36 to connect. A node that has just started gets none.
+    private func haveMet(_ original: SimulatedNode, _ node: SimulatedNode) -> Bool {
+        guard original.runs, let sound = watch.cluster.world.soundSince(original.host, node.host) else { return false }
+        let resumedAt = watch.cluster.truth.resumedAt
+        let disturbed = max(sound, resumedAt[original.host.index], resumedAt[node.host.index])
+        return watch.time - original.startedAt > NodesMeet.dialling
+            && watch.time - disturbed > NodesMeet.givingUp + NodesMeet.dialling
     }
 }
 

@@ -12,7 +12,6 @@ final class StatesInTime: GossipCheck, Invariant {
     private var overdue = Lasting()
     private var fillable = Lasting()
     private var wrong = Lasting()
-    private var delayed = Lasting()
 
     /// Nodes look at their state once a second.
     private static let noticing: Int64 = 3_000_000_000
@@ -30,10 +29,6 @@ final class StatesInTime: GossipCheck, Invariant {
             {
                 return "\(node.host.name) is still warming up \(seconds(watch.time - node.startedAt)) after its start"
             }
-            if delayed.note(node.index, node.runs && node.isAlone && !mayBeAlone(node), at: watch.time) > Self.noticing
-            {
-                return "\(node.host.name) has not begun its waits, although it has had contact or expects no broker"
-            }
             let isLinked = watch.peers[node.index].contains(where: \.isLinked)
             let isWrong =
                 isLinked ? state == .isolated : state == .ready && cluster.nodes.count > 1 && hearsNobody(node)
@@ -43,11 +38,6 @@ final class StatesInTime: GossipCheck, Invariant {
             }
         }
         return nil
-    }
-
-    private func mayBeAlone(_ node: SimulatedNode) -> Bool {
-        let hasPeer = watch.cluster.options.mode >= .protect && watch.peers[node.index].contains { $0.digest != nil }
-        return !hasPeer && !node.rememberedBrokers.isEmpty && node.node?.inspectTables { $0.content } == .empty
     }
 
     private func canBeFilled(_ node: SimulatedNode) -> Bool {
@@ -133,10 +123,18 @@ final class WarmUpChecks: GossipChecks, Invariant {
         !node.rememberedBrokers.isEmpty && missing[node.index] == (node.starts, [])
     }
 
+    /// For how long the waits of a node can have run. They began at its start, unless it had no contact until its handover and
+    /// its first request 106 had timed out.
+    private func longestWait(of node: SimulatedNode) -> Duration {
+        let limit = (watch.cluster.options.heartbeat / 2 + ServingTimeouts.answer * 2).wholeNanoseconds
+        let wasAlone = node.timeAlone - watch.cluster.truth.pausedTime(of: node.host, since: node.startedAt) > limit
+        return wasAlone ? node.waited + ServingTimeouts.answer : node.host.now - node.startedByItsClock
+    }
+
     private func noteReturns(at node: SimulatedNode) {
         if missing[node.index].life != node.starts { missing[node.index] = (node.starts, node.rememberedBrokers) }
         guard !missing[node.index].names.isEmpty else { return }
-        let left = watch.cluster.options.timeout * 13 / 24 - node.waited
+        let left = watch.cluster.options.timeout * 13 / 24 - longestWait(of: node)
         let unregistered = watch.cluster.truth.unregisteredMasters[node.index] ?? []
         node.node?.inspectTables { tables in
             let isOutdated = tables.brokersWithTopics.contains {

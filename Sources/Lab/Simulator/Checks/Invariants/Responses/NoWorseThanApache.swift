@@ -58,9 +58,11 @@ final class NoWorseThanApache: Invariant {
         }
         var entries = HarmLedger.Entries()
         defer { ledger.add(entries, nanoseconds: cluster.world.time - comparedAt) }
-        for difference in comparisons[node.index]?.routes.differences(at: node, topics: history.topics) ?? [] {
+        let differences = comparisons[node.index]?.routes.differences(at: node, topics: history.topics) ?? []
+        for difference in differences {
             let (topic, broker) = (difference.topic, difference.broker)
             guard isMeant(broker, for: difference.place, at: node) else { continue }
+            if difference.use == .send, differences.contains(where: { failAlike(difference, $0) }) { continue }
             let facts = Situation(cluster: cluster, history: history, node: node, broker: broker)
             let cause = Diagnosis(facts: facts, server: server, difference: difference)
             let working = facts.isSiteCut ? 0 : history.workingQueues(topic, at: broker, difference.use)
@@ -74,6 +76,14 @@ final class NoWorseThanApache: Invariant {
             entries.addHarm(difference, row: row)
         }
         return nil
+    }
+
+    /// Whether the two routes send as much to different brokers of one group, and neither broker takes a send.
+    private func failAlike(_ first: RouteDifference, _ second: RouteDifference) -> Bool {
+        (first.own, first.apache) == (second.apache, second.own) && first.use == second.use
+            && first.broker.replica.name == second.broker.replica.name && first.topic == second.topic
+            && first.place == second.place && first.isOverwritten == second.isOverwritten
+            && [first, second].allSatisfy { history.workingQueues($0.topic, at: $0.broker, $0.use) == 0 }
     }
 
     /// Adds to the trace what each node and each shadow answers for the topic of a violation.
