@@ -19,6 +19,10 @@ package struct TopicState: Codable, Sendable {
     /// The last broker of a topic without a route, and when the route ended.
     package var broker: String?
     package var wallMillis: Int64?
+    /// The address that this broker had, if the node knows it.
+    package var address: String?
+    /// True if the node has not seen the route end, and knows the broker from its file of topics.
+    package var isRemembered: Bool?
     /// One sentence for each group that takes no sends; nil without a route.
     package var obstacles: [String]?
     /// The same for programs; nil from older nodes.

@@ -19,14 +19,17 @@ package struct DoctorReport: Encodable {
     private(set) var producers: [Producer] = []
     /// Nil for a producer.
     private(set) var group: GroupCheck?
-    /// How to try a real send; nil if that is expected to fail.
-    private var trial: String?
 
     /// Whether no step has failed.
     package var isOK: Bool { steps.allSatisfy { $0.result != .failed } }
     /// Whether the producer fails to send, or the group fails to consume. Otherwise failed steps are only warnings.
-    package var clientFails: Bool {
-        byTopic.contains { ClientVerdict(list: list, question: $0.question, path: $0.path, group: group).fails }
+    package var clientFails: Bool { verdicts.contains(where: \.fails) }
+    /// See `ClientVerdict.unreadyRuns`.
+    var unreadyRuns: Int? { verdicts.compactMap(\.unreadyRuns).max() }
+    /// Whether a message has shown anything about a master.
+    var hasSent: Bool { path.sends.values.contains(where: \.isDecisive) }
+    private var verdicts: [ClientVerdict] {
+        byTopic.map { ClientVerdict(list: list, question: $0.question, path: $0.path, group: group) }
     }
     var queues: [QueueRow]? { group?.rows }
 
@@ -53,7 +56,7 @@ package struct DoctorReport: Encodable {
     }
 
     /// Adds what a producer would get. No request proves an account's right to send, so at best that is unknown if it `isSigned`.
-    mutating func forecast(isSigned: Bool, usesTLS: Bool) {
+    mutating func forecast(isSigned: Bool) {
         producers = byTopic.map { part in
             let (topic, path) = (part.question.topics.first, part.path)
             let entries = list.forJava.map { address in
@@ -62,12 +65,6 @@ package struct DoctorReport: Encodable {
             let sends = topic.flatMap(Question.fault) == nil ? SendForecast(entries: entries) : .allFail
             return Producer(topic: topic, sends: isSigned ? max(sends, .unknown) : sends)
         }
-        guard let producer = producers.first(where: { $0.sends <= .unknown }) else { return }
-        let servers = list.addresses.map(\.description).joined(separator: ";")
-        let arguments = shellArguments([producer.topic ?? "TOPIC"], options: ["--count", "1", "-n", servers])
-        let options = isSigned || usesTLS ? ", add your options for TLS and credentials to" : ""
-        trial =
-            "A test message would reach your consumers, and cannot be taken back. To send a real one\(options): hearsay produce \(arguments)"
     }
 
     mutating func add(_ group: GroupCheck) {
@@ -102,9 +99,20 @@ package struct DoctorReport: Encodable {
         return [""] + table.lines
     }
 
+    static let nothingRead = "No message was read, so the members' rights are unchecked."
+
     /// The result for steps of which none has failed.
     static func allClear(after steps: [Step]) -> String {
         "no fault found" + (steps.allSatisfy { $0.result == .ok } ? "" : " in the steps that were checked")
+    }
+
+    /// What the messages, or their absence, leave unchecked for producers.
+    static func coverage(of reports: [DoctorReport]) -> [String] {
+        if reports.contains(where: \.hasSent) {
+            return ["A test message went to the masters' own topics, so the right to send to your topics is unchecked."]
+        }
+        let hint = reports.allSatisfy(\.path.sends.isEmpty) ? " --send tries one, which no consumer gets." : ""
+        return ["No message was sent, so rights, the store and replication are unchecked.\(hint)"]
     }
 
     private var closingLines: [String] {
@@ -117,11 +125,11 @@ package struct DoctorReport: Encodable {
             return "A Java producer of \(producer.topic ?? "any topic that is writable on all brokers"): \(text)"
                 + (mayPass ? ", except perhaps small ones" : "")
         }
-        if let trial { lines += ["No message was sent, so rights, the store and replication are unchecked.", trial] }
+        if producers.contains(where: { $0.sends <= .unknown }) { lines += Self.coverage(of: [self]) }
         if let group = question.group, isOK {
             lines += [
                 "Consumer group \(group): \(Self.allClear(after: steps))",
-                "No message was read, so the members' rights are unchecked.",
+                Self.nothingRead,
             ]
         }
         var seen: Set<String> = []
@@ -130,6 +138,7 @@ package struct DoctorReport: Encodable {
         let whose = parts.count > 1 && !failing.isEmpty ? " of \(listed(failing))" : ""
         let harm = group == nil ? "producers\(whose) keep failing" : "the group does not consume all messages"
         if !failing.isEmpty { return lines + ["Verdict: critical, because \(harm)"] }
-        return lines + (isOK ? [] : ["Verdict: a warning, because no step shows that \(harm)"])
+        let client = group == nil ? "producers" : "the group"
+        return lines + (isOK ? [] : ["Verdict: a warning, because the failed steps do not stop \(client)"])
     }
 }

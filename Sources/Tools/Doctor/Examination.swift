@@ -14,12 +14,16 @@ package struct Examination {
     static let defaultTopic = "TBW102"
 
     private let dialer: Dialer
+    private let sends: Bool
 
-    /// - Parameter secured: the same platform with TLS; nil without TLS.
+    /// - Parameters:
+    ///   - secured: the same platform with TLS; nil without TLS.
+    ///   - sends: whether each master of a producer gets one message. Otherwise nothing is written.
     package init(
         platform: any Platform, secured: (any Platform)? = nil, sign: RequestSigner? = nil, timeout: Duration,
-        lookUp: Dialer.NameLookup? = nil
+        lookUp: Dialer.NameLookup? = nil, sends: Bool = false
     ) {
+        self.sends = sends
         dialer = Dialer(platform: platform, secured: secured, sign: sign, timeout: timeout, lookUp: lookUp)
     }
 
@@ -27,19 +31,23 @@ package struct Examination {
     ///
     /// - Parameters:
     ///   - fullDisks: as the previous run has left them.
+    ///   - unready: the same.
     ///   - onWait: gets a sentence before a group's queues are watched.
     package func run(
         _ given: ClientList, _ questions: [Question], fullDisks: FullDisks = FullDisks(),
+        unready: UnreadyServers = UnreadyServers(),
         onWait: @escaping (String) -> Void = { _ in },
         completion: @escaping ([DoctorReport]) -> Void
     ) {
         resolve(given) { list, verdict in
             walk(list, questions, fullDisks) { path in
+                var path = path
+                path.countUnreadyServers(for: questions, after: unready)
                 let first = Step(.list, "'\(given.text)'", verdict)
                 var reports = questions.map { DoctorReport(list, step: first, $0, path.part(for: $0)) }
                 let targets = reports.map { GroupTarget($0.question, $0.path) }
                 for index in reports.indices where targets[index] == nil {
-                    reports[index].forecast(isSigned: dialer.sign != nil, usesTLS: dialer.secured != nil)
+                    reports[index].forecast(isSigned: dialer.sign != nil)
                 }
                 GroupSurvey(dialer: dialer, targets: targets.compactMap { $0 }).examine(onWait: onWait) { checks in
                     for (index, check) in zip(targets.indices.filter { targets[$0] != nil }, checks) {
@@ -86,9 +94,22 @@ package struct Examination {
                 } then: {
                     var path = path
                     path.servers = $0
-                    TypeSurvey(dialer: dialer).addTypes(to: path, questions, done)
+                    trySends(on: path, questions) { TypeSurvey(dialer: dialer).addTypes(to: $0, questions, done) }
                 }
             }
+        }
+    }
+
+    private func trySends(on path: PathFacts, _ questions: [Question], _ done: @escaping (PathFacts) -> Void) {
+        guard sends else { return done(path) }
+        let (masters, topics) = (path.mastersToTry(for: questions), Set(questions.flatMap(\.topics)))
+        inBatches(masters) { (master, done: @escaping (SendTrial) -> Void) in
+            let hasAnswered = path.brokers[master.address] != .fails(.hung)
+            SendTrial.run(at: master, besides: topics, hasAnswered: hasAnswered, with: dialer, done)
+        } then: {
+            var path = path
+            path.take(Dictionary(uniqueKeysWithValues: zip(masters, $0)))
+            done(path)
         }
     }
 

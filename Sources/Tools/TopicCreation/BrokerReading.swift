@@ -14,7 +14,10 @@ extension Result where Failure == Fault {
 /// What is kept of the answer to request 26. The rest has passwords.
 enum BrokerSetting: String, CaseIterable {
     case enablePropertyFilter, timerWheelEnable, defaultMessageRequestMode, messageDelayLevel, maxMessageSize
-    case enableControllerMode
+    case enableControllerMode, enableDLegerCommitLog
+
+    /// Those with which a slave can be elected. The masters of one topic may differ in them.
+    static let elections: [BrokerSetting] = [.enableControllerMode, .enableDLegerCommitLog]
 }
 
 /// The running members of a consumer group at one master. A group behind a proxy has none.
@@ -45,15 +48,18 @@ extension ClusterAccess {
         }
     }
 
-    func groupTables(of masters: [Master]) throws -> Readings<GroupTable> {
-        // 5.5.1 logs an error for a signed request without `groupSeq`, and lists at most 2,000 groups with it.
+    /// - Parameter withForbidden: whether the tables must have the forbidden entries of groups that the master lacks.
+    func groupTables(of masters: [Master], withForbidden: Bool = false) throws -> Readings<GroupTable> {
+        // 5.5.1 logs an error for a signed request without `groupSeq`. With it, it lists at most 2,000 groups, and only their
+        // forbidden entries.
         let code = RequestCode.getAllSubscriptionGroupConfig
-        let page = RemotingCommand(request: code, fields: ["groupSeq": "0", "hearsayInspects": "true"])
+        let page = RemotingCommand(
+            request: code, fields: withForbidden ? [:] : ["groupSeq": "0", "hearsayInspects": "true"])
         let (masters, task) = (masters.distinct, "read all consumer groups")
         var tables: Readings<GroupTable> = [:]
         for (master, first) in zip(masters, try send(masters.map { ($0, page) }, .slow)) {
             var (result, table) = (first, GroupTable(first))
-            if table == nil, first.body != nil {
+            if table == nil, first.body != nil, !withForbidden {
                 result = try send([(master, RemotingCommand(request: code))], .slow)[0]
                 table = GroupTable(result)
             }

@@ -13,6 +13,8 @@ struct ClusterReading {
     private(set) var masters: [Master] = []
     /// The masters that run RocketMQ 4.x.
     private(set) var oldReleases = Set<Master>()
+    /// See `CopySurvey.hidingClosedQueues`.
+    private(set) var hidingClosedQueues = Set<Master>()
 
     init(_ topics: [String], _ request: TopicRequest, _ access: any ClusterAccess) throws {
         servers = try NameServerSurvey(topics: topics, access)
@@ -52,6 +54,7 @@ struct ClusterReading {
         let survey = try CopySurvey(wanted.filter { !$0.topics.isEmpty }, access)
         let (holdings, own) = (survey.holdings, Set(servers.groups.filter { $0.cluster == cluster }.map(\.name)))
         (masters, oldReleases) = (survey.answering.filter { own.contains($0.name) }, survey.oldReleases)
+        hidingClosedQueues = survey.hidingClosedQueues
         let departures = try servers.departures(
             of: topics.filter { Array(holdings[$0, default: [:]].values).copies.isEmpty })
         return topics.map { topic in

@@ -16,6 +16,9 @@ struct CopySurvey {
     var answering: [Master] { Array(versions.keys).distinct }
     var oldReleases: Set<Master> { Set(versions.filter { $1 < RemotingVersion.v5_0_0 }.keys) }
 
+    /// The masters whose own proxy, if they run one, gives gRPC consumers no closed queue. 477 is the version number of 5.3.2.
+    var hidingClosedQueues: Set<Master> { Set(versions.filter { (RemotingVersion.v5_0_0..<477).contains($1) }.keys) }
+
     /// - Parameter role: what messages call the brokers.
     init(_ wanted: [(group: BrokerGroup, topics: [String])], role: String = "master", _ access: any ClusterAccess)
         throws

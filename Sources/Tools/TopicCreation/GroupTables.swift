@@ -45,12 +45,14 @@ struct NewGroup: Hashable {
 /// Reads and creates the masters' consumer groups. A table can have megabytes, so all topics and rounds share it.
 final class GroupTables {
     private let access: any ClusterAccess
+    private let withForbidden: Bool
     private var tables: Readings<GroupTable> = [:]
     private var wanted = Set<String>()
     /// By broker group: the consumer groups that this run has created.
     private(set) var created: [String: Set<String>] = [:]
 
-    init(_ access: any ClusterAccess) { self.access = access }
+    /// - Parameter withForbidden: for a spread, which compares the forbidden entries.
+    init(_ access: any ClusterAccess, withForbidden: Bool) { (self.access, self.withForbidden) = (access, withForbidden) }
 
     func forget() { tables = [:] }
 
@@ -58,7 +60,8 @@ final class GroupTables {
     func read(at masters: [Master], for groups: [String]) throws -> Readings<GroupTable> {
         if !wanted.isSuperset(of: groups) { forget() }
         wanted.formUnion(groups)
-        tables.merge(try access.groupTables(of: masters.filter { tables[$0] == nil })) { $1 }
+        let unread = masters.filter { tables[$0] == nil }
+        tables.merge(try access.groupTables(of: unread, withForbidden: withForbidden)) { $1 }
         return tables
     }
 

@@ -107,20 +107,23 @@ struct NameServerSurvey {
         }
     }
 
-    /// For the topics whose last broker has left Hearsay's nodes, and has not returned.
+    /// For the topics whose last broker has left Hearsay's nodes, and may return. One whose address another has taken is gone.
     func departures(of topics: [String]) throws -> [String: Fault] {
         if topics.isEmpty || nodes.isEmpty { return [:] }
         let answers = try access.askNameServers(topics.map(TopicState.request), at: nodes.map(\.position))
         let options = ["-n", nodes.map { "\($0.address)" }.joined(separator: ";")]
         var faults: [String: Fault] = [:]
         for (index, topic) in topics.enumerated() {
-            let latest = answers.compactMap { $0.dropFirst(index).first?.document(TopicState.self) }
-                .filter { [.brokerLeft, .deleted].contains($0.state) }.max { $0.wallMillis ?? 0 < $1.wallMillis ?? 0 }
-            // A node that has restarted since reports only the outage.
+            let states = answers.compactMap { $0.dropFirst(index).first?.document(TopicState.self) }
+            // A node remembers an idle topic for a week, also across restarts. Only an outage counts for so long.
+            let latest = states.filter { [.brokerLeft, .deleted].contains($0.state) && $0.isRemembered != true }
+                .max { $0.wallMillis ?? 0 < $1.wallMillis ?? 0 }
             guard latest?.state != .deleted,
                 let broker = latest?.broker ?? outages.first(where: { $0.topics.contains(topic) })?.broker,
-                !broker.isEmpty, !groups.contains(where: { $0.name == broker })
+                !broker.isEmpty
             else { continue }
+            let addresses = states.filter { $0.broker == broker }.compactMap(\.address)
+            if groups.contains(where: { $0.name == broker || !$0.addresses.isDisjoint(with: addresses) }) { continue }
             faults[topic] = Fault(
                 server: broker,
                 reason:

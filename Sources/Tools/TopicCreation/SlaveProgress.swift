@@ -1,13 +1,13 @@
 import Doctor
 import Remoting
 
-/// How far the slaves that a controller may elect have copied their masters. An election erases what they lack.
+/// How far the slaves that a controller or DLedger may elect have copied their masters. An election erases what they lack.
 struct SlaveProgress {
     /// Such slaves copy about every 12 s, so this is almost three attempts.
     static let timeout = Duration.seconds(35)
 
     private let access: any ClusterAccess
-    /// By broker group: the slaves' addresses, if the master has a controller.
+    /// By broker group: the slaves' addresses, if the group has elections.
     private var slaves: [String: [String]] = [:]
     /// By topic: the masters whose settings were not read.
     private(set) var unread: [String: [Fault]] = [:]
@@ -15,14 +15,13 @@ struct SlaveProgress {
     init(_ plans: [TopicPlan], _ servers: NameServerSurvey, _ access: any ClusterAccess) throws {
         self.access = access
         let listed = Dictionary(uniqueKeysWithValues: servers.groups.map { ($0.name, $0.slaves) })
-        // 4.x has no controller.
-        let copies = plans.flatMap(\.kept).filter { $0.keepsAttributes && listed[$0.master.name] != [] }
+        let copies = plans.flatMap(\.kept).filter { listed[$0.master.name] != [] }
         let settings = try access.settings(of: copies.map(\.master))
         for copy in copies {
             let (name, reading) = (copy.master.name, settings[copy.master])
-            if reading?.value?[.enableControllerMode] == "true" { slaves[name] = listed[name] }
+            if BrokerSetting.elections.contains(where: { reading?.value?[$0] == "true" }) { slaves[name] = listed[name] }
             guard var fault = reading?.fault else { continue }
-            fault.reason = "whether it has a controller, and its slaves have the topic: \(fault.reason)"
+            fault.reason = "whether it has a controller or DLedger, and its slaves have the topic: \(fault.reason)"
             unread[copy.config.topicName, default: []].append(fault.unchecked)
         }
     }

@@ -59,7 +59,7 @@ final class Spread {
         try progress.write(readable.flatMap { $0.changes(to: $0.readOnlyPerm) }, result: "read-only")
 
         try awaitRoutes(open(.closed), 0)
-        try awaitMembers(open(.closed))
+        try awaitMembers(open(.closed), facts)
         for plan in open(.closed) { next[plan.name] = (.readable, Set(plan.targets)) }
         try awaitRoutes(readable, PermissionBits.read)
         awaitRebalance(progress.open(readable))
@@ -137,12 +137,16 @@ final class Spread {
         return faults.mapValues { $0.filter { !$0.isDenied } }
     }
 
-    private func awaitMembers(_ plans: [TopicPlan]) throws {
+    private func awaitMembers(_ plans: [TopicPlan], _ facts: SpreadFacts) throws {
         let advice = Fault(
             reason: "let all running consumers reach the new masters (firewall, account, rights), or stop them. "
                 + "While only some members of a group do, the group can get many duplicates", isTemporary: true)
         for (topic, faults) in try progress.wait(for: plans, upTo: pollPeriod + Self.connecting, check: absentMembers) {
-            progress.fail(topic, faults + [advice])
+            let hiding = plans.filter { $0.name == topic }.flatMap(\.masters).filter(facts.hidingClosedQueues.contains)
+            let cause = Fault(
+                reason: "gRPC consumers cannot connect if they use the own proxy of \(hiding.names), because before "
+                    + "RocketMQ 5.3.2 it hides closed queues. Stop them during the spread, or upgrade", isTemporary: true)
+            progress.fail(topic, faults + (hiding.isEmpty ? [] : [cause]) + [advice])
         }
     }
 

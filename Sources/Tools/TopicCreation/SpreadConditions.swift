@@ -32,7 +32,7 @@ struct SpreadConditions {
 
     private var brokerSettings: [Fault] {
         plan.masters.compactMap { cluster.settings[$0]?.fault }
-            + BrokerSetting.allCases.filter { $0 != .enableControllerMode }.compactMap { key in
+            + BrokerSetting.allCases.filter { !BrokerSetting.elections.contains($0) }.compactMap { key in
                 difference(
                     in: key.rawValue, fix: "give them the same value in broker.conf, and restart those that change"
                 ) {

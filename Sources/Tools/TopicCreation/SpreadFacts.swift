@@ -2,6 +2,7 @@
 struct SpreadFacts {
     /// The masters that run RocketMQ 4.x.
     let oldReleases: Set<Master>
+    let hidingClosedQueues: Set<Master>
     let settings: Readings<[BrokerSetting: String]>
     let modes: Readings<[String: [String: [UInt8]]]>
     let tables: Readings<GroupTable>
@@ -10,12 +11,12 @@ struct SpreadFacts {
 
     /// - Parameter named: the groups of `--group`, which share the reading of the tables.
     init(
-        _ plans: [TopicPlan], oldReleases: Set<Master>, named: [String], _ groups: GroupTables,
+        _ plans: [TopicPlan], _ reading: ClusterReading, named: [String], _ groups: GroupTables,
         _ access: any ClusterAccess
     ) throws {
-        self.oldReleases = oldReleases
+        (oldReleases, hidingClosedQueues) = (reading.oldReleases, reading.hidingClosedQueues)
         settings = try access.settings(of: plans.flatMap(\.masters))
-        modes = try access.requestModes(of: plans.flatMap(\.sources).filter { !oldReleases.contains($0) })
+        modes = try access.requestModes(of: plans.flatMap(\.sources).filter { !reading.oldReleases.contains($0) })
         members = try access.members(of: plans.byGroup(\.sources))
         tables = try groups.read(at: plans.flatMap(\.masters), for: named + plans.flatMap(\.groups))
     }

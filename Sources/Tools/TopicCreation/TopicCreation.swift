@@ -36,7 +36,7 @@ package final class TopicCreation {
     /// - Parameter output: gets the plans, the progress and the warnings, line by line.
     package init(_ request: TopicRequest, access: any ClusterAccess, output: @escaping (String) -> Void) {
         (self.request, self.access) = (request, access)
-        (progress, tables) = (Progress(access, output: output), GroupTables(access))
+        (progress, tables) = (Progress(access, output: output), GroupTables(access, withForbidden: request.spreads))
         spread = Spread(pollPeriod: request.pollPeriod, access, progress, tables)
     }
 
@@ -78,7 +78,7 @@ package final class TopicCreation {
         }
         let drafts = reading.facts.map { TopicPlan($0, request, after: begun[$0.name]) }
         let facts = try SpreadFacts(
-            drafts.filter(\.spreads), oldReleases: reading.oldReleases, named: request.groups, tables, access)
+            drafts.filter(\.spreads), reading, named: request.groups, tables, access)
         let plans = drafts.map { $0.checked(against: facts) }
         var open: [TopicPlan] { progress.open(plans) }
         announce(plans)

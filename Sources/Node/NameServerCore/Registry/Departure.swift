@@ -185,7 +185,7 @@ extension BrokerRegistry {
         let tick = tables.tick()
         defer { firstHand?.settleAdministration(of: group, &tables, &directives) }
         if tables.groups[group.index].slots.isEmpty {
-            recordRemovals(of: group, at: arrival.wallTime)
+            recordRemovals(of: group, lastAddress: tables.addressNames.text(of: address), at: arrival.wallTime)
             tables.removeGroup(group, from: cluster, at: tick)
             return true
         }
@@ -206,8 +206,9 @@ extension BrokerRegistry {
     }
 
     /// Records why the topics that only this group has disappear. Call it before the group is removed.
-    mutating func recordRemovals(of group: GroupID, at wallTime: WallTime) {
-        let removal = TopicRemovals.Removal(cause: .brokerLeft, broker: tables.groupNames.text(of: group), at: wallTime)
+    mutating func recordRemovals(of group: GroupID, lastAddress: String, at wallTime: WallTime) {
+        let removal = TopicRemovals.Removal(
+            cause: .brokerLeft, broker: tables.groupNames.text(of: group), at: wallTime, address: lastAddress)
         let queues = tables.groups[group.index].topics.prefix(TopicRemovals.departedTopicLimit).compactMap { topic in
             tables.entry(of: group, in: topic).map { (tables.topicNames.text(of: topic), $0.settings) }
         }

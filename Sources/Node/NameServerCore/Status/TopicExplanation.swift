@@ -43,6 +43,8 @@ enum TopicExplanation {
         } else if let removal = removal(of: String(decoding: name, as: UTF8.self), node) {
             report.state = TopicCondition(rawValue: removal.cause.rawValue)
             (report.broker, report.wallMillis) = (removal.broker, removal.at?.milliseconds)
+            report.address = removal.address
+            if node.registry.removals[String(decoding: name, as: UTF8.self)] == nil { report.isRemembered = true }
         } else if !node.registry.removals.isIncomplete {
             report.state = .neverRegistered
         }
@@ -60,7 +62,7 @@ enum TopicExplanation {
 
     /// Why a topic has no route. Since its broker left, it may have been deleted, or the broker may have returned without it.
     private static func removal(of topic: String, _ node: borrowing NameServer) -> TopicRemovals.Removal? {
-        guard var removal = node.registry.removals[topic] else { return nil }
+        guard var removal = node.registry.removals[topic] ?? remembered(topic, node.topicMemory) else { return nil }
         if let deletion = node.topicMemory.deletions.last(where: { $0.topic == topic }),
             deletion.at >= removal.at?.milliseconds ?? .max
         {
@@ -68,6 +70,16 @@ enum TopicExplanation {
         }
         if let broker = removal.broker, node.hasMaster(broker) { removal.cause = .dropped }
         return removal
+    }
+
+    /// What the file of topics shows of a topic that has had no route since the node's start.
+    private static func remembered(_ topic: String, _ memory: TopicMemory) -> TopicRemovals.Removal? {
+        guard let record = memory.topics[topic] else { return nil }
+        let time = record.stoppedAt.map { WallTime(milliseconds: $0) }
+        if record.isDeleted == true { return .init(cause: .deleted, at: time) }
+        return (record.groups + (record.closedGroups ?? [])).first.map {
+            .init(cause: .brokerLeft, broker: $0.name, at: time, address: memory.ports[$0.name])
+        }
     }
 
     /// The views, and the zones of these entries, in which the topic has no writable queue; nil for none.

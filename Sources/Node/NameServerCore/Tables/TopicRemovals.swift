@@ -15,6 +15,8 @@ struct TopicRemovals {
         var cause: Cause
         var broker: String?
         var at: WallTime?
+        /// Of the last broker that has left.
+        var address: String?
     }
 
     static let limit = 10_000

@@ -102,8 +102,7 @@ extension BrokerCore {
             case RequestCode.getAllSubscriptionGroupConfig:
                 version(&body)
                 body.member("forbiddenTable") { _ in }
-                // Slaves send this request regularly, and do not read the table.
-                body.member("subscriptionGroupTable") { if command["hearsayInspects"] != nil { groupTable(&$0) } }
+                body.member("subscriptionGroupTable") { groupTable(&$0) }
             case RequestCode.getAllMessageRequestMode:
                 body.member("messageRequestModeMap") { groupSettings.writeModes(to: &$0) }
             default: body.member("table") { runtimeInfo(&$0, origin) }
@@ -148,7 +147,7 @@ extension BrokerCore {
             ("bootTimestamp", "\(incarnation)"), ("brokerActive", "true"),
             ("brokerVersion", "\(identity.release.remotingVersion)"),
             ("brokerVersionDesc", "\(identity.release == .v4 ? "V4_9_8" : "V5_3_3")-hearsay-stand-in"),
-            ("commitLogDirCapacity", "Total : 0 B, Free : 0 B."), ("commitLogDiskRatio", "0.0"),
+            ("commitLogDirCapacity", "Total : 0 B, Free : 0 B."), ("commitLogDiskRatio", "\(condition.diskShare)"),
             ("commitLogMaxOffset", "\(messages.commitLogEnd)"), ("earliestMessageTimeStamp", "\(incarnation)"),
             ("getTransferedTps", "0.0 0.0 0.0"), ("getTransferredTps", "0.0 0.0 0.0"), ("getTotalTps", "0.0 0.0 0.0"),
             ("msgGetTotalTodayMorning", "0"), ("msgGetTotalTodayNow", "\(counters.delivered)"),

@@ -200,6 +200,7 @@ extension BrokerCore {
         if let key = MessageProperties(first.properties)["UNIQ_KEY"] { fields.append(("transactionId", key)) }
         var answer = RemotingCommand.response(to: command, code: ResponseCode.success, fields: [:])
         answer.fields = fields.map { RemotingCommand.Field(name: $0, value: $1) }
+        if condition.lacksSlave { answer.code = ResponseCode.slaveNotAvailable }
         if command.isOneway || copies.attachedSlaves.isEmpty || topics.isSystem(last.topic)
             || copies.pendingCount >= limits.pendingSends
         {

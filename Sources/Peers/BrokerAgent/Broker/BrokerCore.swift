@@ -51,6 +51,7 @@ public struct BrokerCore: Sendable {
     var delayed = DeadlineHeap<Int64>()
     /// Commit-log offsets of half messages whose transaction is open.
     var openTransactions: Set<Int64> = []
+    package var condition = BrokerCondition()
     var spread: Int32 = 0
     var nextExpiry: Instant
     var nextOpaque: Int32 = 0
@@ -132,7 +133,9 @@ public struct BrokerCore: Sendable {
     private mutating func answer(
         to command: RemotingCommand, _ origin: Origin, _ directives: inout [Directive]
     ) -> RemotingCommand? {
-        switch command.code {
+        if let refusal = condition.refusal(of: command.code) { return refusal.answer(to: command) }
+        if condition.ignores(command.code) { return nil }
+        return switch command.code {
         case RequestCode.sendMessage, RequestCode.sendMessageV2, RequestCode.sendBatchMessage:
             send(command, origin, &directives)
         case RequestCode.consumerSendMessageBack: sendBack(command, origin, &directives)

@@ -53,6 +53,11 @@ public final class StandInBroker {
     /// Called for each event, on the loop's thread.
     public var onEvent: ((Event) -> Void)?
 
+    package var condition: BrokerCondition {
+        get { core.condition }
+        set { core.condition = newValue }
+    }
+
     let platform: any Platform
     var core: BrokerCore
     var copy = MasterCopy()

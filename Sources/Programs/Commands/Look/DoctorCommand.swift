@@ -14,8 +14,8 @@ struct DoctorCommand: ParsableCommand {
         discussion: """
             Run it where the client runs, with the client's list of NameServers. It checks the list, each NameServer, the \
             route of each topic, and each broker at its advertised address. Each failed step is followed by its fix. \
-            It also works with Apache's NameServer. It changes nothing and sends no message, so it cannot check rights, \
-            the store or replication; hearsay produce tries a send.
+            It also works with Apache's NameServer. Without --send it writes nothing, and so has to guess whether a \
+            master takes sends.
 
             With --group, it checks the same path for reading. Then it checks the group's settings, members, \
             subscriptions and listeners, and shows each queue's owner and lag. A queue is stuck if its next message is \
@@ -27,16 +27,21 @@ struct DoctorCommand: ParsableCommand {
 
               hearsay doctor Orders -n 'host1:9876;host2:9876'
               hearsay doctor Orders --group billing
-              hearsay doctor --checks doctor.checks --metrics doctor.prom
+              hearsay doctor --checks doctor.checks --send --metrics doctor.prom
             """)
 
     @Argument(help: "The topics to check. Default: none, and all brokers are checked.") var topics: [String] = []
     @Option(help: "Check this consumer group instead of a producer. It needs exactly one topic.") var group: String?
+    @Flag(
+        help:
+            "Send one small message to each writable master of a producer's check, and let the answer decide. It goes to the topic that has the broker's name, never to yours."
+    )
+    var send = false
     @Option(help: "Check the lines of this file together. Each is TOPIC, or TOPIC GROUP.", completion: .file)
     var checks: String?
     @Option(
         help:
-            "Also write the results to this file, atomically, for node_exporter's textfile collector. The next run reads its counts and full disks from it.",
+            "Also write the results to this file, atomically, for node_exporter's textfile collector. The next run continues its counts.",
         completion: .file)
     var metrics: String?
     @Option(
@@ -61,10 +66,11 @@ struct DoctorCommand: ParsableCommand {
         let (reports, time): ([DoctorReport], WallTime) = try onNewLoop { loop, done in
             let secured = tls.tls ? try tls.platform(over: loop) : nil
             let names = NameWait(on: loop)
-            Examination(platform: loop, secured: secured, sign: sign, timeout: timeout.duration, lookUp: names.lookUp)
-                .run(
-                    list, questions, fullDisks: results.fullDisks, onWait: { if !json { printError($0) } },
-                    completion: { done(($0, loop.wallTime)) })
+            Examination(
+                platform: loop, secured: secured, sign: sign, timeout: timeout.duration, lookUp: names.lookUp, sends: send
+            ).run(
+                list, questions, fullDisks: results.fullDisks, unready: results.unready,
+                onWait: { if !json { printError($0) } }, completion: { done(($0, loop.wallTime)) })
         }
         if !json { RunSummary(reports).lines(colour: Colours.areWanted).forEach(printLine) }
         for report in reports {

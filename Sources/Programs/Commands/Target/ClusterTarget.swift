@@ -2,6 +2,7 @@ import Arguments
 import Basics
 import ClusterConfiguration
 import ClusterView
+import Doctor
 import EventLoop
 import NodeReport
 import Remoting
@@ -20,6 +21,7 @@ struct ClusterTarget {
     let timeout: Duration
     /// The cluster.yaml that names the nodes, if one does.
     let file: ClusterConfiguration?
+    let tlsGuard: TLSGuard
     private var membership = Membership([])
     private var hasFollowed = false
 
@@ -38,6 +40,7 @@ struct ClusterTarget {
         if named.isGuessed { options.allNodes = true }
         if named.file?.tls.mode == .enforcing { options.nameServers.tls.tls = true }
         (self.options, self.timeout, file) = (options, timeout.duration, named.file)
+        tlsGuard = TLSGuard(trusting: named.file == nil ? [] : named.nodes.map(\.address))
         let byAddress = resolve(named.nodes)
         let resolved = file == nil ? byAddress : named.nodes.map { [$0] }
         var found = try introduce(Array(resolved.joined()), endsEarly: !willWiden && !options.allNodes)[...]

@@ -1,5 +1,6 @@
 import Basics
 import ClusterView
+import Doctor
 import EventLoop
 import Platform
 
@@ -20,6 +21,10 @@ struct SurveyRun {
             platform: try nameServers.tls.platform(over: loop), nodes: nodes.map { ($0.name, $0.address) },
             timeout: timeout ?? target.timeout, sign: try nameServers.signing.signer(),
             unsigned: nodes.filter { $0.isReported && !target.signsEverywhere }.map(\.address))
+        guard nameServers.tls.tls else { return }
+        client.beforeDial = { [loop, timeout = client.timeout, tlsGuard = target.tlsGuard] address, done in
+            tlsGuard.check(address, on: loop, timeout: timeout, done)
+        }
     }
 
     /// Time between two readings of nodes that differ, and how often they are read at the most: what is on its way from a broker

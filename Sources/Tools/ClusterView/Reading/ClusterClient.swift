@@ -15,6 +15,8 @@ package final class ClusterClient {
     /// The protocol version of each node that has answered on its open connection.
     private var versions: [Int: Int32] = [:]
     private let connections: [RemotingConnection]
+    /// Runs before a node is dialled. If it calls back with an error, the request fails with that, and nothing is sent.
+    package var beforeDial: ((Address, @escaping (RemotingCallError?) -> Void) -> Void)?
 
     /// The default timeout is that of RocketMQ's clients. Requests to the addresses in `unsigned` are never signed.
     package init(
@@ -58,6 +60,15 @@ package final class ClusterClient {
     }
 
     private func send(_ request: RemotingCommand, to node: Int, _ completion: @escaping (CallResult) -> Void) {
+        guard let beforeDial, !isOpen(node) else { return sendAtOnce(request, to: node, completion) }
+        beforeDial(nodes[node].address) { [self] error in
+            guard let error else { return sendAtOnce(request, to: node, completion) }
+            hasAccepted[node] = error == .timeout
+            completion(.failure(error))
+        }
+    }
+
+    private func sendAtOnce(_ request: RemotingCommand, to node: Int, _ completion: @escaping (CallResult) -> Void) {
         if isClosed { return completion(.failure(.closed(.local))) }
         hasAccepted[node] = isOpen(node)
         connections[node].call(versions[node] == nil ? request.harmlessAtAnyPort : request, timeout: timeout) {

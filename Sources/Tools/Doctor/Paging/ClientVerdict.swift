@@ -5,7 +5,7 @@ import Remoting
 /// Decides the one question that pages: does this producer fail to send, or this group fail to consume?
 ///
 /// A producer fails if no NameServer is ready, or if a ready one's route has no writable master, or has one that cannot take
-/// a 4 kB send from this host. Retries excuse nothing.
+/// a 4 kB send from this host. Retries excuse nothing. Every client also fails if a NameServer of its list stays unready.
 ///
 /// A step can fail while the client works. What could not be checked is no failure.
 struct ClientVerdict {
@@ -15,7 +15,14 @@ struct ClientVerdict {
     /// Nil for a producer.
     let group: GroupCheck?
 
+    /// For how many runs a NameServer of the list has refused this client's lookups; nil unless that is too long.
+    var unreadyRuns: Int? {
+        path.servers.filter { list.forJava.contains($0.address) && question.topicsOrAll.contains(where: $0.isUnready) }
+            .compactMap { path.unready.lastingRuns(of: $0.address) }.max()
+    }
+
     var fails: Bool {
+        if unreadyRuns != nil { return true }
         if question.legalTopics != question.topics || group?.failsToConsume == true { return true }
         return question.topicsOrAll.contains { topic in
             let servers = path.servers.filter { list.forJava.contains($0.address) && $0.isInService(for: topic) }
@@ -45,6 +52,7 @@ struct ClientVerdict {
         case .answers(let answers):
             // Another broker stores messages, but does not have those that wait in this one.
             !answers.missingTopics.contains(topic) && (group == nil || !answers.isOther(than: broker.name))
+        case .fails(.hung): path.sends[broker] == .stored
         case nil, .fails, .isNameServer, .denies(.rejected): false
         case .denies, .isProxy: true
         }
@@ -56,6 +64,6 @@ extension ServerFacts {
     fileprivate func isInService(for topic: String?) -> Bool {
         if case .fails = state { return false }
         guard let lookup = lookups[topic ?? Examination.defaultTopic] else { return true }
-        return lookup.code != nil && !lookup.isNotReady && !lookup.hasLostAllBrokers
+        return lookup.code != nil && !isUnready(for: topic)
     }
 }

@@ -26,6 +26,8 @@ package struct DoctorMetrics {
     ]
     /// Begins the line of a mark. It is a comment, because a series about a broker would clash with another command's file.
     private static let diskPrefix = "# Full disk: "
+    /// Begins a line with the number of runs and the address.
+    private static let unreadyPrefix = "# Runs not ready: "
     /// The worst is first.
     private static let results: [(outcome: Step.Outcome, label: String)] = [
         (.failed, "failed"), (.notChecked, "notChecked"), (.ok, "passed"),
@@ -34,13 +36,19 @@ package struct DoctorMetrics {
     /// Both are by series: the name with its labels.
     private var previous: [String: UInt32] = [:], values: [String: Int64] = [:]
     /// Those of the previous run, until a report is added.
-    package private(set) var fullDisks: FullDisks
+    package private(set) var fullDisks: FullDisks, unready: UnreadyServers
 
     /// - Parameter file: that of the last run. Lines that cannot be read are ignored.
     package init(after file: [UInt8]) {
         let lines = file.split(separator: 0x0A)
         let marks = lines.filter { $0.starts(with: Self.diskPrefix.utf8) }.map { $0.dropFirst(Self.diskPrefix.count) }
         fullDisks = FullDisks(marks: Set(marks.map { String(decoding: $0, as: UTF8.self) }))
+        var runs: [String: Int] = [:]
+        for line in lines where line.starts(with: Self.unreadyPrefix.utf8) {
+            let words = String(decoding: line.dropFirst(Self.unreadyPrefix.count), as: UTF8.self).split(separator: " ")
+            if words.count == 2, let count = UInt32(words[0]) { runs[String(words[1])] = Int(count) }
+        }
+        unready = UnreadyServers(runs: runs)
         for line in lines where line.starts(with: Self.failures.utf8) || line.starts(with: Self.verdict.utf8) {
             guard let space = line.lastIndex(of: 0x20) else { continue }
             let count = UInt32(String(decoding: line[(space + 1)...], as: UTF8.self))
@@ -49,7 +57,7 @@ package struct DoctorMetrics {
     }
 
     package mutating func add(_ report: DoctorReport, at time: WallTime) {
-        fullDisks = report.path.fullDisks
+        (fullDisks, unready) = (report.path.fullDisks, report.path.unready)
         for part in report.byTopic {
             let (topic, group) = (part.question.topics.first ?? "", part.question.group ?? "")
             let check = "topic=\(Self.quoted(topic)),group=\(Self.quoted(group))"
@@ -58,7 +66,7 @@ package struct DoctorMetrics {
             values["\(Self.age){\(check)}"] = part.group?.oldestAge
             // Alerts name this label, because a target's label `group` replaces the consumer group.
             let line = "\(check),check=\(Self.quoted(group.isEmpty ? topic : "\(topic) \(group)"))"
-            count("\(Self.verdict){\(line)}", fails: part.clientFails)
+            count("\(Self.verdict){\(line)}", fails: part.clientFails, atLeast: part.unreadyRuns ?? 0)
             for step in part.steps where step.isUnanswered && !step.isSlave {
                 values["\(Self.unanswered){\(line),step=\"\(step.kind.rawValue)\"}"] = 1
             }
@@ -72,8 +80,9 @@ package struct DoctorMetrics {
         }
     }
 
-    private mutating func count(_ series: String, fails: Bool) {
-        values[series] = fails ? Int64(previous[series] ?? 0) + 1 : 0
+    /// - Parameter least: the runs in which clients have failed, as has only now become clear.
+    private mutating func count(_ series: String, fails: Bool, atLeast least: Int = 0) {
+        values[series] = fails ? max(Int64(previous[series] ?? 0) + 1, Int64(least)) : 0
     }
 
     package var text: String {
@@ -81,7 +90,8 @@ package struct DoctorMetrics {
             "# HELP \(name) \(help)\n# TYPE \(name) gauge\n"
                 + values.filter { $0.key.hasPrefix(name) }.map { "\($0) \($1)\n" }.sorted().joined()
         }
-        return (families + fullDisks.marks.sorted().map { "\(Self.diskPrefix)\($0)\n" }).joined()
+        let servers = unready.runs.map { "\(Self.unreadyPrefix)\($1) \(plain($0))\n" }.sorted()
+        return (families + servers + fullDisks.marks.sorted().map { "\(Self.diskPrefix)\($0)\n" }).joined()
     }
 
     /// The worst outcome of each kind of step. A step that the run has not reached is not checked.

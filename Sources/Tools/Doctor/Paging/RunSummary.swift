@@ -83,11 +83,12 @@ package struct RunSummary {
             if !critical.isEmpty {
                 "critical, because clients fail in \(critical.count) of \(reports.count) checks"
             } else if !warnings.isEmpty {
-                "a warning, because no step shows that clients fail"
+                "a warning, because the failed steps do not stop clients"
             } else {
                 DoctorReport.allClear(after: reports.flatMap(\.steps))
             }
-        var lines = ["No message was sent or read, so rights, the store and replication are unchecked."]
+        var lines = reports.contains { $0.question.group == nil } ? DoctorReport.coverage(of: reports) : []
+        if reports.contains(where: { $0.question.group != nil }) { lines.append(DoctorReport.nothingRead) }
         for (title, checks) in [("Checks with a warning", warnings), ("Critical checks", critical)]
         where !checks.isEmpty {
             lines.append("\(title): \(checks.joined(separator: ", "))")

@@ -34,7 +34,7 @@ struct BrokerCheck {
     }
 
     private var verdictOnPackets: Verdict {
-        let (own, loss) = (verdictOnAnswer, path.losses[broker.address] ?? PacketLoss())
+        let (own, loss) = (verdictOnMessage, path.losses[broker.address] ?? PacketLoss())
         let text =
             "\(loss.stopsSends ? "requests of 4 kB to" : "answers of 4 kB from") it are lost, as with a wrong MTU"
         guard isForReading ? loss.stopsReading : loss.stopsSends, own.result != .failed else {
@@ -49,6 +49,34 @@ struct BrokerCheck {
 
     private var takesSends: Bool { broker.id == 0 && !isForReading }
 
+    private var isStored: Bool { path.sends[broker] == .stored }
+
+    /// The end of a guess, unless a message has been tried.
+    private var check: String { takesSends && path.sends[broker] == nil ? "; --send checks that" : "" }
+
+    private var verdictOnMessage: Verdict {
+        let own = verdictOnAnswer
+        switch path.sends[broker] {
+        case nil: return own
+        case .stored where path.brokers[broker.address] == .fails(.hung):
+            return .failed(
+                "it stores a message, but does not answer admin requests in time, so its topics are not checked",
+                fix: "find the tool that keeps its admin threads busy; orderly consumers need them too")
+        case .stored: return own.remarking(["it has stored a message"])
+        case .failed(let reason, let fix):
+            return .failed(reason, fix: fix).remarking(path.disks[broker.address]?.share.map { [Self.fill($0)] } ?? [])
+        case .unanswered(let reason):
+            let fix = own.fix ?? "check whether the broker is hung or overloaded, and whether its disk is slow"
+            return .failed("it does not answer a message: \(reason)", fix: fix)
+        case .unproven(let reason, let lacksRight):
+            var verdict = own.result == .failed ? own.remarking([reason]) : own.lacking(reason)
+            verdict.isUnanswered = verdict.isUnanswered || lacksRight && own.result != .failed
+            return verdict
+        }
+    }
+
+    private static func fill(_ share: Double) -> String { "its disk is \(Int((share * 100).rounded()))% full" }
+
     private var verdictOnAnswer: Verdict {
         switch path.brokers[broker.address] {
         case nil: .notChecked("it was not asked")
@@ -57,6 +85,8 @@ struct BrokerCheck {
             verdictOnDisk.lacking(Denial.lacks(right).text)
         case .denies(let denial) where takesSends && path.fullDisks.contains(broker):
             verdictOnDisk.remarking([denial.text])
+        case .denies(.noCredentials) where !check.isEmpty:
+            Self.verdict(on: .noCredentials).remarking(["it may refuse clients without an account\(check)"])
         case .denies(let denial): Self.verdict(on: denial)
         case .isProxy: .notChecked("a proxy answers; the broker behind it cannot be checked")
         case .isNameServer: .failed("this is the port of a NameServer", fix: correctAddress)
@@ -102,20 +132,23 @@ struct BrokerCheck {
         let unknown = "it answers, but does not report its disk"
         let seen: Verdict =
             switch report {
-            case .used(let share): .ok("it answers, and its disk is \(Int((share * 100).rounded()))% full")
+            case .used(let share): .ok("it answers, and \(Self.fill(share))")
+            case .denied where isStored, .absent where isStored: .ok("it answers")
             case .denied(let denial): .unanswered("\(unknown); \(denial.text)")
             case .unanswered: .unanswered("\(unknown) in time")
             case .absent: .notChecked(unknown)
             }
         let share = report.share ?? 0
         guard path.fullDisks.contains(broker) else {
-            return seen.lacking(share > FullDisks.freed ? "if that was above 90%, it may still refuse sends" : nil)
+            let mayBeFull = share > FullDisks.freed && !isStored
+            return seen.lacking(mayBeFull ? "if that was above 90%, it may still refuse sends\(check)" : nil)
         }
+        if isStored { return .failed(seen.text, fix: "free its disk before the broker's own limit is reached") }
         let effect =
             share > FullDisks.limit
-            ? ", so it refuses sends"
+            ? ", so it refuses sends unless its limit is higher"
             : "; the disk was above 90%, and counts as full until the broker reports at most 85%"
-        return .failed(seen.text + effect, fix: "free its disk until at most 85% is in use")
+        return .failed(seen.text + effect + check, fix: "free its disk until at most 85% is in use")
     }
 
     private func verdict(on failure: PortFailure) -> Verdict {
@@ -125,6 +158,8 @@ struct BrokerCheck {
         case .refused, .silent, .unknownHost:
             let remark = Address(asInJava: broker.address[...]).flatMap { Self.reach(of: $0, server) }
             return .failed(failure.text + (remark ?? ""), fix: "\(fix). If the address is wrong, \(correctAddress)")
+        case .hung where !check.isEmpty && server == "broker":
+            return .failed("\(failure.text). If only its admin threads are busy, sends still work\(check)", fix: fix)
         default: return .failed(failure.text, fix: fix)
         }
     }

@@ -44,6 +44,11 @@ package struct FullDisks {
         if share <= Self.freed { marks.remove(Self.mark(of: broker)) }
     }
 
+    /// The broker has stored a message, so it has recovered from a full disk.
+    mutating func stored(despite report: DiskReport?, at broker: ListedBroker) {
+        if report?.share ?? 0 <= Self.limit { marks.remove(Self.mark(of: broker)) }
+    }
+
     /// It omits the id, because a broker keeps its disk when its role changes.
     private static func mark(of broker: ListedBroker) -> String {
         String("\(broker.name) at \(broker.address)".map { $0.isNewline ? " " : $0 })

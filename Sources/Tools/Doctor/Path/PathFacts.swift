@@ -31,6 +31,10 @@ struct PathFacts {
     private(set) var losses: [String: PacketLoss] = [:]
     /// Of all brokers, also those that only earlier runs have reached.
     private(set) var fullDisks: FullDisks
+    /// This run included.
+    private(set) var unready = UnreadyServers()
+    /// Empty without `--send`.
+    private(set) var sends: [ListedBroker: SendTrial] = [:]
 
     /// Without topics, all brokers count as used. Only a producer borrows the route of the default topic.
     init(_ servers: [ServerFacts], _ questions: [Question], fullDisks: FullDisks) {
@@ -46,11 +50,35 @@ struct PathFacts {
         for broker in used.keys { fullDisks.take(disks[broker.address], of: broker) }
     }
 
+    mutating func take(_ trials: [ListedBroker: SendTrial]) {
+        sends = trials
+        for (master, trial) in trials where trial == .stored { fullDisks.stored(despite: disks[master.address], at: master) }
+    }
+
+    mutating func countUnreadyServers(for questions: [Question], after earlier: UnreadyServers) {
+        let topics = Set(questions.flatMap(\.topicsOrAll))
+        unready = earlier.counting(servers.filter { topics.contains(where: $0.isUnready) }.map(\.address))
+    }
+
+    /// The masters that these producers send to, as far as a message can show more than the other requests have.
+    func mastersToTry(for questions: [Question]) -> [ListedBroker] {
+        let topics = Set(questions.filter { $0.group == nil }.flatMap(\.topicsOrAll))
+        let masters = Set(servers.flatMap { server in topics.flatMap(server.writableMasters) })
+        return masters.sorted().filter { master in
+            switch brokers[master.address] {
+            case .answers(let answers): !answers.isOther(than: master.name)
+            case .denies, .fails(.hung): !isBehindProxy(master)
+            case nil, .fails, .isProxy, .isNameServer: false
+            }
+        }
+    }
+
     /// The facts of one client, as if the run had examined no other.
     func part(for question: Question) -> PathFacts {
         var part = PathFacts(
             servers.map { $0.about(question.topics + [Examination.defaultTopic]) }, [question], fullDisks: fullDisks)
-        (part.disks, part.losses) = (disks, losses)
+        (part.disks, part.losses, part.unready) = (disks, losses, unready)
+        if question.group == nil { part.sends = sends.filter { part.used[$0.key] != nil } }
         for broker in part.used.keys { part.brokers[broker.address] = brokers[broker.address]?.about(question.topics) }
         part.configs = configs
         return part

@@ -170,6 +170,12 @@ struct RouteCheck {
 
     private func judgeMissing(_ server: ServerFacts, isElsewhere: Bool) -> Verdict {
         let lookup = server.lookups[topic]
+        if server.isUnready(for: topic), let runs = path.unready.lastingRuns(of: server.address) {
+            return .failed(
+                "the NameServer has refused lookups as not ready in \(runs) runs in a row, and Java clients stay with it",
+                fix: "check the network from the brokers to it; hearsay status shows why it is not ready. "
+                    + "If you stop it, its clients use the others")
+        }
         if lookup?.hasLostAllBrokers == true { return .notChecked("the NameServer has lost all brokers") }
         if lookup?.isNotReady == true {
             return .failed("the NameServer is not ready, and refuses the lookup", fix: ServerCheck.notReady)

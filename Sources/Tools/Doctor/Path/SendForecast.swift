@@ -7,7 +7,7 @@ import RouteClient
 ///
 /// A send counts as failed if its first try fails, because Java does not try another master for every kind of send.
 ///
-/// `allSucceed` is the name in JSON for "no check predicts a failure". No check sends a message.
+/// `allSucceed` is the name in JSON for "no check predicts a failure". No message is sent to the producer's topic.
 enum SendForecast: String, CaseIterable, Comparable, Encodable {
     case allSucceed, unknown, ifCreated, someFail, someTimeOut, allFail
 
@@ -28,10 +28,23 @@ enum SendForecast: String, CaseIterable, Comparable, Encodable {
 
     /// For the sends that go to one master.
     private init(_ topic: String?, to master: ListedBroker, _ path: PathFacts) {
+        let isStored = path.sends[master] == .stored
+        if case .failed = path.sends[master] {
+            self = .someFail
+        } else if case .unanswered = path.sends[master] {
+            self = .someTimeOut
+        } else {
+            self.init(topic, to: master, path, isStored: isStored)
+        }
+    }
+
+    /// - Parameter isStored: whether the master has stored a message. That outranks its disk's figure and slow admin requests.
+    private init(_ topic: String?, to master: ListedBroker, _ path: PathFacts, isStored: Bool) {
         switch path.brokers[master.address] {
+        case .fails(.hung) where isStored: self = .unknown
         case nil, .denies(.rejected), .isNameServer, .fails(.refused), .fails(.unknownHost): self = .someFail
         case .fails: self = .someTimeOut
-        case _ where path.fullDisks.contains(master): self = .someFail
+        case _ where !isStored && path.fullDisks.contains(master): self = .someFail
         case _ where path.losses[master.address]?.stopsSends == true: self = .someTimeOut
         case .answers(let answers) where topic.map(answers.missingTopics.contains) == true:
             let name = answers.name ?? master.name
@@ -39,7 +52,8 @@ enum SendForecast: String, CaseIterable, Comparable, Encodable {
             self = mayCreate ? .ifCreated : .someFail
         case .answers(let answers):
             let mayBeOther = answers.isOther(than: master.name) || !path.rivals(of: master).isEmpty
-            self = mayBeOther || path.disks[master.address]?.share ?? 0 > FullDisks.freed ? .unknown : .allSucceed
+            let mayBeFull = !isStored && path.disks[master.address]?.share ?? 0 > FullDisks.freed
+            self = mayBeOther || mayBeFull ? .unknown : .allSucceed
         case .denies, .isProxy: self = .unknown
         }
     }
@@ -72,11 +86,8 @@ enum SendForecast: String, CaseIterable, Comparable, Encodable {
             self = .unknown
         } else if let topic {
             self = server.mayCreate(topic).map { max(.ifCreated, through($0)) } ?? .allFail
-        } else if let groups = server.groups ?? server.routes[Examination.defaultTopic]?.brokerDatas {
-            let masters = ListedBroker.all(in: groups).filter { $0.id == 0 }
-            let open = masters.filter { !server.isClosed($0.name) }
-            // A node ignores a drain that would leave a topic without a master.
-            self.init(masters: (open.isEmpty ? masters : open).map { forecast($0.name, at: $0.address) })
+        } else if server.groups != nil || server.routes[Examination.defaultTopic] != nil {
+            self.init(masters: server.writableMasters(of: nil).map { forecast($0.name, at: $0.address) })
         } else {
             self = .unknown
         }
@@ -84,8 +95,27 @@ enum SendForecast: String, CaseIterable, Comparable, Encodable {
 }
 
 extension ServerFacts {
+    /// The masters that its route sends producers to. Without a topic, it is for one that all masters have.
+    func writableMasters(of topic: String?) -> [ListedBroker] {
+        if let topic {
+            guard let route = routes[topic] else { return [] }
+            return route.targets(of: topic).compactMap { name in
+                route.master(of: name).map { ListedBroker(name: name, id: 0, address: $0) }
+            }
+        }
+        let masters = ListedBroker.all(in: groups ?? routes[Examination.defaultTopic]?.brokerDatas ?? []).filter { $0.id == 0 }
+        let open = masters.filter { !isClosed($0.name) }
+        // A node ignores a drain that would leave a topic without a master.
+        return open.isEmpty ? masters : open
+    }
+
+    /// Whether it refuses the lookup, so that running clients keep their routes.
+    func isUnready(for topic: String?) -> Bool {
+        lookups[topic ?? Examination.defaultTopic].map { $0.isNotReady || $0.hasLostAllBrokers } ?? false
+    }
+
     /// Whether a group is known to be drained or read-only as a whole. Apache's NameServer shows that only in a route.
-    fileprivate func isClosed(_ group: String) -> Bool {
+    private func isClosed(_ group: String) -> Bool {
         if let problems = problems?.value { return problems.closedGroups.contains(group) }
         let queues = routes[Examination.defaultTopic]?.queueDatas.first { $0.brokerName == group }
         return queues.map { $0.perm & PermissionBits.write == 0 } ?? false
