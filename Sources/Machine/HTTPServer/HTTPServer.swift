@@ -19,6 +19,9 @@ public protocol HTTPHandler: AnyObject {
     /// Whether a request is a health check. It is exempt from the rate limit and from the limit on unread responses, so that
     /// other clients cannot make it fail. Its response must be small and cheap. Default: false.
     func isHealthCheck(_ request: HTTPRequest) -> Bool
+
+    /// Whether a request is for a fixed file. It is exempt from the rate limit, because one page needs dozens. Default: false.
+    func isFile(_ request: HTTPRequest) -> Bool
 }
 
 extension HTTPHandler {
@@ -27,6 +30,9 @@ extension HTTPHandler {
 
     /// False.
     public func isHealthCheck(_ request: HTTPRequest) -> Bool { false }
+
+    /// False.
+    public func isFile(_ request: HTTPRequest) -> Bool { false }
 }
 
 /// What a server did since it started.

@@ -74,11 +74,14 @@ extension SecureFailure: CustomStringConvertible {
         case .certificateRefused(let reason):
             "the peer does not accept this node's certificate (\(reason)): it must be issued by a CA in the "
                 + "peer's authority file"
-        case .version: "no common TLS version: the peer is too old, or is not a Hearsay node"
+        case .version: "no common TLS version: the peer offers only versions that are too old, or that tls.protocols excludes"
         case .damaged: "data was corrupted or modified in transit"
         case .truncated: "the connection ended without a TLS close notification"
         case .tooMuchUnread: "the peer sent a frame that is too large"
         case .failed(let words): "TLS failed: \(words)"
         }
     }
+
+    /// The description for a reader who does not know yet that it is about TLS.
+    package var sentence: String { if case .failed = self { description } else { "TLS failed: \(description)" } }
 }

@@ -7,7 +7,7 @@ enum OpenSSLErrors {
     /// The words of the oldest error in the thread's queue, which is the cause of those after it.
     static func words() -> String {
         let code = ERR_peek_error()
-        if code == 0 { return "no reason given" }
+        if code == 0 { return "OpenSSL reports no cause; the peer has probably ended the handshake" }
         guard let text = ERR_reason_error_string(code) else { return "error \(code)" }
         return String(cString: text)
     }

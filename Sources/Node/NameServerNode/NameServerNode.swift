@@ -294,6 +294,14 @@ public final class NameServerNode {
             ResponseFrame.end(&output, mark)
             return true
         }
+        /// The answer for a feature that is turned off. The core would count it as a failed request.
+        func respondThatItIsOff() -> Bool {
+            let (code, opaque) = (hot.pointee.header.code, hot.pointee.header.opaque)
+            let mark = ResponseFrame.begin(
+                &output, code: ResponseCode.requestCodeNotSupported, opaque: opaque, remark: " request type \(code) not supported")
+            ResponseFrame.end(&output, mark)
+            return true
+        }
         switch hot.pointee.header.code {
         case RequestCode.getNodeStatus:
             hot.pointee.core.warnings = ReadinessReport(self).problems
@@ -303,10 +311,12 @@ public final class NameServerNode {
         case RequestCode.getHistory:
             let question = HistoryLog.Question { hot.pointee.header.integer($0) }
             if let history { return respond { $0.appendObject { history.log.encode(question, to: &$0) } } }
+            return respondThatItIsOff()
         case RequestCode.getGossipStatus where hot.pointee.header.field("introduce") != nil:
             return respond { $0.appendObject { encodeIntroduction(to: &$0) } }
         case RequestCode.getGossipStatus:
             if let gossip { return respond { $0.appendObject { gossip.encodeStatus(to: &$0) } } }
+            return respondThatItIsOff()
         default: break
         }
         return false

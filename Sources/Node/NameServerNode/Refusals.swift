@@ -52,7 +52,7 @@ enum ConnectionRefusal {
         case .tlsDisabled: "it uses TLS, and tls.mode (tls.server.mode) is disabled" + Self.grpcHint
         case .noCertificate:
             "it uses TLS, and this node has no certificate: set tls.certificate (tls.server.certPath)" + Self.grpcHint
-        case .tlsFailed(let failure): "TLS failed: \(failure)"
+        case .tlsFailed(let failure): failure.sentence
         case .slowReader:
             "it left more than \(options.stream.unsentLimit) bytes of responses unread (limits.unsentBytes)"
         }

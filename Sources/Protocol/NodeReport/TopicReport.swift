@@ -57,6 +57,9 @@ package struct TopicReport: Codable, Hashable, Sendable {
     package var inUse: [UInt32]
     package var inUseCount: Int
     package var outages: [Outage]?
+    /// Topics in use that work at some masters, while their routes also lead sends to one that has failed (`unreachableTopics`) or
+    /// no longer has them (`droppedTopics`).
+    package var partialOutages: [Outage]?
     /// Some topics that cannot be written for the same reasons, and that no client asks this node for.
     package var idleOutages: [String]?
     /// The topics that were deleted last and have not returned, each with the milliseconds since; nil only from earlier releases.

@@ -54,6 +54,9 @@ extension Problem: Comparable {
         entry.several.map { ($0, entry.adviceForSeveral ?? one.advice) } ?? entry.kind?.several
     }
 
+    /// The problem whose texts `several` has. Only problems with the same one can share a line.
+    package var family: Problem { entry.several == nil ? kind : self }
+
     /// 0 for the problem that harms clients most.
     package var rank: Int { Self.ranks[self, default: 0] }
 

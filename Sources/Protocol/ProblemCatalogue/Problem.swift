@@ -4,10 +4,12 @@
 /// raw values, so they must not change. `Template` describes the placeholders.
 package enum Problem: String, CaseIterable, Sendable, Encodable {
     // Critical: clients fail now.
-    case allNodesDown, topicOutage, unreachableTopics, lostTopics, unregisteredTopics, orderedOutage, routesDiffer
+    case allNodesDown, topicOutage, unreachableTopics, lostTopics, unregisteredTopics, orderedOutage
+    case cutOffTopics, brokerlessTopics, routesDiffer
     case contested, sharedAddress, missedElection, duplicateID, addressClash, changedBrokerID
     // Warnings: brokers are missing, or do not reach a node.
-    case mostNodesDown, isolated, masterless, masterLost, masterSilent, masterOutOfReach, silentBroker, silentAtNode
+    case mostNodesDown, isolated, droppedTopics
+    case masterless, masterLost, masterSilent, masterOutOfReach, silentBroker, silentAtNode
     case excludedBroker, silentPort, autoDrained, lostBroker, replacedMaster, noBrokers, allBrokersCut, noHeartbeats
     case refusedBroker, refusedClient, refused, missing, unmappedBroker, orderedTopic, contestedSlave, movedSlave
     // Warnings: clients must use another node.
@@ -62,9 +64,51 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "{number} {number|topic|topics} cannot be written ({topics*}): no master[ of {subject}] registers {number|it|them} with {nodes*}",
                     "{number} 个 Topic 无法写入（{topics*}）：没有[ {subject} 的] Master 向 {nodes*} 注册它们"),
                 advice: Text(
-                    "check that the broker runs, lists {nodes*} in its namesrvAddr, and still has its store; if that is lost, create the topics again",
-                    "请确认 Broker 正在运行、其 namesrvAddr 包含 {nodes*}，且存储未丢失。如果存储已丢失，请重新创建这些 Topic。"
+                    "the master runs without them; if it has lost its store, create them again with hearsay admin topic create",
+                    "Master 正在运行，但没有这些 Topic。如果其存储已丢失，请用 hearsay admin topic create 重新创建。"
+                ).orDelete,
+                several: Text(
+                    "[{number} ]topics cannot be written[ ({topics*})]: the masters of {count} broker groups run without them",
+                    "[{number} 个 ]Topic 无法写入[（{topics*}）]：{count} 个 Broker 组的 Master 正在运行，但没有这些 Topic"),
+                adviceForSeveral: Text(
+                    "if they have lost their stores, create the topics again with hearsay admin topic create",
+                    "如果其存储已丢失，请用 hearsay admin topic create 重新创建这些 Topic。"))
+        case .cutOffTopics:
+            Entry(
+                kind: .topicOutage, level: .critical, alert: "HearsayTopicsUnwritable",
+                sentence: Text(
+                    "{number} {number|topic|topics} cannot be written through {nodes*} ({topics*}): only other nodes receive heartbeats[ from the master of {subject}]",
+                    "{number} 个 Topic 无法通过 {nodes*} 写入（{topics*}）：只有其他节点能收到[ {subject} 的 Master 的]心跳"),
+                advice: Text(
+                    "check the network from the brokers to {nodes*}[{unlisted?}, and that their namesrvAddr lists {nodes*}]. The masters run, so change no broker's role",
+                    "请检查 Broker 到 {nodes*} 的网络[{unlisted?}，并确认其 namesrvAddr 包含 {nodes*}]。Master 仍在运行，请勿切换 Broker 的角色。"),
+                several: Text(
+                    "[{number} ]topics cannot be written through {nodes*}[ ({topics*})]: only other nodes receive heartbeats from {count} masters",
+                    "[{number} 个 ]Topic 无法通过 {nodes*} 写入[（{topics*}）]：只有其他节点能收到 {count} 个 Master 的心跳"))
+        case .brokerlessTopics:
+            Entry(
+                kind: .topicOutage, level: .critical, alert: "HearsayTopicsUnwritable",
+                sentence: Text(
+                    "{number} {number|topic|topics} cannot be written ({topics*}): no broker registers with {nodes*}",
+                    "{number} 个 Topic 无法写入（{topics*}）：没有 Broker 向 {nodes*} 注册"),
+                advice: Text(
+                    "check that the brokers run, and list {nodes*} in their namesrvAddr",
+                    "请确认 Broker 正在运行，且其 namesrvAddr 包含 {nodes*}。"
                 ).orDelete)
+        case .droppedTopics:
+            Entry(
+                sentence: Text(
+                    "the master of {subject} no longer has {number} {number|topic|topics} ({topics*}), so the sends that routes lead to it fail",
+                    "{subject} 的 Master 上已没有 {number} 个 Topic（{topics*}），路由到该 Master 的消息会发送失败"),
+                advice: Text(
+                    "if it has lost its store, run hearsay admin topic create[ {argument}]; if the topics were removed there on purpose, restart the nodes one at a time",
+                    "如果其存储已丢失，请运行 hearsay admin topic create[ {argument}]。如果是有意移除，请逐个重启节点。"),
+                several: Text(
+                    "the masters of {count} broker groups no longer have[ {number}] topics[ ({topics*})], so the sends that routes lead to them fail",
+                    "{count} 个 Broker 组的 Master 上已没有[ {number} 个] Topic[（{topics*}）]，路由到这些 Master 的消息会发送失败"),
+                adviceForSeveral: Text(
+                    "if they have lost their stores, create the topics again with hearsay admin topic create",
+                    "如果其存储已丢失，请用 hearsay admin topic create 重新创建这些 Topic。"))
         case .lostTopics:
             Entry(
                 kind: .topicOutage, level: .critical, alert: "HearsayTopicsUnwritable",
@@ -349,7 +393,10 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                 kind: .noBrokers, alert: "HearsayLinkCut",
                 sentence: Text(
                     "{subject} receives no heartbeats from {number} {number|broker|brokers}, and is not ready",
-                    "节点 {subject} 收不到 {number} 个 Broker 的心跳，尚未就绪"))
+                    "节点 {subject} 收不到 {number} 个 Broker 的心跳，尚未就绪"),
+                advice: Text(
+                    "check the network from the brokers to {subject}[{unlisted?}, and that their namesrvAddr lists it][{unlisted?} ({address})]",
+                    "请检查 Broker 到 {subject} 的网络[{unlisted?}，并确认其 namesrvAddr 包含该节点][{unlisted?}（{address}）]。"))
         case .noHeartbeats:
             Entry(
                 kind: .missing, alert: "HearsayLinkCut", metricLabel: "cut",
@@ -357,14 +404,14 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "{nodes*} {nodes|receives|receive} no heartbeats from {subject}[{brokers?} (read-only there)]",
                     "{nodes*} 收不到 {subject} 的心跳[{brokers?}（在该节点上只读）]"),
                 advice: Text(
-                    "check the network from {subject} to {nodes*}, and that its namesrvAddr lists {nodes*}",
-                    "请检查 {subject} 到 {nodes*} 的网络，并确认其 namesrvAddr 包含 {nodes*}。"),
+                    "check the network from {subject} to {nodes*}[{unlisted?}, and that its namesrvAddr lists {nodes*}]",
+                    "请检查 {subject} 到 {nodes*} 的网络[{unlisted?}，并确认其 namesrvAddr 包含 {nodes*}]。"),
                 several: Text(
                     "{nodes*} {nodes|receives|receive} no heartbeats from {count} brokers",
                     "{nodes*} 收不到 {count} 个 Broker 的心跳"),
                 adviceForSeveral: Text(
-                    "check the network from these brokers to {nodes*}, and that their namesrvAddr lists {nodes*}",
-                    "请检查这些 Broker 到 {nodes*} 的网络，并确认其 namesrvAddr 包含 {nodes*}。"))
+                    "check the network from these brokers to {nodes*}[{unlisted?}, and that their namesrvAddr lists {nodes*}]",
+                    "请检查这些 Broker 到 {nodes*} 的网络[{unlisted?}，并确认其 namesrvAddr 包含 {nodes*}]。"))
         case .refused:
             Entry(
                 kind: .missing, alert: "HearsayRegistrationsRefused",

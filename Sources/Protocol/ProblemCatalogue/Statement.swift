@@ -19,6 +19,8 @@ package struct Statement: Hashable, Sendable {
         case detail
         /// Flags, which are set by any value.
         case refuses, unforced, expired
+        /// The flag for nodes that have never had the brokers, so that `namesrvAddr` may lack them.
+        case unlisted
     }
 
     package var problem: Problem

@@ -1,5 +1,6 @@
 import Basics
 import HTTPServer
+import NameServerNode
 import Platform
 
 /// A port that serves nothing but a page with its switches; on loopback only, since whoever reaches it can pull them.
@@ -32,6 +33,8 @@ public final class PageServer: HTTPHandler {
         page.stop()
         server.stop()
     }
+
+    public func isFile(_ request: HTTPRequest) -> Bool { request.isForConsoleFile }
 
     /// Answers for the page.
     public func respond(to request: HTTPRequest, _ reply: HTTPReply) {

@@ -271,6 +271,7 @@ struct RoundEncoder: Sendable {
                 let silent = obstacles.filter { $0.obstacle == .autoDrained }.map(\.broker)
                 json.member("drained", unlessEmpty: (status.drained ?? []).map(\.name) + silent)
                 json.member("obstacles", unlessEmpty: obstacles)
+                json.member("sendsFail", unlessEmpty: polled.reading.groupsWithFailingSends)
                 json.member("otherSources", unlessEmpty: Array((status.otherSources ?? []).prefix(3)))
                 if let views = status.views { json.member("views", views.map(\.name)) }
             }

@@ -17,9 +17,11 @@ struct Step: Encodable, Hashable {
     /// The metrics list slaves separately, because clients work without them.
     var isSlave = false
     var isUnanswered = false
+    /// What the fix is about, if that is not the subject.
+    var suspect: Suspect?
 
     init(_ kind: Kind, _ subject: String, _ verdict: Verdict) {
-        (self.kind, self.subject) = (kind, subject)
+        (self.kind, self.subject, suspect) = (kind, subject, verdict.suspect)
         (result, text, fix, isUnanswered) = (verdict.result, verdict.text, verdict.fix, verdict.isUnanswered)
     }
 
@@ -46,10 +48,15 @@ struct Verdict: Hashable {
     let text: String
     let fix: String?
     var isUnanswered = false
+    var suspect: Suspect?
 
     static func ok(_ text: String) -> Verdict { Verdict(result: .ok, text: text, fix: nil) }
     static func notChecked(_ text: String) -> Verdict { Verdict(result: .notChecked, text: text, fix: nil) }
     static func failed(_ text: String, fix: String) -> Verdict { Verdict(result: .failed, text: text, fix: fix) }
+
+    static func failed(_ text: String, blaming suspect: Suspect) -> Verdict {
+        Verdict(result: .failed, text: text, fix: suspect.fix, suspect: suspect)
+    }
 
     /// Not checked, for lack of an answer that a healthy server gives to an account with the documented rights.
     static func unanswered(_ text: String) -> Verdict {
@@ -64,7 +71,7 @@ struct Verdict: Hashable {
 
     /// Appends remarks, which do not change the result.
     func remarking(_ remarks: [String]) -> Verdict {
-        Verdict(result: result, text: ([text] + remarks).joined(separator: "; "), fix: fix, isUnanswered: isUnanswered)
+        Verdict(result: result, text: ([text] + remarks).joined(separator: "; "), fix: fix, isUnanswered: isUnanswered, suspect: suspect)
     }
 }
 

@@ -18,8 +18,11 @@ struct TopicFacts {
     var copies: [Copy] { (own + foreign).copies }
 
     /// Whether a route has writable queues of this broker group.
-    func routesSends(to group: String) -> Bool {
-        routes.contains { $0.queueDatas.contains { $0.brokerName == group && $0.perm & PermissionBits.write != 0 } }
+    func routesSends(to group: String) -> Bool { routedQueues(at: group) != nil }
+
+    /// The first such queues.
+    func routedQueues(at group: String) -> QueueData? {
+        routes.flatMap(\.queueDatas).first { $0.brokerName == group && $0.perm & PermissionBits.write != 0 }
     }
 }
 

@@ -73,6 +73,7 @@ import Testing
             compare("the records of \(name)", scan.memory.topics[name], full.memory.topics[name])
             compare("the outages of \(name)", scan.outages[name], full.outages[name])
         }
+        compare("partial outages", scan.partialOutages.mapValues(\.cause), full.partialOutages.mapValues(\.cause))
         compare("outages without a record", scan.outages.keys.filter { scan.memory.topics[$0] == nil }, [])
         compare("the counts", scan.ordinaryTopics, full.ordinaryTopics)
         compare("the unread queues", scan.unreadQueues, full.unreadQueues)

@@ -64,6 +64,11 @@ struct CallerLog: ~Copyable {
         var isRemembered = false
         /// Some of the connections that have asked.
         var slots = SIMD8<UInt32>.zero
+
+        /// Whether the lookups span a poll period. The proxy has the shortest, 20 s.
+        var isPolled: Bool { last - unbrokenSince >= .seconds(19) }
+        /// Whether a client may still be asking. One that polls repeats a burst of lookups within 30 s.
+        func isRecent(at now: Instant) -> Bool { now - last < (isPolled ? CallerReport.pollingWindow : .seconds(35)) }
     }
 
     /// What is known about one name.

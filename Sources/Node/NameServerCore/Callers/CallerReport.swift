@@ -84,7 +84,7 @@ enum CallerReport {
         id: AskedID, name: String, misses: CallerLog.Misses
     )] {
         var missing: [(id: AskedID, name: String, misses: CallerLog.Misses)] = []
-        for (id, misses) in node.callers.misses where misses.count >= 3 && now - misses.last < pollingWindow {
+        for (id, misses) in node.callers.misses where misses.count >= 3 && misses.isRecent(at: now) {
             let name = node.callers.names.text(of: id)
             if Self.isNormalMiss(name) || node.registry.routedTopic(named: node.callers.names.bytes(of: id)) != nil {
                 continue

@@ -22,6 +22,8 @@ struct OutageRule {
         var record: TopicMemory.Record
         /// Nil unless it is an outage.
         var cause: Cause?
+        /// If it is none: a group to which the route leads sends that fail.
+        var partialCause: Cause?
         /// The groups of the record at which the topic was not seen as writable.
         var otherGroups: [String]
         /// Whether the topic has an `orderTopicConf`.
@@ -36,6 +38,8 @@ struct OutageRule {
         var masterless: [Int] = [], writableAtSlave: [Int] = []
         /// Whether a working master certainly gets its sends.
         var isOpen = false
+        /// Whether it has queues at a master that has failed, or that no longer registers it.
+        var mayLoseSends = false
     }
 
     private struct Facts {
@@ -95,6 +99,7 @@ struct OutageRule {
         return Verdict(
             record: record,
             cause: blamed.map { Cause(problem: problem(of: $0, seen, node), broker: $0, isOrdered: isOrdered) },
+            partialCause: blamed == nil && seen.mayLoseSends ? topic.flatMap { partialCause(of: $0, node) } : nil,
             otherGroups: (others + (record.closedGroups ?? [])).map(\.name), hasOrder: !needed.isEmpty)
     }
 
@@ -147,6 +152,18 @@ struct OutageRule {
         return node.registry.hasMaster(known) ? .unregisteredTopics : .topicOutage
     }
 
+    /// A master without the topic comes first, because nothing else reports it.
+    private func partialCause(of topic: ShownTopic, _ node: borrowing NameServer) -> Cause? {
+        var causes: [Cause] = []
+        for entry in node.route(of: topic, for: Audience()).entries where entry.takesSends {
+            guard let obstacle = RouteResponder.obstacle(to: entry, of: topic, node.registry) else { continue }
+            let problem: Problem = obstacle == .unregistered ? .droppedTopics : .unreachableTopics
+            causes.append(Cause(problem: problem, broker: entry.group.served.name))
+        }
+        causes.sort { $0.broker < $1.broker }
+        return causes.first { $0.problem == .droppedTopics } ?? causes.first
+    }
+
     private func named(_ indices: [Int]) -> [String] { indices.map { names[$0].name } }
 
     /// Whether a group takes the topic's sends, which it may do although it is drained.
@@ -165,10 +182,11 @@ struct OutageRule {
             case nil:
                 seen.writable.append(index)
                 seen.isOpen = seen.isOpen || facts.isOpen
+                if !facts.works { seen.mayLoseSends = true }
             case .noMaster:
                 seen.masterless.append(index)
                 if queue.settings.isWritable { seen.writableAtSlave.append(index) }
-            case .unregistered: break
+            case .unregistered: seen.mayLoseSends = true
             default: seen.readOnly.append(index)
             }
         }

@@ -12,8 +12,6 @@ extension NameServer {
     private static let nameLimit = 200
     /// A registration in pieces lacks topics for a moment, so a topic with a route must stay unregistered for so many milliseconds.
     private static let registrationMillis: Int64 = 3_000
-    /// Lookups that span so long come from a client that polls. The proxy has the shortest period.
-    private static let shortestPollPeriod = Duration.seconds(19)
 
     /// The shell stores it, and sets it before the start.
     package var topicMemory: TopicMemory {
@@ -66,13 +64,19 @@ extension NameServer {
 
     /// The outages of topics in use, by broker group.
     package func topicOutages(now: Instant, wallTime: WallTime) -> [TopicReport.Outage] {
+        let inUse = topicScan.outages.values.filter { $0.topic.withBytes { callers.isInUse($0, now: now) } }
+        let remembered = inUse.sorted { $0.position ?? .max < $1.position ?? .max }
+        return report(remembered + unrememberedOutages(now: now, wallTime: wallTime), now: now, wallTime: wallTime)
+    }
+
+    /// Those of the topics in use, by broker group.
+    private func report(_ outages: [TopicScan.Outage], now: Instant, wallTime: WallTime) -> [TopicReport.Outage] {
         var found: [TopicReport.Outage] = []
         var places: [String: Int] = [:]
-        func isInUse(_ outage: TopicScan.Outage) -> Bool { outage.topic.withBytes { callers.isInUse($0, now: now) } }
-        let remembered = topicScan.outages.values.filter(isInUse).sorted { $0.position ?? .max < $1.position ?? .max }
-        for outage in remembered + unrememberedOutages(now: now, wallTime: wallTime).filter(isInUse) {
+        for outage in outages where outage.topic.withBytes({ callers.isInUse($0, now: now) }) {
             let (cause, since) = (outage.cause, wallTime.age(of: outage.stoppedAt ?? .max))
-            if cause.problem == .unregisteredTopics, outage.hasRoute, since < Self.registrationMillis { continue }
+            let isUnregistered = cause.problem == .unregisteredTopics || cause.problem == .droppedTopics
+            if isUnregistered, outage.hasRoute, since < Self.registrationMillis { continue }
             let index = places[cause.broker] ?? found.count
             if index == found.count {
                 places[cause.broker] = index
@@ -107,7 +111,7 @@ extension NameServer {
                     stoppedAt: removal.at?.milliseconds)
             }
             let age = now.milliseconds(since: misses.unbrokenSince)
-            guard isDeserted, age >= Waits.settlingMillis, misses.last - misses.unbrokenSince >= Self.shortestPollPeriod
+            guard isDeserted, age >= Waits.settlingMillis, misses.isPolled
             else { return nil }
             return .init(
                 topic: topic, cause: .init(problem: .unregisteredTopics, broker: ""),
@@ -132,6 +136,10 @@ extension NameServer {
             }
             json.member("inUseCount", count)
             json.member("outages", unlessEmpty: topicOutages(now: now, wallTime: arrival.wallTime))
+            // A group's entry gets the wording of its first topic.
+            let partial = topicScan.partialOutages.values
+            let ordered = partial.filter { $0.cause.problem == .droppedTopics } + partial.filter { $0.cause.problem != .droppedTopics }
+            json.member("partialOutages", unlessEmpty: report(ordered, now: now, wallTime: arrival.wallTime))
             let idle = topicScan.outages.values.filter {
                 $0.hasRoute && !$0.topic.withBytes { callers.isInUse($0, now: now) }
             }

@@ -38,6 +38,8 @@ struct TopicScan {
     private(set) var groups = GroupWatch()
     /// By topic.
     private(set) var outages: [String: Outage] = [:]
+    /// By topic: those that work, but lose the sends to one group. `stoppedAt` is when the scan found that.
+    private(set) var partialOutages: [String: Outage] = [:]
     /// How many topics have a route, without those of `SystemTopicNames`. This and the next are as of the last empty queue.
     private(set) var ordinaryTopics = 0
     /// The topics with more write queues than read queues, sorted.
@@ -122,7 +124,7 @@ struct TopicScan {
         let changes = groups.changes(at: node, time.wallTime)
         if exchange(&needsAll, with: false) {
             queue.addAll(below: node.registry.topicPositions)
-            let names = [Array(memory.topics.keys), Array(outages.keys), Array(unread), Array(orderedTopics)].joined()
+            let names = [Array(memory.topics.keys), Array(outages.keys), Array(partialOutages.keys), Array(unread), Array(orderedTopics)].joined()
             for name in names.filter({ !node.hasRoute($0) }).sorted() { queue.add(name) }
         }
         for topic in changes.topics.sorted() { queue.add(2 * topic.index) }
@@ -171,6 +173,7 @@ struct TopicScan {
         let isSystem = SystemTopicNames.contains(name)
         let (text, before) = (String(decoding: name, as: UTF8.self), rule.work)
         if !outages.isEmpty { outages[text] = nil }
+        let partial = partialOutages.isEmpty ? nil : partialOutages.removeValue(forKey: text)
         if !orderedTopics.isEmpty { orderedTopics.remove(text) }
         if !unread.isEmpty, unread.remove(text) != nil { isUnreadCurrent = false }
         var (count, wait): (Int, ScanQueue.Wait?) = (0, nil)
@@ -183,6 +186,7 @@ struct TopicScan {
         } else if topic == nil, memory.topics[text] != nil {
             _ = judge(text, nil, at: nil, &rule, node, time)
         }
+        if let partial, partialOutages[text]?.cause == partial.cause { partialOutages[text]?.stoppedAt = partial.stoppedAt }
         if let position { queue.set(position, isOrdinary: !isSystem, wait: wait) }
         return count + 20 + rule.work - before
     }
@@ -207,6 +211,9 @@ struct TopicScan {
         if record != old { memory.set(name, to: record) }
         for group in verdict.otherGroups { dependents[group, default: []].insert(name) }
         if verdict.hasOrder { orderedTopics.insert(name) }
+        if let cause = verdict.partialCause {
+            partialOutages[name] = Outage(topic: name, cause: cause, position: position, stoppedAt: time.wallTime.milliseconds)
+        }
         guard let cause = verdict.cause else { return nil }
         outages[name] = Outage(
             topic: name, cause: cause, position: position, openedAt: record.openedAt, stoppedAt: record.stoppedAt)

@@ -48,6 +48,8 @@ struct ReplicaTopics {
 
     /// The topics of the last registration that are not in `ids`, such as a slave's that no master has registered.
     private var unnumbered = 0
+    /// The topics that have left `ids` at the end of their window, although no table has come since. The broker probably has them.
+    private var lapsed = 0
     /// How many topics at the end came in consecutive pieces that do not overlap.
     private var inPieces = 0
     /// Whether the current span has had a registration that `mayEndRound`.
@@ -64,7 +66,7 @@ struct ReplicaTopics {
     // MARK: Reading
 
     /// How many topics the broker probably has, for display.
-    var count: Int { spans.reduce(unnumbered) { $0 + ($1.isCounted && $1.number >= firstRegistered ? $1.count : 0) } }
+    var count: Int { spans.reduce(unnumbered + lapsed) { $0 + ($1.isCounted && $1.number >= firstRegistered ? $1.count : 0) } }
 
     /// The topics that are not gone; nil if the broker may have others too.
     var registered: ArraySlice<TopicID>? {
@@ -133,6 +135,7 @@ struct ReplicaTopics {
         _ names: inout Names
     ) -> Bool {
         let known = ids.count
+        if body.topicCount != 1 { lapsed = 0 }
         let named = store(body, numbers, &names)
         let (sorted, total) = (named.sorted { $0.lowerBound < $1.lowerBound }, named.reduce(0) { $0 + $1.count })
         let isPiece = inPieces > 0 && unnumbered == 0 && !named.contains { $0.overlaps(known - inPieces..<known) }
@@ -257,6 +260,7 @@ struct ReplicaTopics {
     /// Removes the oldest span, whose window has ended.
     mutating func removeOldest(_ names: inout Names) {
         lastUnrecorded = max(lastUnrecorded, spans[0].number)
+        if !hasTable, spans[0].isCounted, spans[0].number >= firstRegistered { lapsed += spans[0].count }
         remove(at: [0..<spans[0].count], &names)
     }
 

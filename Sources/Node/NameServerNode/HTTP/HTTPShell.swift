@@ -89,6 +89,8 @@ final class HTTPShell: HTTPHandler {
         }
     }
 
+    func isFile(_ request: HTTPRequest) -> Bool { page != nil && request.isForConsoleFile }
+
     func respond(to request: HTTPRequest, _ reply: HTTPReply) {
         node.hot.pointee.underWay.pointee.code = RequestUnderWay.http
         defer { node.hot.pointee.underWay.pointee.code = RequestUnderWay.idle }

@@ -29,3 +29,10 @@ public struct NodePageSite {
     /// What questions to the nodes are signed with; nil = they are not signed.
     public let sign: RequestSigner?
 }
+
+extension HTTPRequest {
+    /// Whether it asks for the console's page, or for one of its styles and scripts.
+    package var isForConsoleFile: Bool {
+        path.isEmpty || path.count == 2 && path[0] == "page" && (path[1].hasSuffix(".js") || path[1].hasSuffix(".css"))
+    }
+}

@@ -44,7 +44,11 @@ struct RouteCommand: ParsableCommand {
         let hindered = causes.filter { $0.obstacles != nil }
         if !hindered.isEmpty { printer.obstacles = Dictionary(hindered.map { ($0.node, $0.obstacles ?? []) }) { $1 } }
         let status = nodes.allNodes ? printer.print(survey) : printer.printOne(of: survey)
-        if !json { for line in (printer.causes ?? hindered).lines { printError("hearsay: at \(line)") } }
+        // They explain the route, and are errors only if there is none.
+        let hasRoute = survey.rows.contains { (try? $0.route.get()) != nil }
+        for line in (printer.causes ?? hindered).lines where !json {
+            if hasRoute { printLine("at \(line)") } else { printError("hearsay: at \(line)") }
+        }
         if status != 0 { throw ExitCode(status) }
     }
 

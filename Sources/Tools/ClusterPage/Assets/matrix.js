@@ -67,7 +67,7 @@ const isLost = (row) => row.cells.some(([kind]) => kind === "lost");
 
 /// The broker groups that are drained at some node.
 let drained = new Set();
-/// For each node, the names of the groups that are `drained` there and of those that take `noSends`.
+/// For each node, the names of the groups that are `drained` there, that producers avoid (`noSends`), and to which `sendsFail`.
 let restricted = [];
 
 const obstaclesAt = (node) => (node.obstacles ?? []).filter(({ kind }) => hasText(`obstacle.${kind}`));
@@ -89,7 +89,10 @@ export const take = (round, findings) => {
   if (names.join("\n") !== nodes.map((node) => node.name).join("\n")) makeHeads(names);
   nodes = round.nodes;
   drained = new Set(nodes.flatMap((node) => node.drained ?? []));
-  restricted = nodes.map((node) => ({ drained: new Set(node.drained), noSends: new Set(obstaclesAt(node).map(({ broker }) => broker)) }));
+  restricted = nodes.map((node) => ({
+    drained: new Set(node.drained), sendsFail: new Set(node.sendsFail),
+    noSends: new Set(obstaclesAt(node).map(({ broker }) => broker).filter((broker) => !node.sendsFail?.includes(broker))),
+  }));
   const sources = new Set(nodes.flatMap((node) => node.otherSources ?? [])
     .map(({ name, id, host, address }) => t("brokers.otherSource", { broker: `${name}:${id}`, host, address })));
   find("sources").hidden = !sources.size;
@@ -121,10 +124,11 @@ const dropGhosts = (round) => {
 };
 let hasFewer = false;
 
-/// The indices of the nodes at which a row's group is drained, and at which it takes no sends.
+/// The indices of the nodes at which a row's group is drained, is avoided, and gets sends that fail.
 const restrictions = (row) => ({
   drainedAt: [...nodes.keys()].filter((index) => restricted[index].drained.has(row.name)),
   noSendsAt: [...nodes.keys()].filter((index) => restricted[index].noSends.has(row.name)),
+  sendsFailAt: [...nodes.keys()].filter((index) => restricted[index].sendsFail.has(row.name)),
 });
 
 /// What the table says of each broker, for the picture. `states` has the word of each cell.
@@ -297,10 +301,10 @@ const drawRow = (element, index, now) => {
   mark(element, "aria-rowindex", index + 2);
   const [head, clusterName, role, address, topics] = element.children;
   const [name, id, tag] = head.children;
-  const { drainedAt, noSendsAt } = restrictions(row);
+  const { drainedAt, noSendsAt, sendsFailAt } = restrictions(row);
   const reasons = nodes.flatMap((node) => obstaclesAt(node).filter(({ broker }) => broker === row.name)
     .map(({ broker, kind }) => `${node.name}: ${t(`obstacle.${kind}`, { broker })}`)).join("\n");
-  say(tag, badge("cell.drained", drainedAt) || badge("cell.noSends", noSendsAt));
+  say(tag, badge("cell.sendsFail", sendsFailAt) || badge("cell.drained", drainedAt) || badge("cell.noSends", noSendsAt));
   mark(tag, "title", reasons);
   say(name, row.name);
   say(id, `:${row.id}`);

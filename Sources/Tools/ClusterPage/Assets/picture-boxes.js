@@ -8,6 +8,7 @@ import { shape, text, widthOf } from "./svg.js";
 const looks = {
   lost: ["✕", "failed"], missing: ["✕", "failed"], problem: ["✕", "failed"], aside: ["⊘", "excluded"], protected: ["◆", "covered"],
   learned: ["◇", "covered"], late: ["▲", "unusual"], drained: ["●", "drained"], noSends: ["●", "unusual"], gone: ["–", "removed"],
+  sendsFail: ["✕", "failed"],
 };
 const lineHeight = 17;
 
@@ -33,10 +34,10 @@ const box = ({ isNarrow, ...place }, lines, look, attributes) => {
 /// A note names its nodes, unless it holds for all that respond.
 const noteLine = ({ state, role, at }, nodes) => {
   const [sign, look] = looks[state];
-  const word = t(["protected", "problem"].includes(state) ? `picture.${state}` : `cell.${state}`);
+  const word = t(state === "problem" ? "picture.problem" : `cell.${state}`);
   const isEverywhere = !at || at.length === nodes.filter(({ up }) => up).length;
   const places = isEverywhere ? [] : [listed(at.map((node) => nodes[node].name)), t("count.nodes", { count: at.length })];
-  const forms = isEverywhere ? [word] : places.map((place) => t(state === "noSends" ? "cell.noSendsAt" : "picture.at", { state: word, nodes: place }));
+  const forms = isEverywhere ? [word] : places.map((place) => t(["noSends", "sendsFail"].includes(state) ? `cell.${state}At` : "picture.at", { state: word, nodes: place }));
   return { look, forms: forms.map((form) => `${sign} ${role ? `${t(`role.${role}`)} ` : ""}${form}`) };
 };
 

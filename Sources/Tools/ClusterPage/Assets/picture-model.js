@@ -16,7 +16,7 @@ const lines = {
 };
 const faults = Object.keys(lines).filter((state) => ["broken", "late"].includes(lines[state]));
 const worstLineFirst = ["cut", "broken", "late", "unknown", "up"];
-const worstNoteFirst = ["lost", "aside", "missing", "problem", "protected", "learned", "late", "drained", "noSends", "gone"];
+const worstNoteFirst = ["lost", "aside", "missing", "sendsFail", "problem", "protected", "learned", "late", "drained", "noSends", "gone"];
 
 const collect = (items, keyOf) => {
   const lists = new Map();
@@ -65,7 +65,8 @@ const notesOf = (replicas, nodes) => {
     const role = affected.length < replicas.length && roles.size === 1 ? [...roles][0] : undefined;
     return { state, role, at: indicesWhere(nodes, (_, node) => affected.some(({ states }) => states[node] === state)) };
   }).filter(({ at }) => at.length);
-  const { isTroubled, drainedAt, noSendsAt } = replicas[0];
+  const { isTroubled, drainedAt, noSendsAt, sendsFailAt } = replicas[0];
+  if (sendsFailAt.length) notes.push({ state: "sendsFail", at: sendsFailAt });
   if (isTroubled && !notes.length) notes.push({ state: "problem" });
   if (drainedAt.length) notes.push({ state: "drained", at: drainedAt });
   else if (noSendsAt.length) notes.push({ state: "noSends", at: noSendsAt });

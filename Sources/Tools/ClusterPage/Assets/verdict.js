@@ -32,9 +32,8 @@ export const showTopics = ([count, healthy] = []) => {
 export const showKept = (lines = []) => {
   find("kept").hidden = !lines.length;
   keep(find("kept"), [...lines.keys()], (index) => index, () => make("li"), (element, index) => {
-    const { nodes, broker, count, overdueMillis: overdue } = lines[index];
-    const apache = t(overdue === undefined ? "kept.learned" : overdue < 0 ? "kept.due" : "kept.overdue", { count, time: short(Math.abs(overdue ?? 0)) });
-    say(element, t("kept.gives", { count: nodes.length, nodes: listed(nodes), brokers: count > 1 ? t("count.brokers", { count }) : broker, apache }));
+    const { nodes, broker, count } = lines[index];
+    say(element, t(count > 1 ? "kept.several" : "kept.one", { count, nodes: listed(nodes), broker }));
   });
 };
 

@@ -102,6 +102,8 @@ public struct ClusterDifference: Hashable, Sendable, Encodable {
     var statement: Statement?
     /// Why `broker` takes no sends at the nodes where it is read-only or omitted, if they all give one reason.
     var obstacle: SendObstacle?
+    /// Whether the nodes that lack the broker have no record of it, so that its `namesrvAddr` may lack them.
+    var mayBeUnlisted = false
 
     private enum CodingKeys: CodingKey {
         case kind, subject, broker, here, there, sinceMillis, text, advice, topics, isReportedByNodes, cause

@@ -23,7 +23,7 @@ struct ClusterJudgement {
     var findings: [ClusterFinding] {
         let (rows, majority) = (model.brokersByID, unreachableMajority)
         let nodes = readings.flatMap(node) + misfits + unseenPeers + oldLists + Self.reported(readings)
-        let topics = Self.outages(readings, rows) + RouteComparison(readings).findings(model.differences)
+        let topics = Self.outages(readings, rows, model.differences) + Self.droppedTopics(readings) + RouteComparison(readings).findings(model.differences)
         let groups = brokers(rows, mayBePartitioned: !majority.isEmpty) + Self.routing(readings)
         // A topic that has lost its route is more than a name that clients ask for in vain.
         let lost = Set(topics.flatMap { $0.members ?? [] })

@@ -15,13 +15,16 @@ extension ClusterComparison {
         let talking = readings.filter { $0.isUp && $0.gossip?.isOn == true }
         for reading in talking {
             for var divergence in reading.gossip?.divergences ?? [] where divergence.isReported {
+                var wasLost = false
                 if divergence.side == .teller, let name = divergence.broker,
                     let lost = reading.lost(ReplicaKey(name: name, id: divergence.id ?? 0))
                 {
-                    divergence.sinceMillis = lost.duration
+                    (divergence.sinceMillis, wasLost) = (lost.duration, true)
+                    divergence.advice = "check the network from \(host(of: lost.address)) to \(reading.name)"
                 }
                 let key = ClusterDifference.Key(kind: divergence.commonKind, subject: divergence.subject)
                 findings[key, default: Finding(divergence)].add(divergence, from: reading.name)
+                if wasLost { findings[key]?.wasLost = true }
             }
         }
         return findings.sorted { $0.key < $1.key }.map { key, finding in
@@ -31,7 +34,7 @@ extension ClusterComparison {
                 sinceMillis: finding.since,
                 text: finding.divergence.safeText, advice: finding.divergence.advice, isReportedByNodes: true,
                 cause: key.kind == .missing || key.kind == .late ? .noHeartbeats : nil,
-                statement: finding.divergence.statement)
+                statement: finding.divergence.statement, mayBeUnlisted: key.kind == .missing && !finding.wasLost)
         }
     }
 }
@@ -40,6 +43,8 @@ extension ClusterComparison {
 private struct Finding {
     var divergence: GossipReport.Divergence
     var since: Int64?
+    /// Whether a node that lacks the broker has had it.
+    var wasLost = false
     private var here: Set<String> = []
     private var there: Set<String> = []
     private var pairs: Set<[String]> = []

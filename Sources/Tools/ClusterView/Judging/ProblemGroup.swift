@@ -31,7 +31,7 @@ public struct ProblemGroup: Hashable, Sendable, Encodable {
 
     /// Groups findings and keeps their order.
     ///
-    /// Findings about brokers and topics are grouped by kind. A master that is silent or lost is reported in the line of its
+    /// Findings about brokers and topics are grouped by their advice. A master that is silent or lost is reported in the line of its
     /// masterless group only, and the connections that an isolated node lacks in the line of that node only.
     public static func all(_ findings: [ClusterFinding]) -> [ProblemGroup] {
         let masters = Set(findings.filter { $0.kind == .masterless }.map { "\($0.subject):0" })
@@ -45,7 +45,8 @@ public struct ProblemGroup: Hashable, Sendable, Encodable {
                 && !isolated.isDisjoint(with: finding.members ?? [finding.subject])
         }
         let groups = grouped(findings.filter { !isCause($0) && !isConsequence($0) }) {
-            $0.problem.several == nil ? nil : "\($0.kind.rawValue) \($0.level.rawValue)"
+            let nodes = $0.problem == .cutOffTopics ? $0.statement.values[.nodes] : nil
+            return $0.problem.several == nil ? nil : [$0.problem.family.rawValue, $0.level.rawValue, nodes]
         }
         return groups.map { group in
             var line = ProblemGroup(group)
@@ -79,7 +80,7 @@ public struct ProblemGroup: Hashable, Sendable, Encodable {
             first.problem == .noLink
             ? linkStatement(findings.compactMap(\.members))
             : Statement(first.problem, nil, [.count: "\(findings.count)"])
-        if first.problem == .missingTopic { statement.values[.nodes] = first.statement.values[.nodes] }
+        if [.missingTopic, .cutOffTopics].contains(first.problem) { statement.values[.nodes] = first.statement.values[.nodes] }
         if first.statement.values[.topics] != nil {
             let topics = Set(findings.flatMap { $0.members ?? [] }).sorted()
             let unnamed = findings.map(\.unnamedMembers).reduce(0, +)

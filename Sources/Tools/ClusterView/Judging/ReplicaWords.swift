@@ -107,11 +107,13 @@ struct ReplicaWords {
             return "wait for its next registration (30 s): \(lacking.name) started only "
                 + "\(DurationText.short(status.uptimeMillis)) ago; if it does not register, \(checkNetwork)"
         }
-        // A node that has heard the broker before is in its namesrvAddr.
-        if departure != nil { return checkNetwork }
+        guard mayBeUnlisted else { return checkNetwork }
         return checkNetwork + ", and that its namesrvAddr lists "
             + enumeration(there.map { $0.node.address.description })
     }
+
+    /// A node that has received the broker's heartbeats before is in its namesrvAddr.
+    var mayBeUnlisted: Bool { departure == nil && lacking.lost(key) == nil }
 
     private var checkNetwork: String { "check the network from \(host) to \(theirPlaces)" }
 

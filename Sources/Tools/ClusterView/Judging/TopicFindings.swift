@@ -6,7 +6,9 @@ import TerminalText
 
 extension ClusterJudgement {
     /// One finding for each broker group. It names the nodes if others still reach the master.
-    static func outages(_ readings: [NodeReading], _ rows: [ClusterModel.BrokerRow]) -> [ClusterFinding] {
+    static func outages(_ readings: [NodeReading], _ rows: [ClusterModel.BrokerRow], _ differences: [ClusterDifference])
+        -> [ClusterFinding]
+    {
         // A deletion is an order, whichever node has received it.
         let deleted = Dictionary(
             readings.flatMap { $0.status?.topics?.deleted ?? [:] }.map { ($0, $1) }, uniquingKeysWith: min)
@@ -36,17 +38,26 @@ extension ClusterJudgement {
                 let isServed = rows.contains {
                     $0.name == broker && $0.id == 0 && $0.sights.contains { $0.isServed == true }
                 }
-                let problem = reports.compactMap(\.outage.problem.problem).min() ?? .topicOutage
+                var problem = reports.compactMap(\.outage.problem.problem).min() ?? .topicOutage
                 // Deletion is no advice for a topic that other nodes may still serve.
                 let isGone =
                     problem == .unregisteredTopics && !broker.isEmpty
                     || !rows.contains { $0.name == broker || broker.isEmpty }
+                let nodes = reports.map(\.node)
+                // The nodes that have the master's registration or its port's silence know better than the others.
+                let mayBeCut = broker.isEmpty || ![.unreachableTopics, .unregisteredTopics].contains(problem)
+                if mayBeCut, isCut(broker, from: nodes, readings, rows, differences) {
+                    problem = .cutOffTopics
+                } else if broker.isEmpty {
+                    problem = .brokerlessTopics
+                }
+                let namesNodes = isServed || [.unregisteredTopics, .cutOffTopics, .brokerlessTopics].contains(problem)
                 let unrouted = isGone ? reports.compactMap(\.outage.unrouted).filter(topics.contains).min() : nil
                 let statement = Statement(
                     problem, broker,
                     [
-                        .number: "\(count)", .topics: topics.listed(of: count),
-                        .nodes: isServed || problem == .unregisteredTopics ? reports.map(\.node).listed : nil,
+                        .number: "\(count)", .topics: topics.listed(of: count), .nodes: namesNodes ? nodes.listed : nil,
+                        .unlisted: problem == .cutOffTopics && broker.isEmpty ? "true" : nil,
                         .argument: unrouted.map { shellArguments([$0], options: []) },
                     ])
                 var finding = ClusterFinding(
@@ -54,6 +65,52 @@ extension ClusterJudgement {
                 finding.unnamedMembers = count - topics.count
                 return finding
             }
+    }
+
+    /// Whether none of these nodes receives the heartbeats of the group's master on time, and another node does.
+    ///
+    /// - Parameter group: empty for any group.
+    private static func isCut(
+        _ group: String, from nodes: [String], _ readings: [NodeReading], _ rows: [ClusterModel.BrokerRow],
+        _ differences: [ClusterDifference]
+    ) -> Bool {
+        let masters = rows.filter { $0.id == 0 && ($0.name == group || group.isEmpty) }
+        let receiving = readings.indices.filter { node in
+            masters.contains { row in
+                if case .heard = row.sights[node] { !row.isLate(at: node) } else { row.sights[node] == .listed }
+            }
+        }.map { readings[$0].name }
+        // Gossip also reports the nodes that were not asked.
+        let reported = differences.filter { $0.cause == .noHeartbeats && $0.subject == "\(group):0" }.flatMap(\.here)
+        let others = receiving + reported.filter { !readings.names.contains($0) }
+        return !others.isEmpty && !others.contains(where: nodes.contains)
+    }
+
+    /// One finding for each master to which routes lead topics that it no longer has. Other findings report a master that has failed.
+    static func droppedTopics(_ readings: [NodeReading]) -> [ClusterFinding] {
+        let reports = readings.flatMap { $0.status?.topics?.partialOutages ?? [] }.filter { $0.problem.problem == .droppedTopics }
+        return grouped(reports, by: \.broker).map { reports in
+            let topics = Set(reports.flatMap(\.topics)).sorted()
+            let count = reports.map(\.count).reduce(topics.count, max)
+            let statement = Statement(
+                .droppedTopics, reports[0].broker,
+                [
+                    .number: "\(count)", .topics: topics.listed(of: count),
+                    .argument: count == 1 ? shellArguments(topics, options: clusterOption(of: reports[0].broker, readings)) : nil,
+                ])
+            var finding = ClusterFinding(statement, since: reports.compactMap(\.sinceMillis).max(), members: topics)
+            finding.unnamedMembers = count - topics.count
+            return finding
+        }
+    }
+
+    /// `admin topic create` needs the option if there are several clusters.
+    private static func clusterOption(of group: String, _ readings: [NodeReading]) -> [String] {
+        let brokers = readings.flatMap { $0.status?.brokers ?? [] }
+        guard let cluster = brokers.first(where: { $0.name == group })?.cluster,
+            brokers.contains(where: { $0.cluster != cluster })
+        else { return [] }
+        return ["--cluster", cluster]
     }
 
     /// One finding for each problem and subject. It names the nodes that report it, unless all do.
@@ -76,7 +133,7 @@ extension ClusterJudgement {
 }
 
 extension ClusterModel {
-    /// How many topics clients ask for, and how many of them work and have the same readable queues at all nodes.
+    /// How many topics clients ask for, and how many of them work at all their masters and have the same readable queues at all nodes.
     /// Nil if no node reports it.
     package var topicsInUse: (count: Int, healthy: Int)? {
         let reports = nodes.compactMap { $0.status?.topics }
@@ -84,9 +141,22 @@ extension ClusterModel {
         let broken = findings.filter { $0.statement.values[.topics] != nil }
         let inUse = Set(reports.flatMap(\.inUse))
         let split = RouteComparison(nodes.map(\.reading)).splitTopics.map { TopicReport.key($0.utf8) }
+        let partial = reports.flatMap { $0.partialOutages ?? [] }.flatMap(\.topics)
         let named = inUse.intersection(split).union(
-            broken.flatMap { $0.members ?? [] }.map { TopicReport.key($0.utf8) })
+            (broken.flatMap { $0.members ?? [] } + partial).map { TopicReport.key($0.utf8) })
         let count = reports.map(\.inUseCount).reduce(named.union(inUse).count, max)
         return (count, max(0, count - named.count - broken.map(\.unnamedMembers).reduce(0, +)))
+    }
+}
+
+extension NodeReading {
+    /// The groups to which this node's routes lead sends that fail, sorted.
+    package var groupsWithFailingSends: [String] {
+        let topics = status?.topics
+        let routed = (topics?.outages ?? []).filter {
+            $0.problem.problem == .unreachableTopics || $0.problem.problem == .unregisteredTopics && $0.unrouted == nil
+        }
+        let failed = obstacles.filter { $0.obstacle == .masterFailed }.map(\.broker)
+        return Set((routed + (topics?.partialOutages ?? [])).map(\.broker) + failed).sorted()
     }
 }

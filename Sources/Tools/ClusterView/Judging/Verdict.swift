@@ -22,7 +22,9 @@ package struct Verdict: Sendable {
         (problems, differences) = (found, all.filter { !found.contains(where: $0.explains) })
         for (index, problem) in found.enumerated() where problem.kind == .noBrokers {
             guard let cause = all.first(where: { $0.explains(problem) }) else { continue }
+            problems[index].statement.values[.unlisted] = cause.statement.values[.unlisted]
             problems[index].refine(to: .allBrokersCut, number: cause.members.count)
+            problems[index].advice = problems[index].statement.advice
             (problems[index].members, problems[index].sinceMillis) = (cause.members, cause.sinceMillis)
         }
         let lines =

@@ -149,8 +149,8 @@ public struct BrokerExplanation: Sendable, Encodable {
             (opinion.ageMillis, opinion.timeoutMillis, opinion.heldMillis) = (age, timeout, held)
             let time = held.map { " for \(DurationText.short($0)) more" } ?? ""
             opinion.why =
-                "protected: no heartbeat here for \(DurationText.short(age)) (timeout \(DurationText.short(timeout))); "
-                + "kept\(time) because \(peers.isEmpty ? "a peer receives its heartbeats" : peers)"
+                "kept: no heartbeat here for \(DurationText.short(age)) (timeout \(DurationText.short(timeout))); "
+                + "it stays\(time) because \(peers.isEmpty ? "a peer receives its heartbeats" : peers)"
         case .aside(let age, let timeout):
             opinion.source = "aside"
             (opinion.ageMillis, opinion.timeoutMillis) = (age, timeout)
@@ -195,7 +195,11 @@ public struct BrokerExplanation: Sendable, Encodable {
             clauses[0] += " (full registration \(DurationText.short(broker.registrationAgeMillis)) ago)"
         }
         if broker?.connected == false { clauses.append("its connection is closed") }
-        if let obstacle = ProbeWords.obstacle(broker?.probe) { clauses.append("not probed: \(obstacle)") }
+        if let silence = broker?.portSilentMillis {
+            clauses.append("its port has not answered for \(DurationText.short(silence))")
+        } else if let obstacle = ProbeWords.obstacle(broker?.probe) {
+            clauses.append("not probed: \(obstacle)")
+        }
         let rest =
             age < timeout ? "expires in \(DurationText.short(timeout - age))" : "expires at the next scan"
         let isLate = age > broker?.lateAfter ?? .max

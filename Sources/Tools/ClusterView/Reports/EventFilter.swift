@@ -87,6 +87,8 @@ struct EventFilter: Sendable {
         case (_, EventCause(.masterless)) where hiddenGroups.contains(link):
             hiddenGroups.remove(link)
             return nil
+        // The broker has stayed in the routes, and its registration has its own line.
+        case (.learnedDropped, _) where event.text.hasSuffix("now registers with this node"): return nil
         case (.held, _) where isStopped[link] == true: return nil
         default: return EventGroup(event, at: node)
         }

@@ -8,6 +8,11 @@ extension TopicState {
         RemotingCommand(request: RequestCode.explainTopic, fields: ["topic": topic, "kinds": "true"])
     }
 
+    /// Whether an obstacle is a master that cannot take the sends, so that the route may still show writable queues.
+    var hasFailingSends: Bool {
+        obstacleKinds?.contains { [.excluded, .masterFailed, .unregistered].contains($0.obstacle) } == true
+    }
+
     /// Adds the member `cause`, from which the console builds its sentence. It names at most ten obstacles.
     package func encode(to json: inout JSONWriter) {
         json.member("cause") { json in
@@ -54,6 +59,7 @@ public struct TopicCause: Encodable, Hashable, Sendable {
         _ answers: [NodeAnswer<TopicState>], view: String? = nil, nearest: String?, time: (Int64) -> String
     ) -> [TopicCause] {
         let routing = answers.filter { $0.content?.hasRoute == true }.map(\.node)
+        let isKnown = answers.contains { [.deleted, .dropped, .brokerLeft].contains($0.content?.state) }
         return answers.compactMap { answer in
             guard let state = answer.content else { return nil }
             if let view, state.view == nil, state.state == .writable {
@@ -64,7 +70,7 @@ public struct TopicCause: Encodable, Hashable, Sendable {
             var text = text(of: state, time: time)
             if !state.hasRoute, !routing.isEmpty {
                 text += "; it is missing at this node only, \(enumeration(routing)) can route it"
-            } else if !state.hasRoute, state.wallMillis == nil, let nearest {
+            } else if !state.hasRoute, !isKnown, let nearest {
                 text += "; did you mean '\(nearest)'?"
             }
             return TopicCause(
@@ -88,6 +94,7 @@ public struct TopicCause: Encodable, Hashable, Sendable {
         return switch state.state {
         case .writable: "it has a route with writable queues\(place)\(others)\(exceptions.joined())"
         case .notWritable where state.needsEveryGroup == true: "it needs every group of its orderTopicConf\(others)"
+        case .notWritable where state.hasFailingSends: "its sends fail\(place): \(list(state.obstacles ?? []))"
         case .notWritable: "it has no writable queue\(place): \(list(state.obstacles ?? []))"
         case .deleted: "it was deleted\(when)"
         case .dropped: "its last broker, \(broker), no longer registers it"

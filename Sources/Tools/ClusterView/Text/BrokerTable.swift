@@ -21,7 +21,7 @@ struct BrokerTable {
         let sights = rows.flatMap(\.sights)
         var legend: [String] = []
         if sights.contains(where: \.isProtected) {
-            legend.append("p: protected; late at this node, but a peer receives its heartbeats")
+            legend.append("k: kept; late at this node, but a peer receives its heartbeats")
         }
         if sights.contains(where: \.isAside) {
             legend.append("x: excluded from routes because it does not answer; see hearsay explain")
@@ -72,7 +72,7 @@ struct BrokerTable {
         case .missing: return palette.paint("missing", .red)
         case .listed: return "listed"
         case .heard(let age, _): return palette.paint(DurationText.short(age), isLate ? .yellow : .green)
-        case .protected(let age, _, _): return palette.paint("\(DurationText.short(age)) p", .yellow)
+        case .protected(let age, _, _): return palette.paint("\(DurationText.short(age)) k", .yellow)
         case .aside(let age, _): return palette.paint("\(DurationText.short(age)) x", .red)
         case .learned(let age, _, _):
             return palette.paint(age.map { "\(DurationText.short($0)) l" } ?? "l", .yellow)

@@ -27,7 +27,7 @@ struct GroupText {
     /// One sentence for the brokers that some nodes serve only because of gossip, up to `limit` of them.
     func gossip(_ model: ClusterModel) -> [String] {
         KeptBrokers.all(model.brokers, nodes: model.nodes.map(\.name)).prefix(limit)
-            .flatMap { wrapped("GOSSIP: \($0.sentence)", to: width, indent: 2) }.map { palette.paint($0, .green) }
+            .flatMap { wrapped("GOSSIP: \($0.sentence)", to: width, indent: 2) }.map { palette.paint($0, .yellow) }
     }
 
     /// The sections that are not empty, each after a blank line.

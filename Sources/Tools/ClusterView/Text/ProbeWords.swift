@@ -32,9 +32,9 @@ enum ProbeWords {
 }
 
 extension NodeReading {
-    /// `NodeStatus.Broker.probe` of each broker that has one.
+    /// `NodeStatus.Broker.probe` of each broker that has one. A port that has stopped answering is a problem of its own.
     var probes: [ReplicaKey: ProbeState] {
-        let pairs = status?.brokers.compactMap { broker in
+        let pairs = status?.brokers.filter { $0.portSilentMillis == nil }.compactMap { broker in
             broker.probe.map { (ReplicaKey(name: broker.name, id: broker.id), $0) }
         }
         return Dictionary(pairs ?? []) { first, _ in first }

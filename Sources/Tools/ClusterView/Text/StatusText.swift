@@ -77,7 +77,7 @@ extension ClusterStatus {
     private func peerTable(_ palette: Palette) -> TextTable {
         var table = TextTable([
             .left("NODE"), .left("PEER"), .left("SESSION"), .right("ROUND TRIP"), .right("LAST EXCHANGE"),
-            .left("GOSSIP"), .left("STATE"), .left("AGREES"),
+            .left("GOSSIP"), .left("STATE"),
         ])
         let unasked = model.unaskedPeers
         for node in nodes {
@@ -89,7 +89,7 @@ extension ClusterStatus {
                         : palette.paint(unasked.contains(peer.name) ? "none" : "down", .red),
                     peer.roundTripMicros.map(milliseconds) ?? "-",
                     peer.lastExchangeMillis.map { "\(DurationText.short($0)) ago" } ?? "-", peer.mode ?? "-",
-                    peer.state?.rawValue ?? "-", peer.agrees.map { $0 ? "yes" : palette.paint("no", .red) } ?? "-",
+                    peer.state?.rawValue ?? "-",
                 ])
             }
         }

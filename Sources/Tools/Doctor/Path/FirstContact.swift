@@ -39,7 +39,7 @@ package enum PortFailure: Error, Equatable {
         case .grpc: "this is a gRPC port, such as port 8081 of a proxy"
         case .replication: "this is a broker's replication port"
         case .otherProtocol: "it answers in another protocol"
-        case .tls(let reason): "TLS failed: \(reason)"
+        case .tls(let reason): reason.contains("TLS failed: ") ? reason : "TLS failed: \(reason)"
         }
     }
 

@@ -61,6 +61,15 @@ struct RouteCheck {
         ]
     }
 
+    /// The dry run for a topic without a route. With several RocketMQ clusters, the command needs one.
+    private func creation(near group: String?) -> String {
+        let groups = servers.flatMap { $0.groups ?? [] }
+        let clusters = Set(groups.map(\.cluster)).sorted()
+        guard clusters.count > 1 else { return creation(["--dry-run"]) }
+        let cluster = groups.first { $0.brokerName == group }?.cluster ?? clusters[0]
+        return creation(["--cluster", clipped(cluster), "--dry-run"])
+    }
+
     private func creation(_ options: [String]) -> String {
         let list = servers.filter { $0.groups != nil }.map { "\($0.address)" }.joined(separator: ";")
         return "hearsay admin topic create "
@@ -69,17 +78,36 @@ struct RouteCheck {
 
     private var missingBrokers: Verdict? {
         let all = Set(servers.flatMap { $0.routes[topic]?.queueDatas ?? [] }.filter(\.isReadable).map(\.brokerName))
-        let gaps = servers.compactMap { server -> String? in
+        let gaps = servers.compactMap { server -> (server: ServerFacts, groups: [String])? in
             let route = server.routes[topic]
             guard route != nil || server.lookups[topic]?.code == ResponseCode.topicNotExist else { return nil }
             let missing = all.subtracting(route?.queueDatas.map(\.brokerName) ?? [])
-            return missing.isEmpty ? nil : "NameServer \(server.address) lacks \(listed(missing))"
+            return missing.isEmpty ? nil : (server, missing.sorted())
         }
-        if gaps.isEmpty { return nil }
-        return .failed(
-            "\(gaps.joined(separator: "; ")), so members that ask different NameServers divide different queues",
-            fix: "check that broker's namesrvAddr, and its link to that NameServer. "
-                + "Hearsay's gossip (gossip.mode: protect) prevents this fault when a link fails")
+        guard let (server, groups) = gaps.first else { return nil }
+        let lacks = gaps.map { "NameServer \($0.server.address) lacks \(listed($0.groups))" }.joined(separator: "; ")
+        let text = "\(lacks), so members that ask different NameServers divide different queues"
+        let suspect = suspect(forQueuesOf: groups, missingAt: server)
+        guard case .link = suspect else { return .failed(text, blaming: suspect) }
+        return Verdict(
+            result: .failed, text: text,
+            fix: "\(suspect.fix). Hearsay's gossip (gossip.mode: protect) prevents this fault when a link fails",
+            suspect: suspect)
+    }
+
+    /// Why a NameServer lacks queues that another one has on these groups.
+    private func suspect(forQueuesOf groups: [String], missingAt server: ServerFacts) -> Suspect {
+        let empty = path.used.keys.filter { master in
+            guard master.id == 0, case .answers(let answers) = path.brokers[master.address] else { return false }
+            return groups.contains(master.name) && answers.missingTopics.contains(topic)
+        }.map(\.name).sorted()
+        if !empty.isEmpty { return .stores(empty, creation: creation(near: empty[0])) }
+        return suspect(forMastersOf: groups, at: server)
+    }
+
+    private func suspect(forMastersOf groups: [String], at server: ServerFacts) -> Suspect {
+        let hasHadThem = server.reasons[topic]?.broker != nil || groups.contains { server.problems?.value?.hasLost($0) == true }
+        return path.suspect(forMastersOf: groups, missingAt: server, hasHadThem: hasHadThem)
     }
 
     private var difference: Verdict? {
@@ -140,7 +168,8 @@ struct RouteCheck {
                 .remarking(stopped.isEmpty ? [] : ["the drained master of \(listed(stopped)) has stopped"])
         }
         return .failed(
-            "there is no master of \(listed(masterless)), so reading depends on a slave", fix: ServerCheck.noMaster)
+            "there is no master of \(listed(masterless)), so reading depends on a slave",
+            blaming: suspect(forMastersOf: masterless, at: server))
     }
 
     private func judgeWriting(_ route: TopicRouteData, _ server: ServerFacts) -> Verdict {
@@ -158,7 +187,7 @@ struct RouteCheck {
         let stopped = masterless + server.groups(of: topic, with: [.noMaster])
         // Producers of an ordered topic ignore a drain.
         if stopped.contains(where: { !server.hasDrained($0) || targets.isEmpty || targets.contains($0) }) {
-            return .failed(text, fix: ServerCheck.noMaster)
+            return .failed(text, blaming: suspect(forMastersOf: Set(stopped).sorted(), at: server))
         }
         if route.queueDatas.isEmpty {
             return .failed(text + "; the route lists no broker", fix: Self.emptyView)
@@ -191,19 +220,20 @@ struct RouteCheck {
         }
         if server.hasNoBroker { return .notChecked(text + "; the NameServer has no broker") }
         if server.mayCreate(topic) != nil { text += "; a send may create it automatically" }
+        // This server's own record comes first.
+        let known = ([server] + servers).compactMap { $0.reasons[topic] }
+            .first { [.deleted, .dropped, .brokerLeft].contains($0.state) }
+        if known?.state == .deleted { return .failed(text, blaming: .deletion(creation: creation(near: nil))) }
         if isElsewhere {
-            return .failed(
-                text, fix: "add this NameServer to the brokers' namesrvAddr, and check the network between them")
+            let groups = Set(servers.flatMap { $0.routes[topic]?.queueDatas ?? [] }.map(\.brokerName)).sorted()
+            return .failed(text, blaming: suspect(forQueuesOf: groups, missingAt: server))
         }
-        if let state = server.reasons[topic], state.state == .brokerLeft {
-            return .failed(text, fix: "start \(state.broker ?? "that broker")")
+        if let broker = known?.broker {
+            let isDropped = servers.contains { $0.reasons[topic]?.state == .dropped }
+            return .failed(text, blaming: isDropped ? .stores([broker], creation: creation(near: broker)) : .masters([broker]))
         }
         let hint = nearestName(to: topic, among: server.topics.sorted()).map { "; did you mean '\($0)'?" } ?? ""
-        return .failed(
-            text + hint,
-            fix:
-                "check its spelling and the client's namespace, and that its broker runs; if it is new, this prints the plan to create it: \(creation(["--dry-run"]))"
-        )
+        return .failed(text + hint, blaming: .name(creation: creation(near: nil)))
     }
 }
 

@@ -5,11 +5,10 @@ import TerminalText
 enum ServerCheck {
     private static let wrongPort = "give clients the port of a NameServer, usually 9876"
     static let notReady =
-        "wait for it, usually 65 s at most; if it stays so, check that the brokers list it in their namesrvAddr"
-    static let noMaster = "start the master (brokerId=0), and check that its namesrvAddr lists all NameServers"
+        "wait for it, usually 65 s at most; if it stays so, hearsay status shows why"
 
     /// - Parameter coversAllGroups: whether no topic was given, so that every broker group matters.
-    static func verdict(on server: ServerFacts, coversAllGroups: Bool) -> Verdict {
+    static func verdict(on server: ServerFacts, in path: PathFacts, coversAllGroups: Bool) -> Verdict {
         switch server.state {
         case .fails(.grpc):
             .failed(
@@ -29,18 +28,22 @@ enum ServerCheck {
                 "this node has lost all brokers, and refuses lookups so that running clients keep their routes",
                 fix: "check that the brokers run, and check the network between them and this node")
         case .answers:
-            (coversAllGroups || server.hasNoBroker ? verdict(onGroupsOf: server) : .ok("it answers"))
+            (coversAllGroups || server.hasNoBroker ? verdict(onGroupsOf: server, path) : .ok("it answers"))
                 .remarking(server.problems?.reason.map { ["it does not report its problems: \($0)"] } ?? [])
         }
     }
 
-    private static func verdict(onGroupsOf server: ServerFacts) -> Verdict {
+    private static func verdict(onGroupsOf server: ServerFacts, _ path: PathFacts) -> Verdict {
         if server.lookups[Examination.defaultTopic]?.isNotReady == true {
             return .failed(
                 "it answers, but is not ready" + (server.hasNoBroker ? ", and has no broker" : ""), fix: notReady)
         }
         guard let groups = server.groups else {
             return .notChecked("it answers, but does not list all brokers at this port; name a topic")
+        }
+        if groups.isEmpty, let lost = server.problems?.value?.lostGroups, !lost.isEmpty {
+            let suspect = path.suspect(forMastersOf: lost.map(\.name).sorted(), missingAt: server, hasHadThem: true)
+            return .failed("it answers, but has no broker", blaming: suspect)
         }
         if groups.isEmpty {
             return .failed(
@@ -50,6 +53,9 @@ enum ServerCheck {
         let masterless = groups.filter { $0.brokerAddrs[0] == nil && !server.hasDrained($0.brokerName) }.map(
             \.brokerName)
         if masterless.isEmpty { return .ok("it answers, and has \(counted(groups.count, "broker group"))") }
-        return .failed("it answers, but has no master of \(listed(masterless))", fix: noMaster)
+        let hasHadThem = masterless.contains { server.problems?.value?.hasLost($0) == true }
+        return .failed(
+            "it answers, but has no master of \(listed(masterless))",
+            blaming: path.suspect(forMastersOf: masterless.sorted(), missingAt: server, hasHadThem: hasHadThem))
     }
 }

@@ -87,7 +87,7 @@ enum LaneState: String, Hashable, CaseIterable {
     var title: String {
         switch self {
         case .registered: "registered"
-        case .protected: "protected"
+        case .protected: "kept"
         case .learned: "learned"
         case .absent: "absent"
         case .silent: "not running"
