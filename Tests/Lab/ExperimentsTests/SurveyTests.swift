@@ -164,6 +164,24 @@ import Testing
         #expect(report.advice.allSatisfy { $0.effect.contains($0.kind == .gossip ? "30 → 15" : "instead of 30") })
     }
 
+    /// The loss of master b fails more sends, but its topic has another master already.
+    @Test(.slow, arguments: [3, 40]) func aSpreadShowsOnlyTheFaultThatItCures(remaining: Int) throws {
+        let changes = [
+            "topics=[{name: Own, groups: [broker-a]}, {name: Wide, groups: [broker-b, broker-c]}]", "sites={}",
+            "brokers=[{group: broker-a}, {group: broker-b}, {group: broker-c}]",
+            "clients={producers: [{topic: Own}, {topic: Wide}], consumers: [{topic: Own}]}",
+        ]
+        let report = try report(changes, runs: 5) { name, _ in
+            name.hasPrefix("after-")
+                ? [remaining, 0] : name.hasPrefix("master-power-loss-2") ? [90, 0, 90, 0] : [30, 0, 30, 0]
+        }
+        let effect = try #require(report.advice.first { $0.kind == .spread }).effect
+        #expect(
+            effect.contains(/When master broker-a loses power, 3 sends .* instead of 30/) == (remaining == 3),
+            "\(effect)")
+        #expect(effect.contains("instead of") == (remaining == 3), "\(effect)")
+    }
+
     @Test(arguments: [
         ("topics=[{name: A}, {name: Idle}]", "simulation: Idle."),
         ("sites.dc3=[ns-3, broker-c]", "producer-3 and consumer-3"),

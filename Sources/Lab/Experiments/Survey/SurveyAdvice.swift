@@ -95,9 +95,16 @@ struct SurveyAdvice {
             case .machine: .machinePowerLoss
             case .site: survey.scope == .all ? .sitePowerLoss : .siteIsolated
             }
-        if let trial = try trial("spread", of: worst(kind, rows), spreading, in: arm, laterRuns: 2 * runs, simulate) {
+        // A spread cures only the faults that hit all masters of a topic.
+        let fault = worst(kind, rows) { parties in
+            let hit = scenario.replicas.indices.filter { parties.contains(.broker($0)) }.map {
+                scenario.replicas[$0].group
+            }
+            return scenario.topics.contains { sent.contains($0.name) && Set($0.groups).isSubset(of: hit) }
+        }
+        if let trial = try trial("spread", of: fault, spreading, in: arm, laterRuns: 2 * runs, simulate), trial.helps {
             steps[0].effect += " When \(trial.text)"
-            if trial.helps { eased.insert(trial.fault) }
+            eased.insert(trial.fault)
         }
         changes = spreading
     }
@@ -179,9 +186,13 @@ struct SurveyAdvice {
     }
 
     /// The fault of a kind with the most failed sends; nil if it fails none.
-    private func worst(_ kind: SurveyFault.Kind, _ rows: [SurveyRow]) -> Survey.Case? {
+    private func worst(
+        _ kind: SurveyFault.Kind, _ rows: [SurveyRow], hitting isWanted: ([Party]) -> Bool = { _ in true }
+    ) -> Survey.Case? {
         let failed = rows.map { $0[scenario.arms[0], .sendsFailed]?.mean ?? 0 }
-        return zip(survey.cases, failed).filter { $0.fault.subjects[kind] != nil && $1 > 0 }.max { $0.1 < $1.1 }?.0
+        return zip(survey.cases, failed).filter { $0.fault.subjects[kind].map(isWanted) == true && $1 > 0 }.max {
+            $0.1 < $1.1
+        }?.0
     }
 
     private func trial(
