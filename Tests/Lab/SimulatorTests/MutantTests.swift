@@ -163,7 +163,7 @@ struct MutantTests {
         Catch(.anyKeyFits, 22, .observe, written: { $0.at(5, .oddity(.visit(.otherKey), node: 0)) }, stopAt: 10),
         Catch(.timingsUntold, 33, .observe, written: WrittenRuns.otherTimings, stopAt: 90),
         Catch(.lateDigestCounts, 22, .protect, 16, 300, 26),
-        Catch(.oldLinkSpeaks, 12, .protect, written: WrittenRuns.twoLives, seed: 4, stopAt: 94),
+        Catch(.oldLinkSpeaks, 12, .protect, written: WrittenRuns.twoLives, stopAt: 75),
         Catch(.deadLinkKept, 36, .observe, written: WrittenRuns.linkGoesDead, stopAt: 130),
         Catch(.trustDuplicates, 12, .protect, written: WrittenRuns.twoOfOneName, stopAt: 100),
         // Answers

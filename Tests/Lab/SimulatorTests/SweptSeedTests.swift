@@ -109,6 +109,10 @@ import Testing
             (11_311_122, .replicate, [16, 22, 178], 360),
             // A broker is killed while it waits for the others of its cluster at an isolated node, which then returns.
             (9_667_393, .protect, [119, 135], 1_215),
+            // A restarted node's first request is a single topic of a broker that it lacks, which is no contact yet.
+            (77_120_016, .protect, [58, 59, 60, 61, 165], 510),
+            // A broker is suspect during a handover, and answers before the node is ready.
+            (77_120_099, .protect, [29, 31, 96, 126, 171, 172, 187, 188, 189, 190, 201], 1_205),
         ] as [(UInt64, GossipMode, Set<Int>?, Int)])
     func holdsInItsSurroundings(seed: UInt64, mode: GossipMode, faults: Set<Int>?, until end: Int) {
         var cluster = ClusterOptions(seed: seed)

@@ -127,11 +127,11 @@ private final class History {
         case .pause: bench.pause(.seconds(86))
         default: return false
         }
-        checkFloor()
+        checkApachesRule()
         return true
     }
 
-    private func checkFloor() {
+    private func checkApachesRule() {
         if let removedAt = bench.removedAt, apache.lists(at: removedAt) { failure = "removed before Apache's rule" }
         if bench.detector.isDrained(Bench.id), !start.hasFastFailover, apache.lists(at: bench.now) {
             failure = "read-only although Apache's rule lists it"
@@ -143,7 +143,7 @@ private final class History {
         guard !isReused, start.port != .unprobed else { return }
         answer()
         bench.wait(Self.betweenProbes) { answer() }
-        checkFloor()
+        checkApachesRule()
         if bench.detector.isExcluded(Bench.id) { failure = "excluded although it answers" }
         if bench.detector.isDrained(Bench.id), !hasClosedProbe { failure = "read-only although it answers" }
     }
@@ -168,7 +168,7 @@ private final class History {
         for _ in 0..<5 {
             bench.send(.peer(.heartbeat(bench.now)))
             bench.wait(.seconds(30)) { if !isServed { failure = "not served although a peer receives it" } }
-            checkFloor()
+            checkApachesRule()
         }
     }
 

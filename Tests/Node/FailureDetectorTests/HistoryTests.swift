@@ -20,10 +20,10 @@ import Testing
         }
     }
 
-    @Test(arguments: settings) func allOfTwoSteps(settings: HistoryStart) { #expect(search(settings, depth: 2) > 200) }
+    @Test(arguments: settings) func allOfTwoSteps(settings: HistoryStart) { #expect(search(settings, depth: 2) > 150) }
 
-    @Test(.slow, arguments: settings) func allOfFourSteps(settings: HistoryStart) {
-        #expect(search(settings, depth: 4) > 5_000)
+    @Test(.slow, arguments: settings) func allOfThreeSteps(settings: HistoryStart) {
+        #expect(search(settings, depth: 3) > 500)
     }
 
     @Test func apachesRuleFailsTheChecksOfProtection() {

@@ -54,6 +54,9 @@ struct Heartbeats {
         }
     }
 
+    /// Whether an answer with this number is that to a registration.
+    func awaits(_ opaque: Int32, on stream: SimulatedStream) -> Bool { unanswered[stream.id]?[opaque] != nil }
+
     mutating func answered(_ header: borrowing CommandHeader, on stream: SimulatedStream) {
         guard var entry = unanswered[stream.id]?.removeValue(forKey: header.opaque) else { return }
         if unanswered[stream.id]?.isEmpty == true { unanswered[stream.id] = nil }

@@ -126,7 +126,11 @@ final class Wire {
         var rest = bytes
         while received[node].awaitsAnswer(on: stream), case .frame(let frame)? = try? Frame.first(in: rest) {
             rest = UnsafeRawBufferPointer(rebasing: rest[frame.length...])
-            if (try? header.decode(frame)) != nil { received[node].answered(header, on: stream) }
+            guard (try? header.decode(frame)) != nil else { continue }
+            if header.code == ResponseCode.success, received[node].awaits(header.opaque, on: stream) {
+                cluster.nodes[node].noteContact(at: cluster.nodes[node].host.now)
+            }
+            received[node].answered(header, on: stream)
         }
     }
 
@@ -136,7 +140,8 @@ final class Wire {
         while case .frame(let frame)? = try? Frame.first(in: rest), (try? header.decode(frame)) != nil {
             rest = UnsafeRawBufferPointer(rebasing: rest[frame.length...])
             onRequest?(header, node)
-            if header.code == RequestCode.registerBroker { node.noteContact(at: node.host.now) }
+            // Others count when they are accepted. A single topic of a broker that the node lacks is no registration.
+            if header.code == RequestCode.registerBroker, header.isOneway { node.noteContact(at: node.host.now) }
             if sender == cluster.administrator.host.ip {
                 commands["\(header.code) \(header.string("topic") ?? header.string("brokerName") ?? "")"] = time
             }

@@ -80,6 +80,8 @@ final class WarmUpChecks: GossipChecks, Invariant {
     private var filled: [(life: Int, isFilled: Bool)]
     /// By node: the groups from before its restart that it must still wait for.
     private var missing: [(life: Int, names: [String])]
+    /// By node and life: the brokers that were suspect at a peer when that ended its handover, which therefore omits them.
+    private var withheld: [[Int]: Set<Int>] = [:]
 
     override init(_ watch: GossipWatch) {
         filled = watch.cluster.nodes.map { _ in (0, false) }
@@ -95,6 +97,10 @@ final class WarmUpChecks: GossipChecks, Invariant {
             default: continue
             }
             filled[frame.to] = (cluster.nodes[frame.to].starts, true)
+            withheld[[frame.to, filled[frame.to].life], default: []].formUnion(
+                cluster.brokers.map(\.index).filter {
+                    watch.hearing(of: $0, at: cluster.nodes[frame.from])?.isSuspect == true
+                })
         }
         guard let node else { return cluster.nodes.lazy.compactMap { self.provisional(cluster, $0) }.first }
         guard watch.isFresh[node.index], let look = watch.looks[node.index] else { return nil }
@@ -165,7 +171,7 @@ final class WarmUpChecks: GossipChecks, Invariant {
             }
             // It may have been excluded right after the handover. Invariant 29 judges that.
             let isHandedOver = node.node?.inspectTables { $0.learned(broker.replica) != nil } == true
-            if isHeard, isSettled, !isHandedOver {
+            if isHeard, isSettled, !isHandedOver, withheld[[node.index, node.starts]]?.contains(broker.index) != true {
                 return "\(node.host.name) is ready without \(broker.replica.label), which all its peers serve"
             }
         }
