@@ -63,7 +63,7 @@ import Testing
         #expect(try RawConnection.get("/metrics", port: port).text.contains("\nhearsay_drained_brokers 1\n"))
         #expect(try run(cluster, "drain", "broker-b", "--force").status == .exit(0))
         let route = try run(cluster, "route", "orders")
-        #expect(route.errors.contains("no writable queue: broker-a is drained, broker-b is drained"), "\(route)")
+        #expect(route.output.contains("no writable queue: broker-a is drained, broker-b is drained"), "\(route)")
     }
 
     @Test func waitEndsWhenEveryConnectionHasAskedAgain() throws {

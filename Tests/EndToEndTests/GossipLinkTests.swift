@@ -109,7 +109,7 @@ import Testing
             let line = explained.text.split(separator: "\n").first { $0.hasPrefix("  \(node.name)") } ?? ""
             let words =
                 outcome.keeps
-                ? ["yes", "protected: no heartbeat here", "ns-1 received a heartbeat"]
+                ? ["yes", "kept: no heartbeat here", "ns-1 received a heartbeat"]
                 : ["no", "removed", "no heartbeat for"]
             for word in words { #expect(line.contains(word), "\(node.name): \(explained.text)") }
         }

@@ -70,7 +70,7 @@ private final class Stage {
         let stage = try Stage()
         let cause = "broker-b has no outer address in view outside"
         let route = try stage.run("route", "B", "--view", "outside")
-        #expect(route.errors.contains("no writable queue in view outside: \(cause)"), "\(route)")
+        #expect(route.output.contains("no writable queue in view outside: \(cause)"), "\(route)")
         let explained = try stage.run("explain", "--topic", "B")
         #expect(explained.output.contains("clients of view outside have none: \(cause)"), "\(explained)")
     }

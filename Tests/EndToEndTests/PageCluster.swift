@@ -105,8 +105,9 @@ extension BrowserPage {
         for label in labels.compactMap(\.text) {
             guard let colon = label.range(of: ": ") else { continue }
             let state = String(label[colon.upperBound...].prefix { $0 != "," })
-            // The page words two states differently from the JSON of `hearsay status`.
-            sights[String(label[..<colon.lowerBound])] = ["on time": "heard", "excluded": "aside"][state] ?? state
+            // The page words three states differently from the JSON of `hearsay status`.
+            sights[String(label[..<colon.lowerBound])] =
+                ["on time": "heard", "excluded": "aside", "kept": "protected"][state] ?? state
         }
         return sights
     }

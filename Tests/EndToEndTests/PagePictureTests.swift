@@ -17,7 +17,7 @@ struct PagePictureTests {
         const nodes = (count, first = {}) => range(count).map((index) => ({
           name: `ns-${index + 1}`, up: true, mode: 'protect',
           peers: range(count).filter((peer) => peer !== index).map((peer) => ({ name: `ns-${peer + 1}`, up: true })), ...index ? {} : first }));
-        const broker = (states, more) => ({ cluster: 'C', name: 'a', id: 0, states: states.split(' '), drainedAt: [], noSendsAt: [], ...more });
+        const broker = (states, more) => ({ cluster: 'C', name: 'a', id: 0, states: states.split(' '), drainedAt: [], noSendsAt: [], sendsFailAt: [], ...more });
         const large = (state) => range(100).map((index) => broker(range(9).map((node) => state(index >> 1, node) || 'heard').join(' '),
           { name: `g${index >> 1}`, id: index % 2, cluster: index < 60 ? 'C' : 'D' }));
         const all = (selector) => [...document.querySelectorAll(`#picture ${selector}`)];
@@ -163,7 +163,7 @@ struct PagePictureTests {
         try register(1, in: "D")
         try page.wait(for: 1, "#picture .group")
         #expect(try page.evaluate(showsClusters) == .boolean(false))
-        try page.evaluate("document.getElementById('language').focus()")
+        try page.evaluate("document.getElementById('picture').focus()")
         try page.press("Tab")
         // The focus stays while another box appears above it.
         try register(0, in: "C")

@@ -90,9 +90,10 @@ struct PageSwitchTests {
         try expectShown(page, "#differences .warning .what span:first-child", ["▲ \(headline)"])
         try expectShown(page, "#verdict-text", [headline])
         try expectShown(page, ".card.differs .name", ["ns-1"])
-        try expectShown(page, "#rows .tag:not(:empty)", ["no sends via ns-1", "no sends via ns-1"])
+        try expectShown(
+            page, "#rows .tag:not(:empty)", ["avoided at ns-1", "avoided at ns-1"])
         try page.wait(
-            for: "ns-1 still gives broker-a to consumers; Apache's NameServer would have removed it ", in: "#kept li")
+            for: "broker-a is kept in the routes of ns-1 by gossip", in: "#kept li")
         try expectShown(page, "#picture .label", ["gossip: broker-a is alive", "✕ link cut"])
         try expectShown(page, "#picture text.covered", ["◆ master kept at ns-1"])
 
@@ -101,7 +102,7 @@ struct PageSwitchTests {
         try page.press("Enter")
         try page.wait(until: "document.querySelectorAll('#why-body tbody tr').length === 3")
         let why = try page.texts("#why-body tbody tr")
-        #expect(why[0].hasPrefix("ns-1yesprotected: no heartbeat here for ") && why[1].hasPrefix("ns-2yesfirst-hand: "))
+        #expect(why[0].hasPrefix("ns-1yeskept: no heartbeat here for ") && why[1].hasPrefix("ns-2yesfirst-hand: "))
         try page.press("Escape")
         try page.wait(until: "!document.getElementById('why').open")
         #expect(try page.text("document.activeElement.ariaLabel")?.hasPrefix("broker-a:0 at ns-1:") == true)

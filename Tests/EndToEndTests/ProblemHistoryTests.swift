@@ -279,6 +279,20 @@ private final class Stage {
             } end: {
                 try $0.register("a")
             }
+        case .droppedTopics:
+            Story { stage in
+                let marker = RegisteredTopic("SELF_TEST_TOPIC")
+                for name in ["a", "b"] { try stage.register(name) { $0.topics = [.a, .b, marker] } }
+                _ = try stage.nodes[0].connect().route("A")
+                // Only a later round through the table shows that the topic is gone.
+                let isShown = try poll(within: .seconds(90), every: .seconds(1)) {
+                    try stage.register("a") { ($0.topics, $0.dataVersion) = ([.b, marker], .init(2)) }
+                    return try stage.shows(.droppedTopics)
+                }
+                try #require(isShown)
+            } end: {
+                try $0.register("a") { ($0.topics, $0.dataVersion) = ([.a, .b, .init("SELF_TEST_TOPIC")], .init(3)) }
+            }
         case .refusedBroker:
             Story { stage in
                 try stage.reload(0, more: "access: {register: {networks: [10.0.0.0/8]}}")

@@ -108,7 +108,8 @@ final class HTTPConnection: StreamHandler {
         (hasPart, watchesPeer) = (false, false)
         phase = .answering
         let isHealthCheck = server.handler?.isHealthCheck(request) == true
-        guard isHealthCheck || server.handler?.isFile(request) == true || server.admits(stream.remoteAddress.host) else {
+        guard isHealthCheck || server.handler?.isFile(request) == true || server.admits(stream.remoteAddress.host)
+        else {
             var response = HTTPResponse(.tooManyRequests, text: "429 Too Many Requests: retry in one second")
             response.fields = [("Retry-After", "1")]
             self.request?.keepsAlive = false

@@ -74,7 +74,8 @@ extension SecureFailure: CustomStringConvertible {
         case .certificateRefused(let reason):
             "the peer does not accept this node's certificate (\(reason)): it must be issued by a CA in the "
                 + "peer's authority file"
-        case .version: "no common TLS version: the peer offers only versions that are too old, or that tls.protocols excludes"
+        case .version:
+            "no common TLS version: the peer offers only versions that are too old, or that tls.protocols excludes"
         case .damaged: "data was corrupted or modified in transit"
         case .truncated: "the connection ended without a TLS close notification"
         case .tooMuchUnread: "the peer sent a frame that is too large"

@@ -4,7 +4,7 @@
 // NAT forgot a connection. So the detector does not guess. It asks the broker at its listen port, as a client would, and asks
 // the other nodes what they have received. The newest evidence wins, and each node judges for itself.
 //
-// The floor: while a broker's registration connection is open and its timeout has not passed, it stays in the tables, as it does at
+// While a broker's registration connection is open and its timeout has not passed, it stays in the tables, as it does at
 // Apache's NameServer. A firewall refuses a probe exactly as the host of a dead broker does, so probes and peers can only keep a
 // broker longer, or exclude it until it answers. The node sends no request on that connection, because a firewall could reset it.
 //

@@ -129,13 +129,18 @@ final class ClientConnection: StreamHandler {
         _ stream: any ByteStream, _ bytes: UnsafeRawBufferPointer, behind header: Int?, _ reason: ConnectionRefusal
     ) -> Consumption {
         let foreign = header.flatMap { ConnectionRefusal(foreignBytes: UnsafeRawBufferPointer(rebasing: bytes[$0...])) }
-        node.logRefusal(foreign ?? reason, of: proxied?.address ?? stream.remoteAddress)
         // A health check or a port scanner sends no request of RocketMQ.
+        var isRequest = false
         if case .plainText = reason,
-            case .frame(let frame)? = try? Frame.first(in: .init(rebasing: bytes[(header ?? 0)...])),
-            (try? hot.pointee.header.decode(frame)) != nil,
-            isClientLookup || hot.pointee.header.code == RequestCode.registerBroker
+            case .frame(let frame)? = try? Frame.first(in: .init(rebasing: bytes[(header ?? 0)...]))
         {
+            isRequest = (try? hot.pointee.header.decode(frame)) != nil
+        }
+        // With --tls, Hearsay's commands first check without TLS that this is no replication port.
+        if !isRequest || hot.pointee.header.field("hearsayUsesTLS") == nil {
+            node.logRefusal(foreign ?? reason, of: proxied?.address ?? stream.remoteAddress)
+        }
+        if isRequest, isClientLookup || hot.pointee.header.code == RequestCode.registerBroker {
             node.findings.refused(client: clientHost, because: reason.text(node.options))
         }
         stream.closeAfterWriting()

@@ -298,7 +298,8 @@ public final class NameServerNode {
         func respondThatItIsOff() -> Bool {
             let (code, opaque) = (hot.pointee.header.code, hot.pointee.header.opaque)
             let mark = ResponseFrame.begin(
-                &output, code: ResponseCode.requestCodeNotSupported, opaque: opaque, remark: " request type \(code) not supported")
+                &output, code: ResponseCode.requestCodeNotSupported, opaque: opaque,
+                remark: " request type \(code) not supported")
             ResponseFrame.end(&output, mark)
             return true
         }

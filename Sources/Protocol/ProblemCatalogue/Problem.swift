@@ -98,13 +98,13 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
         case .droppedTopics:
             Entry(
                 sentence: Text(
-                    "the master of {subject} no longer has {number} {number|topic|topics} ({topics*}), so the sends that routes lead to it fail",
+                    "the master of {subject} no longer has {number} {number|topic|topics} ({topics*}), so sends to it fail",
                     "{subject} 的 Master 上已没有 {number} 个 Topic（{topics*}），路由到该 Master 的消息会发送失败"),
                 advice: Text(
-                    "if it has lost its store, run hearsay admin topic create[ {argument}]; if the topics were removed there on purpose, restart the nodes one at a time",
-                    "如果其存储已丢失，请运行 hearsay admin topic create[ {argument}]。如果是有意移除，请逐个重启节点。"),
+                    "if it has lost its store, run hearsay admin topic create[ {argument}]; if the topics were removed there on purpose, restart the NameServers one at a time",
+                    "如果其存储已丢失，请运行 hearsay admin topic create[ {argument}]。如果是有意移除，请逐个重启 NameServer。"),
                 several: Text(
-                    "the masters of {count} broker groups no longer have[ {number}] topics[ ({topics*})], so the sends that routes lead to them fail",
+                    "the masters of {count} broker groups no longer have[ {number}] topics[ ({topics*})], so sends to them fail",
                     "{count} 个 Broker 组的 Master 上已没有[ {number} 个] Topic[（{topics*}）]，路由到这些 Master 的消息会发送失败"),
                 adviceForSeveral: Text(
                     "if they have lost their stores, create the topics again with hearsay admin topic create",

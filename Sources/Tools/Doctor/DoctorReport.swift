@@ -39,7 +39,9 @@ package struct DoctorReport: Encodable {
         let isForReading = question.group != nil
         steps = [step]
         steps += path.servers.map {
-            Step(.nameServer, "\($0.address)", ServerCheck.verdict(on: $0, in: path, coversAllGroups: question.topics.isEmpty))
+            Step(
+                .nameServer, "\($0.address)",
+                ServerCheck.verdict(on: $0, in: path, coversAllGroups: question.topics.isEmpty))
         }
         steps += question.topics.flatMap {
             RouteCheck(topic: $0, path: path, isForReading: isForReading).steps

@@ -84,7 +84,9 @@ package struct Examination {
                 let areKnown = path.used.keys.allSatisfy { path.isIdentified($0) || path.isBehindProxy($0) }
                 let isDirect = !path.used.keys.allSatisfy(path.isBehindProxy)
                 inBatches(servers) { (server, done: @escaping (ServerFacts) -> Void) in
-                    let isInDoubt = topics.contains { !areKnown || server.routes[$0] == nil }
+                    let isInDoubt = topics.contains {
+                        !areKnown || server.routes[$0]?.unroutedTargets(of: $0).isEmpty != true
+                    }
                     let hasLoneTopic = isDirect && topics.contains { server.routes[$0]?.queueDatas.count == 1 }
                     let finish: (ServerFacts) -> Void = { server in
                         guard isDirect else { return done(server) }

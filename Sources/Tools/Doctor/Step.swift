@@ -71,7 +71,9 @@ struct Verdict: Hashable {
 
     /// Appends remarks, which do not change the result.
     func remarking(_ remarks: [String]) -> Verdict {
-        Verdict(result: result, text: ([text] + remarks).joined(separator: "; "), fix: fix, isUnanswered: isUnanswered, suspect: suspect)
+        Verdict(
+            result: result, text: ([text] + remarks).joined(separator: "; "), fix: fix, isUnanswered: isUnanswered,
+            suspect: suspect)
     }
 }
 

@@ -21,7 +21,9 @@ package final class TLSGuard {
         _ address: Address, on platform: any Platform, timeout: Duration, _ done: @escaping (RemotingCallError?) -> Void
     ) {
         if safe.contains(address) { return done(nil) }
-        let request = RemotingCommand(inspectingRouteOf: Examination.defaultTopic).harmlessAtAnyPort
+        var request = RemotingCommand(inspectingRouteOf: Examination.defaultTopic).harmlessAtAnyPort
+        // A node that enforces TLS then logs no refusal.
+        request.fields?.append(.init(name: "hearsayUsesTLS", value: "true"))
         FirstContact(request, to: address, on: platform, timeout: timeout) { [self] outcome in
             switch outcome {
             case .failure(.hung), .failure(.replication): return done(.timeout)

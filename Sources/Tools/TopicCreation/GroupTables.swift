@@ -52,7 +52,9 @@ final class GroupTables {
     private(set) var created: [String: Set<String>] = [:]
 
     /// - Parameter withForbidden: for a spread, which compares the forbidden entries.
-    init(_ access: any ClusterAccess, withForbidden: Bool) { (self.access, self.withForbidden) = (access, withForbidden) }
+    init(_ access: any ClusterAccess, withForbidden: Bool) {
+        (self.access, self.withForbidden) = (access, withForbidden)
+    }
 
     func forget() { tables = [:] }
 

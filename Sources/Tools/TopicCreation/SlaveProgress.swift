@@ -19,7 +19,9 @@ struct SlaveProgress {
         let settings = try access.settings(of: copies.map(\.master))
         for copy in copies {
             let (name, reading) = (copy.master.name, settings[copy.master])
-            if BrokerSetting.elections.contains(where: { reading?.value?[$0] == "true" }) { slaves[name] = listed[name] }
+            if BrokerSetting.elections.contains(where: { reading?.value?[$0] == "true" }) {
+                slaves[name] = listed[name]
+            }
             guard var fault = reading?.fault else { continue }
             fault.reason = "whether it has a controller or DLedger, and its slaves have the topic: \(fault.reason)"
             unread[copy.config.topicName, default: []].append(fault.unchecked)

@@ -145,7 +145,8 @@ final class Spread {
             let hiding = plans.filter { $0.name == topic }.flatMap(\.masters).filter(facts.hidingClosedQueues.contains)
             let cause = Fault(
                 reason: "gRPC consumers cannot connect if they use the own proxy of \(hiding.names), because before "
-                    + "RocketMQ 5.3.2 it hides closed queues. Stop them during the spread, or upgrade", isTemporary: true)
+                    + "RocketMQ 5.3.2 it hides closed queues. Stop them during the spread, or upgrade",
+                isTemporary: true)
             progress.fail(topic, faults + (hiding.isEmpty ? [] : [cause]) + [advice])
         }
     }

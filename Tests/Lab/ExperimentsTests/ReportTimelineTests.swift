@@ -81,7 +81,7 @@ import Testing
             ])
         #expect(shadow.isEmpty)
         #expect(try lane(.off, "ns-2 lists broker-a:0").summary == "absent 182.25 s")
-        #expect(try lane(.protect, "ns-2 lists broker-a:0").summary == "protected 182.25 s")
+        #expect(try lane(.protect, "ns-2 lists broker-a:0").summary == "kept 182.25 s")
         #expect(try lane(.protect, "ns-1 lists broker-a:0").summary == "registered throughout")
     }
 

@@ -184,6 +184,8 @@ import Testing
         _ = node.call(RequestCode.deleteTopicInNameServer, ["topic": "only-a"])
         #expect(state("only-a") == #""deleted","wallMillis":1800000000000"#)
         node.unregister("10.0.0.3:10921", name: "broker-b", from: 3)
-        #expect(state("only-b") == #""brokerLeft","broker":"broker-b","wallMillis":1800000000000"#)
+        #expect(
+            state("only-b")
+                == #""brokerLeft","broker":"broker-b","wallMillis":1800000000000,"address":"10.0.0.3:10921""#)
     }
 }

@@ -88,7 +88,7 @@ import Testing
             .subject: "NAME", .argument: "NAME", .count: "20", .node: "ns-1", .ours: "A", .theirs: "B", .nodes: "ns-2",
             .others: "ns-1, ns-3", .brokers: "broker-a, broker-b", .host: "10.0.0.5", .address: "10.0.0.5:1",
             .addresses: "10.0.0.6:1, 10.0.0.7:1", .number: "2", .seconds: "75", .detail: "ERROR", .refuses: "true",
-            .unforced: "true", .topics: "Orders, Payments",
+            .unforced: "true", .unlisted: "true", .topics: "Orders, Payments",
         ]
         var lines: [String] = []
         for problem in Problem.allCases {
@@ -132,7 +132,7 @@ import Testing
         let head = """
             \(symptoms)<!-- Generated from the module ProblemCatalogue: HEARSAY_REWRITE=1 scripts/test --filter ProblemCatalogueTests -->
 
-            The most harmful problems come first. Each has a [level](monitoring.md#levels). The [alert](alerts.md) fires if the problem lasts; an alert that covers
+            The most harmful problems come first. Each has a [level](monitoring.md#levels). The [alert](metrics.md#alerts) fires if the problem lasts; an alert that covers
             several problems has the level of the mildest. If your own list of nodes differs from that of every node, that is only a notice.
             Words in capitals stand for names and numbers; NAME is the node, broker, topic or view that the problem is about.
 

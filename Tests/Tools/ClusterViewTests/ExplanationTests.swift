@@ -56,7 +56,7 @@ import Testing
                 "  NODE  SERVES  WHY",
                 "  ns-1  yes     first-hand: last heartbeat 2.0 s ago (full registration 14 s ago); expires in 118 s without "
                     + "another heartbeat",
-                "  ns-2  yes     protected: no heartbeat here for 2 m 20 s (timeout 2 m 0 s); kept for 45 s more because ns-1 "
+                "  ns-2  yes     kept: no heartbeat here for 2 m 20 s (timeout 2 m 0 s); it stays for 45 s more because ns-1 "
                     + "received a heartbeat 31 s ago and ns-3 41 s ago",
                 "  ns-3  yes     learned from ns-1, which received a heartbeat 31 s ago; not registered here; provisional until "
                     + "it registers here or a peer receives another heartbeat",

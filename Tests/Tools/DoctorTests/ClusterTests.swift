@@ -147,7 +147,8 @@ import Testing
             Verdict: critical, because clients fail in 5 of 6 checks
             """
         #expect(lines.filter { $0.contains(":") && !$0.contains("Fix:") }.joined(separator: "\n") == expected)
-        #expect(lines.contains { $0.hasSuffix("hearsay admin topic create TOPIC --dry-run -n 10.0.0.3:9876") })
+        #expect(
+            lines.contains { $0.hasSuffix("hearsay admin topic create TOPIC --cluster C --dry-run -n 10.0.0.3:9876") })
 
         let text = try site.examine(.producer(of: ["Refunds", "Orders"])).text
         #expect(text.contains("of Orders: no fault found\n") && text.hasSuffix("producers of Refunds keep failing"))
@@ -159,7 +160,7 @@ import Testing
         let lines = RunSummary(try site.examine([.producer(of: ["Orders"]), .producer(of: ["Refunds"])])).lines(
             colour: false)
         let warning =
-            "Checks with a warning: Orders, Refunds\nVerdict: a warning, because no step shows that clients fail"
+            "Checks with a warning: Orders, Refunds\nVerdict: a warning, because the failed steps do not stop clients"
         #expect(lines.joined(separator: "\n").hasSuffix(losesNameServer ? warning : "Verdict: no fault found"))
     }
 

@@ -7,7 +7,7 @@ import Testing
 
 /// One broker during one run.
 private struct Broker: Sendable {
-    enum State { case running, refusing, silent, unlisted }
+    enum State { case running, refusing, silent, unlisted, unready }
     enum Hole { case towards, from }
 
     var state = State.running
@@ -18,13 +18,22 @@ private struct Broker: Sendable {
     var queues = 2
     /// The requests that ACL 2.0 refuses.
     var denied: Set<Int32> = []
+    /// The code of its answer to a message; nil is silence.
+    var sendCode: Int32? = 0
+    var isAdminBusy = false, wantsAccount = false
 
     func answer(_ request: RemotingCommand, as name: String) -> RemotingCommand? {
         let topic = request["topic"] ?? ""
         var answer: RemotingCommand? = .response(to: request, code: 3)
-        if denied.contains(request.code) {
+        if wantsAccount {
+            answer = .response(to: request, code: 16, remark: "username cannot be null.")
+        } else if denied.contains(request.code) {
             let resource = request.code == 28 ? "Cluster:C" : "Topic:\(topic)"
             answer = .response(to: request, code: 16, remark: "User:p has no permission to access \(resource) from x")
+        } else if request.code == 10 {
+            answer = sendCode.map { .response(to: request, code: $0, remark: "the broker's reason") }
+        } else if isAdminBusy {
+            answer = nil
         } else if request.code == 28 {
             let table = disk.map {
                 KVTable(table: ["commitLogDiskRatio": "\($0)", "more": String(repeating: "0", count: 2_000)])
@@ -50,6 +59,7 @@ private struct Run: Sendable {
     var servers: [Broker.State] = [.running, .running]
     /// Whether b is read-only at the second NameServer.
     var isCut = false
+    var sends = false
 
     var thrice: [Run] { [self, self, self] }
 
@@ -60,9 +70,11 @@ private struct Run: Sendable {
             state == .refusing
                 ? site.newHost().address : try site.open(state == .silent ? Port(.hung, routes: [:]) : port)
         }
+        var ports: [Port] = []
         let addresses = try [("a", a), ("b", b), ("a", slave)].map { name, broker in
             let port = Port(.broker(), routes: [:])
             port.rewrite = { $1 = broker.answer($0, as: name) }
+            ports.append(port)
             return try open(port, broker.state)
         }
         for (index, state) in servers.enumerated() {
@@ -71,11 +83,15 @@ private struct Run: Sendable {
             if a.state == .unlisted { route.brokerDatas[0].brokerAddrs[0] = nil }
             if !a.isWritable { route.queueDatas[0].perm = 4 }
             if !b.isWritable || isCut && index == 1 { route.queueDatas[1].perm = 4 }
-            site.nameServers.append(try open(Port(.oldNameServer, routes: ["Orders": route]), state))
+            let port = Port(state == .unready ? .notReady : .oldNameServer, routes: ["Orders": route])
+            site.nameServers.append(try open(port, state))
         }
         var metrics = DoctorMetrics(after: Array(file.utf8))
-        site.fullDisks = metrics.fullDisks
+        (site.fullDisks, site.unready, site.sends) = (metrics.fullDisks, metrics.unready, sends)
         let reports = try site.examine([.producer(of: ["Orders"]), .group("g", reading: "Orders")])
+        // Each writable master gets one message, in its own topic.
+        let topics = ports.map { $0.requests.filter { $0.code == 10 }.map { $0["topic"] } }
+        #expect(topics == [sends && a.isWritable ? ["a"] : [], sends && b.isWritable ? ["b"] : [], []])
         for report in reports { metrics.add(report, at: WallTime(milliseconds: 0)) }
         file = metrics.text
         return reports
@@ -162,7 +178,43 @@ private struct Run: Sendable {
             prints: "MTU"),
     ]
 
-    @Test(arguments: measured + derived) private func counts(_ row: Row) throws {
+    private static func sending(_ brokers: Broker...) -> [Run] { brokers.map { Run(a: $0, sends: true) } }
+
+    private static let withSend: [Row] = [
+        Row("a stores the message", sending(Broker()), [0], prints: "it has stored a message"),
+        Row("a's own limit is above 95%", sending(full), [0], prints: "free its disk before"),
+        Row("a's own limit is 80%", sending(Broker(disk: 0.82, sendCode: 14)), [1], prints: "14: the broker's reason"),
+        Row("a recovers at 87%", sending(Broker(disk: 0.95, sendCode: 14), nearlyFull), [1, 0]),
+        Row("a's disk is slow", sending(Broker(sendCode: 10)), [1], prints: "takes too long"),
+        Row("a has no slave", sending(Broker(sendCode: 11)), [1], prints: "no slave that is in sync"),
+        Row("a's slave hangs", sending(Broker(sendCode: 12)), [1], prints: "no slave has copied it"),
+        Row("a ignores the message", sending(Broker(sendCode: nil)), [1], prints: "does not answer a message"),
+        Row(
+            "a's admin threads are busy", sending(Broker(isAdminBusy: true)), [0], groupFails: true,
+            prints: "it stores a message, but"),
+        Row("a demands an account", sending(Broker(wantsAccount: true)), [1], prints: "--access-key"),
+        Row(
+            "no right on a's own topic", sending(Broker(denied: [10])), [0], isUnanswered: true,
+            prints: "Pub on Topic:a"),
+        Row("a full disk without that right", sending(Broker(disk: 0.95, denied: [10])), [1], prints: "95% full"),
+        Row("a is drained", sending(Broker(isWritable: false, sendCode: 14)), [0]),
+        Row("MTU hole towards a", sending(Broker(hole: .towards)), [1], groupFails: true, prints: "MTU"),
+    ]
+
+    private static let unready: [Row] = [
+        Row(
+            "a NameServer stays unready", Run(servers: [.running, .unready]).thrice, [0, 0, 3], groupFails: true,
+            prints: "in 3 runs in a row"),
+        Row(
+            "a rolling restart",
+            [
+                [.unready, .running], [.unready, .running], [.running, .unready], [.running, .unready],
+                [.unready, .running],
+            ]
+            .map { Run(servers: $0) }, [0, 0, 0, 0, 0]),
+    ]
+
+    @Test(arguments: measured + derived + withSend + unready) private func counts(_ row: Row) throws {
         var (file, reports) = ("", [DoctorReport]())
         for (run, count) in zip(row.runs, row.counts) {
             reports = try run.examine(&file)

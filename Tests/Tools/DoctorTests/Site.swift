@@ -12,7 +12,8 @@ final class Site {
     let world = World(seed: 1)
     var nameServers: [Address] = []
     var sign: RequestSigner?
-    var fullDisks = FullDisks()
+    var fullDisks = FullDisks(), unready = UnreadyServers()
+    var sends = false
     /// Of the last examination: its whole seconds, and what it has announced.
     private(set) var seconds = 0, notices: [String] = []
     private var hosts = 0
@@ -60,9 +61,10 @@ final class Site {
         var reports: [DoctorReport]?
         let list = ClientList(nameServers.map(\.description).joined(separator: ";"))
         notices = []
-        Examination(platform: newHost().platform, sign: sign, timeout: .seconds(3))
+        Examination(platform: newHost().platform, sign: sign, timeout: .seconds(3), sends: sends)
             .run(
-                list, questions, fullDisks: fullDisks, onWait: { self.notices.append($0) }, completion: { reports = $0 }
+                list, questions, fullDisks: fullDisks, unready: unready, onWait: { self.notices.append($0) },
+                completion: { reports = $0 }
             )
         for second in 0..<limit where reports == nil {
             seconds = second

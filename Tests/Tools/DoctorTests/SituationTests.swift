@@ -156,7 +156,7 @@ import Testing
     private static let accounts: [Situation] = [
         .init(
             isSigned: true, sends: .unknown,
-            prints: "credentials to: hearsay produce Orders --count 1 -n '10.0.0.1:9876;"),
+            prints: "are unchecked. --send tries one"),
         .init(brokers: [.always(16, "check signature failed.")], isSigned: true, sends: .allFail, cause: "rejects"),
         .init(brokers: [lacksRight], isSigned: true, sends: .unknown, unchecked: "Get on Topic:Orders"),
         .init(servers: [lacksRight], isSigned: true, sends: .unknown, unchecked: "Get on Topic:Orders"),

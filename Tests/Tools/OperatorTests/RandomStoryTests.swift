@@ -1,18 +1,21 @@
 import Basics
 import BrokerAgent
 import ClusterView
-import Doctor
 import Foundation
 import GossipCore
 import NodeReport
+import ProblemCatalogue
 import Remoting
 import Simulator
 import TestTraits
 import Testing
 
+@testable import Doctor
+
 /// `status` and the critical alert's metric report an outage exactly if sends fail and no operator has ordered that.
 /// `explain`, `route` and `topics` call a topic writable exactly if sends succeed.
-/// `doctor` pages unless there is a writable master and each one takes sends.
+/// `doctor` pages unless there is a writable master and each one takes sends. With `--send` that also holds for faults that only a
+/// message shows. `StoryBlame` checks what the screens blame.
 ///
 /// `HEARSAY_STORIES=1-500` selects other seeds. docs/monitoring.md lists what no node can know, and no story draws that.
 @Suite(.slow) struct RandomStoryTests {
@@ -26,10 +29,14 @@ import Testing
     @Test(arguments: seeds) func theVerdictFollowsTheSends(seed: UInt64) {
         let story = RandomStory(seed: seed)
         for step in 0...6 {
-            if step > 0 { story.takeStep() }
+            let (start, wasSound) = (story.cluster.wallTime, story.isSound)
+            let isPlanned = step > 0 && story.takeStep()
             // Longer than a broker's timeout plus a node's wait after its start.
             story.cluster.pass(seconds: step == 0 ? 60 : 210)
-            let (outages, lines) = (story.unorderedOutages(), story.cluster.reportedOutages())
+            let (outages, model) = (story.unorderedOutages(), story.cluster.model())
+            let lines = Verdict(model).problems.filter {
+                $0.level == .critical && [.topicOutage, .orderedTopic].contains($0.kind)
+            }.map(\.headline)
             let metrics = story.cluster.running.map(story.cluster.unwritableTopics)
             #expect(!metrics.contains(nil))
             // A node's metric cannot know of a deletion that only other nodes have received.
@@ -43,6 +50,14 @@ import Testing
                 )
                 return
             }
+            story.noteWitnesses()
+            let blame = story.blame
+            let wrong = blame.mistakes(in: model) + (isPlanned && wasSound ? blame.alarms(in: model, since: start) : [])
+            guard wrong.isEmpty else {
+                Issue.record("seed \(seed): \(wrong.joined(separator: " | ")) in \(story.text)")
+                return
+            }
+            story.checkSendingDoctor()
         }
     }
 }
@@ -81,6 +96,21 @@ private final class RandomStory {
 
     // MARK: The truth
 
+    var blame: StoryBlame { StoryBlame(cluster: cluster, cuts: cuts, witnesses: witnesses) }
+
+    /// By group: the processes of nodes that have received its master's heartbeats.
+    private var witnesses: [String: [SimulatedPlatform]] = [:]
+
+    func noteWitnesses() {
+        for master in cluster.masters where master.isUp && master.host.pause == nil {
+            let name = master.identity.name
+            witnesses[name, default: []] += cluster.running.filter { $0 !== cuts[name] }.compactMap(\.platform)
+        }
+    }
+
+    /// Whether only planned steps have been taken.
+    private(set) var isSound = true
+
     /// Sends to each topic in use. Returns a topic once for each asked node through which it fails without an order.
     func unorderedOutages() -> [String] {
         cluster.running.flatMap { node in
@@ -118,20 +148,52 @@ private final class RandomStory {
     }
 
     private func checkDoctor(_ topic: String, at node: SimulatedNode, _ sends: StoryCluster.Sends) {
-        let fails = sends.stored.isEmpty || sends.stored != sends.tried
-        let report = cluster.examine(topic, through: node)
-        #expect(report.clientFails == fails, "\(report.lines(colour: false)) in \(text)")
+        let report = cluster.examine(topic, through: [node])
+        #expect(agrees(report, with: sends), "\(report.lines(colour: false)) in \(text)")
+    }
+
+    /// Whether a read-only master refuses keyed sends depends on a setting that no client sees, so `doctor` must only name it.
+    private func agrees(_ report: DoctorReport, with sends: StoryCluster.Sends) -> Bool {
+        let readOnly = cluster.masters.filter { $0.isReadOnly && $0.takesRequests }.map(\.identity.name)
+        let failing = sends.tried.subtracting(sends.stored)
+        guard !failing.isEmpty, failing.isSubset(of: readOnly) else { return report.clientFails == sends.fail }
+        return report.clientFails || report.steps.contains { $0.kind == .topic && $0.result == .notChecked }
+    }
+
+    /// Puts a master into a state that no node sees, for one run of `doctor --send`.
+    func checkSendingDoctor() {
+        let states: [(name: String, enter: (inout BrokerCondition) -> Void)] = [
+            ("nothing more", { _ in }), ("a full disk", { $0.diskShare = 0.95 }),
+            ("a high limit", { ($0.diskShare, $0.diskLimit) = (0.93, 0.95) }),
+            ("a low limit", { ($0.diskShare, $0.diskLimit) = (0.82, 0.8) }), ("no slave", { $0.lacksSlave = true }),
+            ("busy admin threads", { $0.isAdminBusy = true }), ("an ACL", { $0.wantsAccount = true }),
+        ]
+        let (master, state) = (cluster.masters.randomElement(using: &random)!, states.randomElement(using: &random)!)
+        let (topic, node) = (cluster.topicsInUse[0], cluster.running.randomElement(using: &random)!)
+        // A master whose admin threads are busy cannot be asked for its topics.
+        guard state.name != "busy admin threads" || master.topics.contains(topic) else { return }
+        state.enter(&master.condition)
+        defer { master.condition = BrokerCondition() }
+        let (sends, report) = (
+            cluster.send(to: topic, through: node), cluster.examine(topic, through: [node], sends: true)
+        )
+        #expect(
+            agrees(report, with: sends),
+            "\(report.lines(colour: false)) with \(state.name) at \(master.identity.name) in \(text)")
     }
 
     private func checkCommands(_ topic: String, at node: SimulatedNode, isWritable: Bool) {
-        let (cause, queues) = (cluster.cause(of: topic, at: node), try? cluster.writableQueues(of: topic, at: node))
+        let (cause, queues) = (
+            cluster.causes(of: topic, at: [node]).first, try? cluster.writableQueues(of: topic, at: node)
+        )
         if (cause?.cause == .writable) == isWritable, queues.map({ $0 > 0 }) == isWritable { return }
         Issue.record("\(topic) at \(node.host.name): \(cause?.text ?? "?"), \(queues ?? -1) writable queues in \(text)")
     }
 
     // MARK: The steps
 
-    func takeStep() {
+    /// Returns whether the step is planned maintenance.
+    func takeStep() -> Bool {
         let (group, node) = (
             cluster.groups.randomElement(using: &random)!, cluster.nodes.randomElement(using: &random)!
         )
@@ -139,6 +201,9 @@ private final class RandomStory {
         let step = steps.filter(\.isPossible).randomElement(using: &random)!
         text += "; \(step.name)"
         step.take()
+        let isPlanned = ["rolling restart", "clients move", "drain", "undrain"].contains(where: step.name.hasPrefix)
+        isSound = isSound && isPlanned
+        return isPlanned
     }
 
     private func faults(of group: [StoryBroker], _ node: SimulatedNode) -> [Step] {
@@ -168,10 +233,14 @@ private final class RandomStory {
             node.start()
         }
         func toggleCut() {
-            let (other, isCut) = (cuts[name] ?? node, cuts[name] == nil)
-            cluster.world.cut(from: master.host, to: other.host, isCut)
-            cluster.world.cut(from: other.host, to: master.host, isCut)
-            cuts[name] = isCut ? other : nil
+            if let other = cuts[name] { cut(group, from: other, false) } else { cut([master], from: node, true) }
+        }
+        func hangAndRestartNode() {
+            master.host.pause(.process)
+            cluster.pass(seconds: 60)
+            node.stop()
+            cluster.world.run(for: .seconds(5))
+            node.start()
         }
         return [
             ("kill \(name)", runs, master.kill), ("\(name) loses power", runs, master.powerOff),
@@ -180,9 +249,18 @@ private final class RandomStory {
             ("restart \(name)", true, { restart(isEmpty: false) }),
             ("\(name) returns empty", true, { restart(isEmpty: true) }),
             ("\(node.host.name) reboots without \(name)", runs, rebootWithoutBroker),
+            ("\(name) hangs, and \(node.host.name) restarts", runs && node.isUp, hangAndRestartNode),
             ("toggle the port of \(name)", runs && cluster.mode != .off, { master.isPortClosed.toggle() }),
             ("toggle the link of \(name) to \((cuts[name] ?? node).host.name)", !isClosed(name), toggleCut),
         ]
+    }
+
+    private func cut(_ brokers: some Sequence<StoryBroker>, from node: SimulatedNode, _ isCut: Bool) {
+        for broker in brokers {
+            cluster.world.cut(from: broker.host, to: node.host, isCut)
+            cluster.world.cut(from: node.host, to: broker.host, isCut)
+            cuts[broker.identity.name] = isCut ? node : nil
+        }
     }
 
     /// A drain or a cut link hides the write bit, by which the story sees that a wipe has ended. So a group does not get both.
@@ -264,6 +342,11 @@ private final class RandomStory {
         return [
             ("delete \(topic)", cluster.masters.allSatisfy { $0.takesRequests || !$0.isUp }, delete),
             ("rolling restart", true, restartInTurn), ("clients move", cluster.nodes.count > 1, moveClients),
+            (
+                "\(node.host.name) loses all brokers",
+                cuts.isEmpty && !cluster.masters.contains { isClosed($0.identity.name) },
+                { [self] in cut(cluster.groups.joined(), from: node, true) }
+            ),
             ("kill \(node.host.name)", node.isUp && cluster.running.count > 1, node.kill),
             (
                 "start all nodes", cluster.running.count < cluster.nodes.count,

@@ -13,6 +13,9 @@ final class StoryBroker: SimulatedMachine {
     /// Whether its listen port refuses everybody. That outlasts a restart, as a firewall does.
     var isPortClosed = false { didSet { port?.setOpen(!isPortClosed) } }
 
+    /// What only its clients see. A restart ends it.
+    var condition = BrokerCondition() { didSet { broker?.condition = condition } }
+
     private let nameServers: [Address]
     private var broker: StandInBroker?
     private var port: ClosablePort?

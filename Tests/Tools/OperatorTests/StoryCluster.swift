@@ -25,6 +25,8 @@ final class StoryCluster {
         var stored: Set<String> = []
         /// The groups to which it has tried to send.
         var tried: Set<String> = []
+
+        var fail: Bool { stored.isEmpty || stored != tried }
     }
 
     /// The master of each group, and its slave if it has one.
@@ -42,6 +44,7 @@ final class StoryCluster {
     var mode: GossipMode { script.cluster.options.mode }
     var nodes: [SimulatedNode] { script.cluster.nodes }
     var running: [SimulatedNode] { nodes.filter(\.isUp) }
+    var wallTime: WallTime { platform.wallTime }
     var masters: [StoryBroker] { groups.map { $0[0] } }
 
     init(_ random: inout SeededGenerator) {
@@ -134,22 +137,33 @@ final class StoryCluster {
         return sends
     }
 
-    /// What `hearsay doctor` finds for a producer that knows only this node.
-    func examine(_ topic: String, through node: SimulatedNode) -> DoctorReport {
+    /// What `hearsay doctor` finds for a producer that knows these nodes.
+    func examine(_ topic: String, through nodes: [SimulatedNode], sends: Bool = false) -> DoctorReport {
         result {
-            Examination(platform: platform, timeout: .milliseconds(200))
-                .run(ClientList("\(node.address)"), [.producer(of: [topic])], completion: $0)
+            Examination(platform: platform, timeout: .milliseconds(200), sends: sends)
+                .run(
+                    ClientList(nodes.map { "\($0.address)" }.joined(separator: ";")), [.producer(of: [topic])],
+                    completion: $0)
         }[0]
     }
 
-    /// The critical lines of `hearsay status` about topics that cannot be written.
-    func reportedOutages() -> [String] {
+    /// What `hearsay status` and the console show.
+    func model() -> ClusterModel {
+        withClient { client in ClusterModel(cluster: "", readings: result { NodeReader(client).read(completion: $0) }) }
+    }
+
+    /// The lines of `hearsay events`.
+    func events(since start: WallTime) -> [EventGroup] {
+        withClient { client in
+            result { HistorySurvey(client, since: start, until: platform.wallTime).next(completion: $0) }.groups
+        }
+    }
+
+    private func withClient<Value>(_ task: (ClusterClient) -> Value) -> Value {
         let client = ClusterClient(
             platform: platform, nodes: nodes.map { ($0.host.name, $0.address) }, timeout: .seconds(1))
         defer { client.close() }
-        let verdict = Verdict(ClusterModel(cluster: "", readings: result { NodeReader(client).read(completion: $0) }))
-        return verdict.problems.filter { $0.level == .critical && [.topicOutage, .orderedTopic].contains($0.kind) }.map(
-            \.headline)
+        return task(client)
     }
 
     /// The groups whose master the node reports as lost.
@@ -160,10 +174,12 @@ final class StoryCluster {
         return model.lostRows.filter { $0.id == 0 }.map(\.name)
     }
 
-    /// What `explain --topic` and `route` print about the topic at the node.
-    func cause(of topic: String, at node: SimulatedNode) -> TopicCause? {
-        let answer = NodeAnswer<TopicState>(node.host.name, call(TopicState.request(topic), at: node.address))
-        return TopicCause.all([answer], nearest: nil) { "\($0)" }.first
+    /// What `explain --topic` and `route` print about the topic at these nodes.
+    func causes(of topic: String, at nodes: [SimulatedNode], nearest: String? = nil) -> [TopicCause] {
+        let answers = nodes.map {
+            NodeAnswer<TopicState>($0.host.name, call(TopicState.request(topic), at: $0.address))
+        }
+        return TopicCause.all(answers, nearest: nearest) { "\($0)" }
     }
 
     /// The column WRITABLE of `topics` and of the console.

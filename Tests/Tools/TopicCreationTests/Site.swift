@@ -16,6 +16,8 @@ final class Broker: RemotingServerHandler {
     /// Answers by request code, in place of the core's.
     var fixed: [Int32: (code: Int32, text: String)] = [:]
     var isHung = false
+    /// The topic that routes still list on it, although it no longer has it.
+    var staleTopic: TopicConfig?
     /// False leaves it out of all answers of the NameServers.
     var isRegistered = true
     /// How often it has received each request code.
@@ -23,6 +25,8 @@ final class Broker: RemotingServerHandler {
     var delayOfWrites = Duration.zero
     /// The `totalGroupNum` of its fixed answers.
     var groupCount = 0
+    /// Changes each answer, after `fixed`.
+    var rewrite: (_ request: RemotingCommand, _ answer: inout RemotingCommand) -> Void = { _, _ in }
     private(set) var writes: [(second: Int64, request: RemotingCommand)] = []
     private let world: World
     private var server: RemotingServer?
@@ -95,8 +99,10 @@ final class Broker: RemotingServerHandler {
             RemotingCommand.response(
                 to: request, code: $0, remark: $1, fields: ["totalGroupNum": "\(groupCount)"], body: Array($1.utf8))
         }
-        guard !isHung, let answer = given ?? handle(request) else { return }
-        world.at(world.time + (request.code == 17 ? delayOfWrites.wholeNanoseconds : 0)) { peer.send(answer) }
+        guard !isHung, var answer = given ?? handle(request) else { return }
+        rewrite(request, &answer)
+        world.at(world.time + (request.code == 17 ? delayOfWrites.wholeNanoseconds : 0)) { [answer] in peer.send(answer)
+        }
     }
 
     func closed(_ peer: RemotingPeer) {}
@@ -173,7 +179,7 @@ final class Site: ClusterAccess {
         for broker in brokers where broker.isRegistered {
             let (name, identity) = (broker.core.identity.name, broker.core.identity)
             info.brokerAddrTable[name] = broker.listing
-            guard let topic = broker.core.topics[request["topic"] ?? ""] else { continue }
+            guard let topic = broker.core.topics[request["topic"] ?? ""] ?? broker.staleTopic else { continue }
             route.brokerDatas.append(
                 BrokerData(cluster: identity.cluster, brokerName: name, brokerAddrs: [0: "\(identity.address)"]))
             route.queueDatas.append(

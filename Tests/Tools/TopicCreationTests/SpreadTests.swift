@@ -163,6 +163,23 @@ import TopicCreation
         if !a.isRegistered { #expect(try site.spread().contains("not writable") && site.create() != "") }
     }
 
+    @Test func aPageOfGroupsHidesNoForbiddenEntry() throws {
+        a.rewrite = { request, answer in
+            guard request.code == 201, request["groupSeq"] == nil else { return }
+            answer.body = Array(#"{"forbiddenTable":{"audit":{"T":4}},"subscriptionGroupTable":{}}"#.utf8)
+        }
+        #expect(try site.spread().contains("forbidden") && !site.hasWrites)
+    }
+
+    @Test(arguments: [RemotingVersion.v5_3_1, RemotingVersion.v5_3_3])
+    func anOldProxyIsNamedIfMembersDoNotConnect(version: Int32) throws {
+        for broker in [a, b] { broker.rewrite = { $1.version = version } }
+        a.join()
+        let problems = try site.spread()
+        #expect(
+            problems.contains("has not connected") && problems.contains("gRPC") == (version == RemotingVersion.v5_3_1))
+    }
+
     @Test func aMasterThatAppearsMeanwhileIsLeftOut() throws {
         site.at(second: 30) { [unowned site] in _ = try? site.add("c") }
         #expect(try site.spread() == "" && b.topic == a.topic && site.brokers[2].writes.isEmpty)

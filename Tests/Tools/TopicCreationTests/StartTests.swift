@@ -48,22 +48,40 @@ import TopicCreation
         #expect(site.hasWrites == creates)
     }
 
-    private func addSlave(hasController: Bool = true) throws -> Broker {
+    @Test(arguments: [("10.0.0.2:10911", true), ("10.0.0.9:10911", false)])
+    func aBrokerWhoseAddressIsTakenIsGone(address: String, creates: Bool) throws {
+        site.fixed[29_008] = Site.answer(
+            0, Array(#"{"uptimeMillis":1,"state":"brokerLeft","broker":"x","address":"\#(address)"}"#.utf8))
+        #expect(try site.create().isEmpty == creates && site.hasWrites == creates)
+    }
+
+    @Test func aCopyThatRoutesStillListIsCreatedAgain() throws {
+        a.put(read: 4, write: 4)
+        a.use()
+        b.staleTopic = TopicConfig(topicName: "T", readQueueNums: 3, writeQueueNums: 3, perm: 6)
+        #expect(
+            try site.create { $0.isDryRun = true } == "" && site.output.contains("create again on b") && !site.hasWrites
+        )
+        #expect(try site.create() == "" && b.topic?.writeQueueNums == 3 && b.perms == ["6"] && a.writes.isEmpty)
+    }
+
+    private func addSlave(setting: String = "enableControllerMode=true") throws -> Broker {
         let slave = try site.add("a")
         slave.isRegistered = false
         a.listing?.brokerAddrs[Int64(site.brokers.count)] = "\(slave.core.identity.address)"
-        a.fixed[26] = (0, "enableControllerMode=\(hasController)\n")
+        a.fixed[26] = (0, "\(setting)\n")
         return slave
     }
 
-    @Test(arguments: [true, false]) func withAControllerItWaitsForEverySlave(hasController: Bool) throws {
-        let slaves = try (0..<2).map { _ in try addSlave(hasController: hasController) }
+    @Test(arguments: ["enableControllerMode=true", "enableDLegerCommitLog=true", "enableControllerMode=false"])
+    func withElectionsItWaitsForEverySlave(setting: String) throws {
+        let (slaves, elects) = (try (0..<2).map { _ in try addSlave(setting: setting) }, setting.hasSuffix("true"))
         site.at(second: 5) { slaves[0].put() }
         site.at(second: 8) { slaves[1].put(perm: 4) }
         site.at(second: 12) { slaves[1].put() }
-        #expect(try site.create() == "" && site.elapsed.components.seconds == (hasController ? 12 : 0))
+        #expect(try site.create() == "" && site.elapsed.components.seconds == (elects ? 12 : 0))
         site.at(second: 20) { for slave in slaves { slave.commit("billing") } }
-        #expect(try site.create(groups: ["billing"]) == "" && (site.elapsed >= .seconds(20)) == hasController)
+        #expect(try site.create(groups: ["billing"]) == "" && (site.elapsed >= .seconds(20)) == elects)
         #expect(slaves.allSatisfy { $0.writes.isEmpty })
     }
 

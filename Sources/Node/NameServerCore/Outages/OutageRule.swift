@@ -95,11 +95,15 @@ struct OutageRule {
         let failed = failing.isEmpty ? [] : named(seen.writable.filter { facts[$0]?.works == false })
         let blamed = failing.first(where: failed.contains) ?? failing.first
         let isOrdered = !needed.isEmpty && topic != nil
+        var cause = blamed.map { Cause(problem: problem(of: $0, seen, node), broker: $0, isOrdered: isOrdered) }
+        let partial = seen.mayLoseSends ? topic.flatMap { partialCause(of: $0, node) } : nil
+        // A working group can also be drained in favour of one that has dropped the topic.
+        if cause?.problem == .unreachableTopics, !failed.contains(blamed ?? ""), partial?.problem == .droppedTopics {
+            cause = partial.map { Cause(problem: .unregisteredTopics, broker: $0.broker, isOrdered: isOrdered) }
+        }
         let others = record.groups.filter { group in !seen.writable.contains { names[$0].name == group.name } }
         return Verdict(
-            record: record,
-            cause: blamed.map { Cause(problem: problem(of: $0, seen, node), broker: $0, isOrdered: isOrdered) },
-            partialCause: blamed == nil && seen.mayLoseSends ? topic.flatMap { partialCause(of: $0, node) } : nil,
+            record: record, cause: cause, partialCause: cause == nil ? partial : nil,
             otherGroups: (others + (record.closedGroups ?? [])).map(\.name), hasOrder: !needed.isEmpty)
     }
 

@@ -69,6 +69,15 @@ extension NameServer {
         return report(remembered + unrememberedOutages(now: now, wallTime: wallTime), now: now, wallTime: wallTime)
     }
 
+    /// The topics in use that work, but lose the sends to one broker group; by that group.
+    package func partialOutages(now: Instant, wallTime: WallTime) -> [TopicReport.Outage] {
+        // A group's entry gets the wording of its first topic.
+        let all = topicScan.partialOutages.values
+        let ordered =
+            all.filter { $0.cause.problem == .droppedTopics } + all.filter { $0.cause.problem != .droppedTopics }
+        return report(ordered, now: now, wallTime: wallTime)
+    }
+
     /// Those of the topics in use, by broker group.
     private func report(_ outages: [TopicScan.Outage], now: Instant, wallTime: WallTime) -> [TopicReport.Outage] {
         var found: [TopicReport.Outage] = []
@@ -136,10 +145,7 @@ extension NameServer {
             }
             json.member("inUseCount", count)
             json.member("outages", unlessEmpty: topicOutages(now: now, wallTime: arrival.wallTime))
-            // A group's entry gets the wording of its first topic.
-            let partial = topicScan.partialOutages.values
-            let ordered = partial.filter { $0.cause.problem == .droppedTopics } + partial.filter { $0.cause.problem != .droppedTopics }
-            json.member("partialOutages", unlessEmpty: report(ordered, now: now, wallTime: arrival.wallTime))
+            json.member("partialOutages", unlessEmpty: partialOutages(now: now, wallTime: arrival.wallTime))
             let idle = topicScan.outages.values.filter {
                 $0.hasRoute && !$0.topic.withBytes { callers.isInUse($0, now: now) }
             }

@@ -124,7 +124,10 @@ struct TopicScan {
         let changes = groups.changes(at: node, time.wallTime)
         if exchange(&needsAll, with: false) {
             queue.addAll(below: node.registry.topicPositions)
-            let names = [Array(memory.topics.keys), Array(outages.keys), Array(partialOutages.keys), Array(unread), Array(orderedTopics)].joined()
+            let names = [
+                Array(memory.topics.keys), Array(outages.keys), Array(partialOutages.keys), Array(unread),
+                Array(orderedTopics),
+            ].joined()
             for name in names.filter({ !node.hasRoute($0) }).sorted() { queue.add(name) }
         }
         for topic in changes.topics.sorted() { queue.add(2 * topic.index) }
@@ -186,7 +189,9 @@ struct TopicScan {
         } else if topic == nil, memory.topics[text] != nil {
             _ = judge(text, nil, at: nil, &rule, node, time)
         }
-        if let partial, partialOutages[text]?.cause == partial.cause { partialOutages[text]?.stoppedAt = partial.stoppedAt }
+        if let partial, partialOutages[text]?.cause == partial.cause {
+            partialOutages[text]?.stoppedAt = partial.stoppedAt
+        }
         if let position { queue.set(position, isOrdinary: !isSystem, wait: wait) }
         return count + 20 + rule.work - before
     }
@@ -212,7 +217,8 @@ struct TopicScan {
         for group in verdict.otherGroups { dependents[group, default: []].insert(name) }
         if verdict.hasOrder { orderedTopics.insert(name) }
         if let cause = verdict.partialCause {
-            partialOutages[name] = Outage(topic: name, cause: cause, position: position, stoppedAt: time.wallTime.milliseconds)
+            partialOutages[name] = Outage(
+                topic: name, cause: cause, position: position, stoppedAt: time.wallTime.milliseconds)
         }
         guard let cause = verdict.cause else { return nil }
         outages[name] = Outage(

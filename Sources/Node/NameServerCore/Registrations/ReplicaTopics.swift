@@ -66,7 +66,9 @@ struct ReplicaTopics {
     // MARK: Reading
 
     /// How many topics the broker probably has, for display.
-    var count: Int { spans.reduce(unnumbered + lapsed) { $0 + ($1.isCounted && $1.number >= firstRegistered ? $1.count : 0) } }
+    var count: Int {
+        spans.reduce(unnumbered + lapsed) { $0 + ($1.isCounted && $1.number >= firstRegistered ? $1.count : 0) }
+    }
 
     /// The topics that are not gone; nil if the broker may have others too.
     var registered: ArraySlice<TopicID>? {

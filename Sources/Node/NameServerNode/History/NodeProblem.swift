@@ -68,9 +68,13 @@ enum NodeProblem {
             Found($0.why == .lost ? .masterless : .actingMaster, $0.name, broker: $0.name)
         }
         let node = tables.name
-        found += tables.topicOutages(now: now, wallTime: wallTime).map {
+        // A master that has failed is a problem of its own.
+        let dropped = tables.partialOutages(now: now, wallTime: wallTime).filter {
+            $0.problem.problem == .droppedTopics
+        }
+        found += (tables.topicOutages(now: now, wallTime: wallTime) + dropped).map {
             Found(
-                $0.problem.problem ?? .topicOutage, $0.broker,
+                $0.broker.isEmpty ? .brokerlessTopics : $0.problem.problem ?? .topicOutage, $0.broker,
                 [
                     .number: "\($0.count)", .topics: $0.topics.listed(of: $0.count),
                     .nodes: $0.problem.problem == .unregisteredTopics ? node : nil,

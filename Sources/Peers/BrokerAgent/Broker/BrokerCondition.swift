@@ -15,7 +15,8 @@ package struct BrokerCondition: Sendable {
 
     /// Why it refuses a request; nil if it does not.
     func refusal(of request: Int32) -> Refusal? {
-        let isSend = [RequestCode.sendMessage, RequestCode.sendMessageV2, RequestCode.sendBatchMessage].contains(request)
+        let isSend = [RequestCode.sendMessage, RequestCode.sendMessageV2, RequestCode.sendBatchMessage].contains(
+            request)
         if wantsAccount {
             let remark = "org.apache.rocketmq.acl.common.AclException: No accessKey is configured"
             return Refusal(code: ResponseCode.systemError, remark: remark)

@@ -67,7 +67,8 @@ struct DoctorCommand: ParsableCommand {
             let secured = tls.tls ? try tls.platform(over: loop) : nil
             let names = NameWait(on: loop)
             Examination(
-                platform: loop, secured: secured, sign: sign, timeout: timeout.duration, lookUp: names.lookUp, sends: send
+                platform: loop, secured: secured, sign: sign, timeout: timeout.duration, lookUp: names.lookUp,
+                sends: send
             ).run(
                 list, questions, fullDisks: results.fullDisks, unready: results.unready,
                 onWait: { if !json { printError($0) } }, completion: { done(($0, loop.wallTime)) })

@@ -38,7 +38,7 @@ const summary = (groups, place) => {
     const unread = groups.map(([group, queues]) => [group, queues.map(({ length }) => length ? "" : "unread")]);
     return box(place, "summary failed", `✕ ${t("demo.unread", { count })}`, "", unread);
   }
-  return readers.length > 0 && readers.every((one) => one === 1) && box(place, "summary covered", `✓ ${t("demo.oneReader")}`, "", []);
+  return readers.length > 0 && readers.every((one) => one === 1) && box(place, "summary healthy", `✓ ${t("demo.oneReader")}`, "", []);
 };
 
 export const consumers = ({ members, owners }, nodes, places) => {

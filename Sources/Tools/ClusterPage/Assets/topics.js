@@ -28,8 +28,9 @@ const causeParts = (cause) => {
     hasText(`obstacle.${kind}`) ? t(`obstacle.${kind}`, { broker, view: cause.view }) : text);
   if (cause.obstacleCount > obstacles.length) obstacles.push(t("list.more", { count: cause.obstacleCount - obstacles.length }));
   const time = cause.wallMillis ? new Date(cause.wallMillis).toLocaleString(language, { hourCycle: "h23" }) : "?";
+  const state = cause.state === "brokerLeft" && !cause.wallMillis ? "brokerAbsent" : cause.state;
   return [make("p", { class: cause.state === "writable" ? "odd" : "bad" },
-    t(cause.needsEveryGroup ? "route.needsEveryGroup" : `topicCause.${cause.state}`,
+    t(cause.needsEveryGroup ? "route.needsEveryGroup" : `topicCause.${state}`,
       { broker: cause.broker, time, obstacles: obstacles.join(t("list.comma")) }))];
 };
 

@@ -1,6 +1,6 @@
 // The line at the top of every view that sums up the cluster, and the sign in the tab's title.
 
-import { listed, short, t } from "./language.js";
+import { listed, t } from "./language.js";
 import { find, keep, make, mark, say } from "./words.js";
 
 const show = (look, sign, text) => {

@@ -106,7 +106,8 @@ public enum ClusterComparison {
                 there: there.map(\.node.name),
                 sinceMillis: words.missingSince, text: words.missingText, advice: words.missingAdvice,
                 cause: words.missingCause,
-                statement: isCopied ? Statement(.copiedBrokers, "\(key)", [.nodes: there.map(\.node.name).listed]) : nil,
+                statement: isCopied
+                    ? Statement(.copiedBrokers, "\(key)", [.nodes: there.map(\.node.name).listed]) : nil,
                 mayBeUnlisted: words.mayBeUnlisted
             )
         ]

@@ -23,7 +23,9 @@ struct ClusterJudgement {
     var findings: [ClusterFinding] {
         let (rows, majority) = (model.brokersByID, unreachableMajority)
         let nodes = readings.flatMap(node) + misfits + unseenPeers + oldLists + Self.reported(readings)
-        let topics = Self.outages(readings, rows, model.differences) + Self.droppedTopics(readings) + RouteComparison(readings).findings(model.differences)
+        let topics =
+            Self.outages(readings, rows, model.differences) + Self.droppedTopics(readings)
+            + RouteComparison(readings).findings(model.differences)
         let groups = brokers(rows, mayBePartitioned: !majority.isEmpty) + Self.routing(readings)
         // A topic that has lost its route is more than a name that clients ask for in vain.
         let lost = Set(topics.flatMap { $0.members ?? [] })
@@ -118,7 +120,8 @@ struct ClusterJudgement {
             let parties = one.here + one.there
             return !all.contains { parties.contains($0.subject) && $0.here.count + $0.there.count > parties.count }
         }
-        return odd.map {
+        // Each link of a copy reports the same sentence.
+        return grouped(odd) { $0.statement?.problem == .duplicateNode ? $0.statement : nil }.compactMap(\.first).map {
             let statement = $0.statement ?? Statement(.nodeMisfit, $0.subject, [.detail: $0.text])
             var finding = ClusterFinding(
                 statement, since: $0.sinceMillis, members: $0.kind == .link ? $0.here + $0.there : nil)

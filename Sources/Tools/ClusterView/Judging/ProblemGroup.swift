@@ -80,7 +80,9 @@ public struct ProblemGroup: Hashable, Sendable, Encodable {
             first.problem == .noLink
             ? linkStatement(findings.compactMap(\.members))
             : Statement(first.problem, nil, [.count: "\(findings.count)"])
-        if [.missingTopic, .cutOffTopics].contains(first.problem) { statement.values[.nodes] = first.statement.values[.nodes] }
+        if [.missingTopic, .cutOffTopics].contains(first.problem) {
+            statement.values[.nodes] = first.statement.values[.nodes]
+        }
         if first.statement.values[.topics] != nil {
             let topics = Set(findings.flatMap { $0.members ?? [] }).sorted()
             let unnamed = findings.map(\.unnamedMembers).reduce(0, +)

@@ -129,9 +129,7 @@ struct ReplicaWords {
     var lateAdvice: String {
         let fates = there.map { view -> String in
             switch view.sight {
-            case .protected(_, _, let held):
-                let time = held.map { "for \(DurationText.short($0)) more, " } ?? ""
-                return "\(view.node.name) keeps it \(time)as long as a peer receives its heartbeats"
+            case .protected: return "\(view.node.name) keeps it as long as a peer receives its heartbeats"
             case .heard(let age, let timeout):
                 return age > timeout
                     ? "\(view.node.name) removes it at its next scan"

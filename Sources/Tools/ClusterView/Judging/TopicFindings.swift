@@ -38,13 +38,15 @@ extension ClusterJudgement {
                 let isServed = rows.contains {
                     $0.name == broker && $0.id == 0 && $0.sights.contains { $0.isServed == true }
                 }
-                var problem = reports.compactMap(\.outage.problem.problem).min() ?? .topicOutage
+                // A node that receives the master's registrations knows better than one that lacks the master.
+                let reported = reports.compactMap(\.outage.problem.problem)
+                let isUnregistered = reported.contains(.unregisteredTopics) && !reported.contains(.unreachableTopics)
+                var problem = isUnregistered ? .unregisteredTopics : reported.min() ?? .topicOutage
                 // Deletion is no advice for a topic that other nodes may still serve.
                 let isGone =
                     problem == .unregisteredTopics && !broker.isEmpty
                     || !rows.contains { $0.name == broker || broker.isEmpty }
                 let nodes = reports.map(\.node)
-                // The nodes that have the master's registration or its port's silence know better than the others.
                 let mayBeCut = broker.isEmpty || ![.unreachableTopics, .unregisteredTopics].contains(problem)
                 if mayBeCut, isCut(broker, from: nodes, readings, rows, differences) {
                     problem = .cutOffTopics
@@ -88,7 +90,9 @@ extension ClusterJudgement {
 
     /// One finding for each master to which routes lead topics that it no longer has. Other findings report a master that has failed.
     static func droppedTopics(_ readings: [NodeReading]) -> [ClusterFinding] {
-        let reports = readings.flatMap { $0.status?.topics?.partialOutages ?? [] }.filter { $0.problem.problem == .droppedTopics }
+        let reports = readings.flatMap { $0.status?.topics?.partialOutages ?? [] }.filter {
+            $0.problem.problem == .droppedTopics
+        }
         return grouped(reports, by: \.broker).map { reports in
             let topics = Set(reports.flatMap(\.topics)).sorted()
             let count = reports.map(\.count).reduce(topics.count, max)
@@ -96,7 +100,8 @@ extension ClusterJudgement {
                 .droppedTopics, reports[0].broker,
                 [
                     .number: "\(count)", .topics: topics.listed(of: count),
-                    .argument: count == 1 ? shellArguments(topics, options: clusterOption(of: reports[0].broker, readings)) : nil,
+                    .argument: count == 1
+                        ? shellArguments(topics, options: clusterOption(of: reports[0].broker, readings)) : nil,
                 ])
             var finding = ClusterFinding(statement, since: reports.compactMap(\.sinceMillis).max(), members: topics)
             finding.unnamedMembers = count - topics.count

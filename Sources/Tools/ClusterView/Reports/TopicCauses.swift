@@ -59,7 +59,10 @@ public struct TopicCause: Encodable, Hashable, Sendable {
         _ answers: [NodeAnswer<TopicState>], view: String? = nil, nearest: String?, time: (Int64) -> String
     ) -> [TopicCause] {
         let routing = answers.filter { $0.content?.hasRoute == true }.map(\.node)
-        let isKnown = answers.contains { [.deleted, .dropped, .brokerLeft].contains($0.content?.state) }
+        // A node that lacks its brokers cannot tell whether the name is wrong.
+        let hasOtherCause = answers.compactMap(\.content).contains {
+            [.deleted, .dropped, .brokerLeft, .notReady].contains($0.state) || $0.hasLostBrokers == true
+        }
         return answers.compactMap { answer in
             guard let state = answer.content else { return nil }
             if let view, state.view == nil, state.state == .writable {
@@ -70,7 +73,7 @@ public struct TopicCause: Encodable, Hashable, Sendable {
             var text = text(of: state, time: time)
             if !state.hasRoute, !routing.isEmpty {
                 text += "; it is missing at this node only, \(enumeration(routing)) can route it"
-            } else if !state.hasRoute, !isKnown, let nearest {
+            } else if !state.hasRoute, !hasOtherCause, let nearest {
                 text += "; did you mean '\(nearest)'?"
             }
             return TopicCause(

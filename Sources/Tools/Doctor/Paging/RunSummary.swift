@@ -66,7 +66,7 @@ package struct RunSummary {
         }
         var pattern = step
         pattern.subject = step.kind == .topic ? String(step.subject.dropFirst(topic.count)) : ""
-        (pattern.text, pattern.fix) = (general(step.text), step.fix.map(general))
+        (pattern.text, pattern.fix, pattern.suspect) = (general(step.text), step.fix.map(general), nil)
         return pattern
     }
 

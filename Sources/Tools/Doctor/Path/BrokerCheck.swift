@@ -1,5 +1,6 @@
 import Basics
 import RouteClient
+import TerminalText
 
 /// Judges one broker at its advertised address.
 struct BrokerCheck {
@@ -117,11 +118,13 @@ struct BrokerCheck {
         // A slave gets a new topic some seconds after its master.
         let missing = answers.missingTopics.intersection(path.used[broker] ?? [])
         if broker.id == 0, !missing.isEmpty {
+            let creation =
+                "hearsay admin topic create \(shellArguments(Array(missing.sorted().prefix(10)), options: []))"
             return .failed(
                 "the broker at this address does not have \(listed(missing))",
-                fix:
-                    "if it is another broker, \(correctAddress). Otherwise create the topic with hearsay admin topic create"
-            )
+                fix: answers.name == broker.name
+                    ? "if it has lost its store, run \(creation)"
+                    : "if it is another broker, \(correctAddress). Otherwise run \(creation)")
         }
         let verdict = takesSends ? verdictOnDisk.lacking(answers.denial?.text) : .ok("it answers")
         return verdict.lacking(answers.name == nil ? "its answer does not show which broker it is" : nil)

@@ -52,7 +52,9 @@ struct PathFacts {
 
     mutating func take(_ trials: [ListedBroker: SendTrial]) {
         sends = trials
-        for (master, trial) in trials where trial == .stored { fullDisks.stored(despite: disks[master.address], at: master) }
+        for (master, trial) in trials where trial == .stored {
+            fullDisks.stored(despite: disks[master.address], at: master)
+        }
     }
 
     mutating func countUnreadyServers(for questions: [Question], after earlier: UnreadyServers) {

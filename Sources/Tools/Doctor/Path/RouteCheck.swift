@@ -106,7 +106,8 @@ struct RouteCheck {
     }
 
     private func suspect(forMastersOf groups: [String], at server: ServerFacts) -> Suspect {
-        let hasHadThem = server.reasons[topic]?.broker != nil || groups.contains { server.problems?.value?.hasLost($0) == true }
+        let hasHadThem =
+            server.reasons[topic]?.broker != nil || groups.contains { server.problems?.value?.hasLost($0) == true }
         return path.suspect(forMastersOf: groups, missingAt: server, hasHadThem: hasHadThem)
     }
 
@@ -175,26 +176,37 @@ struct RouteCheck {
     private func judgeWriting(_ route: TopicRouteData, _ server: ServerFacts) -> Verdict {
         let targets = route.targets(of: topic)
         let wanted = route.queueDatas.filter { $0.perm & PermissionBits.write != 0 }.map(\.brokerName)
-        let masterless = Set(wanted + targets).filter { route.master(of: $0) == nil }.sorted()
+        // An orderTopicConf can list a group whose master runs without the topic.
+        let empty = route.unroutedTargets(of: topic).filter { name in
+            servers.contains { $0.groups?.contains { $0.brokerName == name && $0.brokerAddrs[0] != nil } == true }
+                && !servers.contains { $0.routes[topic]?.queueDatas.contains { $0.brokerName == name } == true }
+        }.sorted()
+        let masterless = Set(wanted + targets).filter { route.master(of: $0) == nil }.subtracting(empty).sorted()
         let readOnly = Set(route.queueDatas.map(\.brokerName)).subtracting(targets + masterless).sorted()
         var obstacles = server.reasons[topic]?.obstacles ?? []
         if obstacles.isEmpty {
             obstacles = masterless.map { "\($0) has no master" } + readOnly.map { "it is read-only on \($0)" }
         }
         let head = targets.isEmpty ? "it has no writable queue" : "producers send to \(enumeration(shortened(targets)))"
+        obstacles += empty.map { "\($0) does not register it" }
         let text = ([head] + shortened(obstacles)).joined(separator: "; ")
         // Where a slave acts as master, only the node knows that the group is not meant to be read-only.
         let stopped = masterless + server.groups(of: topic, with: [.noMaster])
         // Producers of an ordered topic ignore a drain.
         if stopped.contains(where: { !server.hasDrained($0) || targets.isEmpty || targets.contains($0) }) {
-            return .failed(text, blaming: suspect(forMastersOf: Set(stopped).sorted(), at: server))
+            return .failed(text, blaming: suspect(forQueuesOf: Set(stopped).sorted(), missingAt: server))
         }
+        if let first = empty.first { return .failed(text, blaming: .stores(empty, creation: creation(near: first))) }
         if route.queueDatas.isEmpty {
             return .failed(text + "; the route lists no broker", fix: Self.emptyView)
         }
         let fix =
             "if it should not be read-only, run hearsay undrain after a drain, hearsay admin perm add after a wipe, or set perm 6 with \(topicUpdate(topic))"
-        return targets.isEmpty ? .failed(text, fix: fix) : .ok(text)
+        if targets.isEmpty { return .failed(text, fix: fix) }
+        // Producers follow an orderTopicConf whatever the permission. No answer shows why a broker is read-only.
+        let closed = targets.filter { !wanted.contains($0) && !server.hasDrained($0) }
+        return Verdict.ok(text).lacking(
+            closed.isEmpty ? nil : "it is read-only on \(listed(closed)), where sends fail if brokerPermission is 4")
     }
 
     private func judgeMissing(_ server: ServerFacts, isElsewhere: Bool) -> Verdict {
@@ -230,7 +242,8 @@ struct RouteCheck {
         }
         if let broker = known?.broker {
             let isDropped = servers.contains { $0.reasons[topic]?.state == .dropped }
-            return .failed(text, blaming: isDropped ? .stores([broker], creation: creation(near: broker)) : .masters([broker]))
+            return .failed(
+                text, blaming: isDropped ? .stores([broker], creation: creation(near: broker)) : .masters([broker]))
         }
         let hint = nearestName(to: topic, among: server.topics.sorted()).map { "; did you mean '\($0)'?" } ?? ""
         return .failed(text + hint, blaming: .name(creation: creation(near: nil)))

@@ -103,7 +103,9 @@ extension ServerFacts {
                 route.master(of: name).map { ListedBroker(name: name, id: 0, address: $0) }
             }
         }
-        let masters = ListedBroker.all(in: groups ?? routes[Examination.defaultTopic]?.brokerDatas ?? []).filter { $0.id == 0 }
+        let masters = ListedBroker.all(in: groups ?? routes[Examination.defaultTopic]?.brokerDatas ?? []).filter {
+            $0.id == 0
+        }
         let open = masters.filter { !isClosed($0.name) }
         // A node ignores a drain that would leave a topic without a master.
         return open.isEmpty ? masters : open
@@ -140,6 +142,11 @@ extension TopicRouteData {
     /// The groups that a producer sends to, sorted.
     func targets(of topic: String) -> [String] {
         Set(QueueDerivation.publishQueues(of: topic, in: self).map(\.brokerName)).sorted()
+    }
+
+    /// The groups that an orderTopicConf lists, and that have no queues in the route.
+    func unroutedTargets(of topic: String) -> Set<String> {
+        orderTopicConf == nil ? [] : Set(targets(of: topic)).subtracting(queueDatas.map(\.brokerName))
     }
 
     func master(of group: String) -> String? { brokerDatas.first { $0.brokerName == group }?.brokerAddrs[0] }

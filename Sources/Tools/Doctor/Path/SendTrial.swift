@@ -1,6 +1,8 @@
 import Basics
 import ClusterView
+import Platform
 import Remoting
+import RouteClient
 
 /// What one real message has shown about a master (docs/doctor.md, "Send a real message").
 ///
@@ -28,7 +30,9 @@ enum SendTrial: Equatable {
         // A broker creates a topic that begins with %RETRY% at the first send.
         guard Question.fault(ofTopic: master.name) == nil, !master.name.hasPrefix("%"), !topics.contains(master.name),
             let address = Address(asInJava: master.address[...])
-        else { return done(.unproven(reason: "its name cannot be used as a topic for a test message", lacksRight: false)) }
+        else {
+            return done(.unproven(reason: "its name cannot be used as a topic for a test message", lacksRight: false))
+        }
         var dialer = dialer
         dialer.timeout += confirmationTime
         let request = message(to: master.name, at: dialer.platform.wallTime)
@@ -76,12 +80,16 @@ enum SendTrial: Equatable {
             case (_, let denial?) where !denial.isOther:
                 .failed(
                     reason: "it refuses a message, because \(denial.text)",
-                    fix: "give the clients and this command an account of this broker (--access-key), or turn its ACL off")
+                    fix:
+                        "give the clients and this command an account of this broker (--access-key), or turn its ACL off"
+                )
             default:
                 .failed(
-                    reason: "it refuses a message with code \(answer.code): \(clipped(answer.remark ?? "no reason given"))",
+                    reason:
+                        "it refuses a message with code \(answer.code): \(clipped(answer.remark ?? "no reason given"))",
                     fix: answer.code == ResponseCode.serviceNotAvailable
-                        ? "if its disk is full, free it; its store.log has the cause" : "its broker.log has the details")
+                        ? "if its disk is full, free it; its store.log has the cause" : "its broker.log has the details"
+                )
             }
     }
 }

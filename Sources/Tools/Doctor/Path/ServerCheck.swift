@@ -1,3 +1,4 @@
+import NodeReport
 import Remoting
 import TerminalText
 

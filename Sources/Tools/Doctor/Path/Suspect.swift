@@ -1,5 +1,6 @@
 import Basics
 import ClusterView
+import Remoting
 
 /// The part that is blamed when a NameServer lacks a route or a master.
 enum Suspect: Hashable {
