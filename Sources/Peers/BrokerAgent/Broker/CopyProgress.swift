@@ -28,8 +28,6 @@ struct CopyProgress: Sendable {
 
     mutating func attach(_ connection: UInt64) { if slaves[connection] == nil { slaves[connection] = [:] } }
 
-    func isAttached(_ connection: UInt64) -> Bool { slaves[connection] != nil }
-
     /// A slave asked for `offset`: it has everything before. Gives the sends that may be answered now.
     mutating func copied(_ queue: MessageQueueKey, before offset: Int64, by connection: UInt64) -> [PendingSend] {
         guard slaves[connection] != nil else { return [] }
