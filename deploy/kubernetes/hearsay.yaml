@@ -126,7 +126,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: hearsay
-          image: hearsay:0.7.0
+          image: hearsay:0.8.0
           # After a crash, `kubectl describe pod` shows the last lines of the log, with the crash report.
           terminationMessagePolicy: FallbackToLogsOnError
           args:
@@ -169,7 +169,7 @@ spec:
             timeoutSeconds: 2
           resources:
             requests: {cpu: 100m, memory: 128Mi}
-            # Bounded by limits in cluster.yaml; docs/benchmarks.md has the memory by size of site.
+            # Bounded by limits in cluster.yaml; docs/lab/benchmarks.md has the memory by size of site.
             limits: {memory: 2Gi}
           securityContext:
             allowPrivilegeEscalation: false
