@@ -51,11 +51,25 @@ import Testing
     @Test func anIndexListsEveryPage() throws {
         let links =
             try Document(Repository.path("README.md")).links
-            + Document(Repository.path("docs/internals/README.md")).links.map { "docs/internals/" + $0 }
+            + ["docs/internals/", "docs/lab/"].flatMap { directory in
+                try Document(Repository.path(directory + "README.md")).links.map { directory + $0 }
+            }
         let pages = Repository.files(in: ["docs"], endings: [".md"]).map {
             $0.replacing(Repository.root + "/", with: "")
         }
         #expect(pages.filter { !links.contains($0) } == [])
+    }
+
+    @Test func thePagesThatProgramsAndAlertsNameExist() throws {
+        let files = Repository.files(
+            in: ["Sources", "deploy"], endings: [".swift", ".js", ".json", ".yml", ".yaml", ".in"])
+        let lines = try files.flatMap {
+            try #require(text(of: $0)).split(separator: "\n").filter { $0.contains("docs/") }
+        }
+        let path = /docs\/[a-zA-Z\/.-]+\.md/
+        let pages = Set(lines.flatMap { $0.matches(of: path).map { String($0.0) } })
+        #expect(pages.count > 10)
+        #expect(pages.filter { !FileManager.default.fileExists(atPath: Repository.path($0)) } == [])
     }
 }
 

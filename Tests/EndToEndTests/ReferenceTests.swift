@@ -21,10 +21,10 @@ import Testing
 
     @Test func anOutdatedPageIsReportedWithTheUpdateCommand() throws {
         let directory = TemporaryDirectory()
-        try directory.write("# Alerts\n", to: "alerts.md")
+        try directory.write("# Metrics\n", to: "metrics.md")
         let (ending, output) = try check(docs: directory.path)
         #expect(ending == .exit(1), "\(output)")
-        #expect(output.contains("alerts.md is out of date. To update it, run: scripts/reference "), "\(output)")
-        #expect(text(of: directory.file("alerts.md")) == "# Alerts\n")
+        #expect(output.contains("metrics.md is out of date. To update it, run: scripts/reference "), "\(output)")
+        #expect(text(of: directory.file("metrics.md")) == "# Metrics\n")
     }
 }

@@ -17,11 +17,12 @@ import Testing
 
     private func script(_ words: String) throws -> String { try OptionalTool.python.path() + " scripts/" + words }
 
-    @Test(arguments: ["comparison", "benchmarks"]) func thePagesAreUpToDate(name: String) throws {
+    @Test(arguments: [("comparison", "docs"), ("benchmarks", "docs/lab")])
+    func thePagesAreUpToDate(name: String, directory: String) throws {
         let checkout = try checkout()
         let (ending, said) = try checkout.run(script("\(name) --check"))
         #expect(ending == .exit(0), "\(said)")
-        let edited = try checkout.run("sed -i 's/^<!-- end/7 &/' docs/\(name).md; " + script("\(name) --check"))
+        let edited = try checkout.run("sed -i 's/^<!-- end/7 &/' \(directory)/\(name).md; " + script("\(name) --check"))
         #expect(edited.ending == .exit(1) && edited.text.contains("\(name).md is out of date"), "\(edited.text)")
     }
 
@@ -87,7 +88,7 @@ import Testing
         #expect(ending == .exit(refusal == nil ? 0 : 1), "\(said)")
         #expect(said.contains(refusal ?? "| many brokers | 1,000 |"), "\(said)")
         // The other table of the page keeps its own release.
-        let page = try #require(text(of: checkout.directory.file("docs/benchmarks.md")))
+        let page = try #require(text(of: checkout.directory.file("docs/lab/benchmarks.md")))
         #expect(page.ranges(of: "Hearsay 9.9.9").count == (refusal == nil ? 1 : 0))
     }
 }

@@ -1,4 +1,4 @@
-# This set-up was also measured with RocketMQ 5.5.1; docs/experiment-results.md compares the results.
+# This set-up was also measured with RocketMQ 5.5.1; docs/lab/experiment-results.md compares the results.
 name: consumer-group-cut
 title: One member of a consumer group asks a node that has lost a broker
 question: >

@@ -1,4 +1,4 @@
-# This set-up was also measured with RocketMQ 5.5.1; docs/experiment-results.md compares the results.
+# This set-up was also measured with RocketMQ 5.5.1; docs/lab/experiment-results.md compares the results.
 name: failed-sends-avoiding
 title: A master loses power, with Java producers that avoid faults
 question: >

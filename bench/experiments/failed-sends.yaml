@@ -1,4 +1,4 @@
-# This set-up was also measured with RocketMQ 5.5.1; docs/experiment-results.md compares the results.
+# This set-up was also measured with RocketMQ 5.5.1; docs/lab/experiment-results.md compares the results.
 name: failed-sends
 title: A master loses power, with Java producers at their default settings
 question: >

@@ -1,4 +1,4 @@
-"""The tables of docs/benchmarks.md: registrations a second by set-up, and the memory and CPU time of four sites."""
+"""The tables of docs/lab/benchmarks.md: registrations a second by set-up, and the memory and CPU time of four sites."""
 
 from statistics import median
 from typing import Any

@@ -19,12 +19,7 @@ WORKLOADS = {
 }
 # Raw files record a commit. These commits are releases.
 RELEASES = {
-    "e762a6d": "0.1.0",
-    "9f20255": "0.2.0",
-    "77383f9": "0.3.0",
-    "51704da": "0.4.0",
-    "17da339": "0.5.0",
-    "83c34e9": "0.6.0",
+    "cb0c3ba": "0.7.0",
 }
 
 

@@ -198,7 +198,7 @@ extension NameServerModel {
         else { throw Complaint("route of \(topic): orderTopicConf is \(route.orderTopicConf ?? "missing")") }
     }
 
-    /// Whether an operator or its silence may have drained a broker (drains.md). Which of several drained brokers keeps the write
+    /// Whether an operator or its silence may have drained a broker (operations.md). Which of several drained brokers keeps the write
     /// bit is a rule about the whole route, and the simulator checks that separately.
     private mutating func mayBeDrained(_ name: String) -> Bool {
         if mayHaveMark(name) { return true }

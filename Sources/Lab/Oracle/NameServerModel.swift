@@ -35,7 +35,7 @@ public struct NameServerModel {
     /// What the node has told brokers unasked; nil where nobody listens to that.
     public var notices: Notices?
 
-    /// Within so long an overdue broker is gone (differences.md).
+    /// Within so long an overdue broker is gone (comparison.md).
     public static let expirySlack = Duration.milliseconds(100)
 
     let startedAt: Instant

@@ -9,7 +9,7 @@ struct ExperimentCommand: ParsableCommand {
         commandName: "experiment",
         abstract: LabAbstract.experiment,
         discussion: """
-            A scenario file describes a cluster, its faults and the checks that must pass; see docs/experiments.md. Shipped \
+            A scenario file describes a cluster, its faults and the checks that must pass; see docs/lab/experiments.md. Shipped \
             scenarios can be run by name, from the repository or from an installed package.
 
               hearsay experiment survey

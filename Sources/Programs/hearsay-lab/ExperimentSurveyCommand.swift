@@ -11,7 +11,7 @@ struct ExperimentSurveyCommand: ParsableCommand {
         commandName: "survey",
         abstract: "Find the crashes, pauses and cut links that harm a cluster's clients, and what to change.",
         discussion: """
-            Reads a running cluster from its NameServers, or takes that of a scenario; see docs/survey.md. Faults are only \
+            Reads a running cluster from its NameServers, or takes that of a scenario; see docs/lab/survey.md. Faults are only \
             simulated. Writes survey.html and scenario files to DIR/NAME-survey. Ctrl-C prints the results so far, and the \
             same command resumes. Exits with 0, with 130 after Ctrl-C, or with 2 after an error.
 

@@ -29,7 +29,7 @@ import Testing
     }
 
     @Test func theManualDefinesEveryFigure() throws {
-        let manual = try #require(text(of: Repository.path("docs/experiments.md")))
+        let manual = try #require(text(of: Repository.path("docs/lab/experiments.md")))
         for figure in Figure.allCases {
             #expect(manual.contains("| `\(figure.rawValue)` | \(figure.title) |"), "\(figure) is not in the table")
             #expect(manual.contains("| \(figure.definition) |"), "\(figure) is defined differently")
@@ -38,7 +38,7 @@ import Testing
 
     /// What the manual tells people to write is what they can write.
     @Test func theManualsExampleIsValid() throws {
-        let manual = try #require(text(of: Repository.path("docs/experiments.md")))
+        let manual = try #require(text(of: Repository.path("docs/lab/experiments.md")))
         let blocks = manual.components(separatedBy: "```yaml\n").dropFirst().map {
             $0.components(separatedBy: "```")[0]
         }

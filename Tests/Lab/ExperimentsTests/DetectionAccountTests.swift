@@ -123,7 +123,7 @@ import Testing
     }
 
     @Test func theManualSaysWhatEachFaultIs() throws {
-        let manual = try #require(text(of: Repository.path("docs/experiments.md")))
+        let manual = try #require(text(of: Repository.path("docs/lab/experiments.md")))
         for fault in DetectionFault.allCases {
             #expect(manual.contains("`\(fault.rawValue)`"), "\(fault) is not in the table")
         }

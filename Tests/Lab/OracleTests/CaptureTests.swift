@@ -20,7 +20,7 @@ import Testing
         var (model, answers) = (NameServerModel(startedAt: .zero), 0)
         for line in try Self.told(name).lines {
             let complaint = model.follow(line)
-            // 200 levels of arrays: RocketMQ reads them, we stop at 64 (docs/limits.md).
+            // 200 levels of arrays: RocketMQ reads them, we stop at 64 (docs/settings.md).
             if name == "answers-5.5.0", line.number == 67 { continue }
             #expect(complaint == nil, "line \(line.number)")
             if case .request(_, answer: .some) = line.event { answers += 1 }

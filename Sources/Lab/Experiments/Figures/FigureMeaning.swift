@@ -1,7 +1,7 @@
 import Basics
 
 // What each figure is called, in which unit it is, and how it is defined, for people: the command line, the report and
-// docs/experiments.md all say it with these words.
+// docs/lab/experiments.md all say it with these words.
 
 extension Figure {
     /// What a value counts.

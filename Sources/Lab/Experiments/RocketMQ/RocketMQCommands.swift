@@ -1,5 +1,5 @@
 // The command lines and files that Java sees. They were tried with RocketMQ 4.9.7, 5.3.3 and 5.5.1, so try a change with
-// ROCKETMQ_HOME (docs/real-rocketmq.md). RocketMQ's own scripts are not used: they take 8 GB, and signals would miss their child.
+// ROCKETMQ_HOME (docs/lab/real-rocketmq.md). RocketMQ's own scripts are not used: they take 8 GB, and signals would miss their child.
 
 import Basics
 

@@ -3,7 +3,7 @@ public enum ScenarioTemplate {
     /// The file's text; `name` is the experiment's.
     public static func text(name: String) -> String {
         """
-        # A scenario describes a cluster, its faults and the checks that must pass. See docs/experiments.md.
+        # A scenario describes a cluster, its faults and the checks that must pass. See docs/lab/experiments.md.
         #
         #   hearsay experiment run \(name).yaml                        on real processes
         #   hearsay experiment run \(name).yaml --driver simulated     in virtual time, within seconds
@@ -137,7 +137,7 @@ public enum ScenarioTemplate {
         # --- Checks -------------------------------------------------------------------------------------------------
         #
         # A check is a figure and a bound: `12` or `at most 12`, `at least 12`, or `at most 50% of stock` (another arm).
-        # `in` names the arms; default: all arms that have the figure. docs/experiments.md defines the figures:
+        # `in` names the arms; default: all arms that have the figure. docs/lab/experiments.md defines the figures:
         #   brokerMissing, falseEvictions, deadServed, zombies, routeGap, timeToNotice, timeToConverge, gossipBytes,
         #   divergence, alarms, wrongAnswers, unanswered, sendsFailed, sendFailureRate, sendsRetried, sendLatencyMedian,
         #   sendLatencyP99, longestSendOutage, unread, routeLacking, routeStale, sendTimeLost, deadListed,

@@ -5,7 +5,7 @@ import Simulator
 /// Elects another master when a broker group has lost its own, as RocketMQ's controller or DLedger does.
 ///
 /// The controllers are assumed to run beside the nodes, so a broker needs a link to a node. A DLedger broker needs links to a
-/// majority of its group. The delays are those of RocketMQ 5.5.1 with default settings (docs/experiments.md).
+/// majority of its group. The delays are those of RocketMQ 5.5.1 with default settings (docs/lab/experiments.md).
 final class GroupElections {
     private static let step = Duration.milliseconds(100)
     /// For so long after its return, a former DLedger master still registers with id 0.

@@ -30,7 +30,7 @@ extension BrokerGroup {
             live[new.place] = nil
             return RegistrationAnswer()
         }
-        // differences.md: with this setting, a broker that was kept after a close or its timeout counts as removed here.
+        // comparison.md: with this setting, a broker that was kept after a close or its timeout counts as removed here.
         let isKept =
             settings.deleteTopicWithBrokerRegistration && group.brokerAddrs[new.id] == new.place.address
             && live[new.place].map { $0.isVersionVoid || now > $0.heardAt + $0.timeout } == true
@@ -39,7 +39,7 @@ extension BrokerGroup {
             return RegistrationAnswer(code: ResponseCode.systemError, remark: "register broker failed")
         }
         let holder = group.brokerAddrs.updateValue(new.place.address, forKey: new.id)  // 8
-        // differences.md: an id that has changed hands, and a closed connection, count as a new DataVersion.
+        // comparison.md: an id that has changed hands, and a closed connection, count as a new DataVersion.
         let wasClosed = holder == new.place.address && live[new.place]?.isVersionVoid == true
         isFirst = isFirst || holder == nil || new.mayBeOvertaken && (holder != new.place.address || wasClosed)
         data = group

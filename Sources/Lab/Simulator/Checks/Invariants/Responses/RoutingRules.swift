@@ -5,7 +5,7 @@ import NameServerNode
 import Remoting
 import Serving
 
-/// 40: views and drain marks change routes as docs/routing.md and drains.md say.
+/// 40: views and drain marks change routes as docs/routing.md and operations.md say.
 ///
 /// The oracle knows only the main port, and lets a drained broker have the write bit or not. Invariant 39 checks the other side of
 /// a drain: that it does not take a topic's last writable broker.
