@@ -47,7 +47,7 @@ import Testing
             lines == [
                 "Hearsay  demo   2 of 2 nodes up   2 brokers   Ctrl-C stops everything",
                 "NOT OK: ns-2 receives no heartbeats from broker-a:0",
-                "GOSSIP: broker-a is kept in the routes of ns-2 by gossip",
+                "GOSSIP: 2 brokers are kept in the routes of ns-2 by gossip",
                 "NODE  ADDRESS         STATE    GOSSIP     UP  BROKERS  TOPICS  REGISTRATIONS/S  LOOKUPS/S",
                 "ns-1  127.0.0.1:9876  ready    protect  12 s        2       7              0.0        0.0",
                 "ns-2  127.0.0.1:9877  warming  protect  12 s        2       7              0.0        0.0",
