@@ -21,6 +21,8 @@ import Testing
             @Test func passes() {}
             @Test func fails() { #expect(Int("1") == 2) }
             @Test(.disabled("no tool")) func isSkipped() {}
+            @Test func cancelsItself() throws { try Test.cancel("too busy") }
+            @Test func failsAndCancels() throws { Issue.record("before"); try Test.cancel() }
             @Test func crashes() { fatalError("a wrong state") }
             @Test(arguments: [1, 7]) func hangs(number: Int) { while number == 7 { pause() } }
             @Test func passesAfterThem() {}
@@ -52,13 +54,14 @@ import Testing
         let all = try checkout.run(
             "HEARSAY_PROGRESS=1 SWIFT_BACKTRACE=enable=no scripts/test --filter Sample --skip Speeds --limit 15")
         #expect(all.ending == .exit(1))
-        #expect(all.text.hasSuffix("\n2 passed, 4 failed, 2 skipped"), "\(all.text)")
+        #expect(all.text.hasSuffix("\n2 passed, 5 failed, 3 skipped"), "\(all.text)")
         for expected in [
             "failed: SampleTests.Endings/fails()\n    Expectation failed", "at SampleTests/Sample.swift:6",
             "failed: SampleTests.Endings/failsOnAnotherThread()", "from a thread",
             "failed: SampleTests.Endings/crashes()\n    the process ended with signal", "a wrong state",
             "failed: SampleTests.Endings/hangs(number:)\n    the test hung", "with the arguments 7",
             "skipped: SampleTests.Endings/isSkipped()", " s  SampleTests.Endings/hangs(number:)", "slowest suites:",
+            "skipped: SampleTests.Endings/cancelsItself()", "too busy", "failed: SampleTests.Endings/failsAndCancels()",
             "'make test-upgrade' builds the previous release and runs them\nthe tests took",
         ] {
             #expect(all.text.contains(expected), "\(all.text)")
@@ -66,7 +69,7 @@ import Testing
 
         // Into a pipe too, and while a test hangs.
         #expect(all.text.contains(/\nbuilding the tests .*\d+ s\n/), "\(all.text)")
-        #expect(all.text.matches(of: /\d of 8 tests, \d+ s\n/).count > 1, "\(all.text)")
+        #expect(all.text.matches(of: /\d of 10 tests, \d+ s\n/).count > 1, "\(all.text)")
 
         let some = try checkout.run("scripts/test --filter Endings/passes --skip After")
         #expect(some.ending == .exit(0) && some.text.hasSuffix("\n1 passed, 0 failed"), "\(some.text)")

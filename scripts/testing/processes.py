@@ -78,6 +78,8 @@ class Events:
         elif event["kind"] == "testStarted":
             self.running, self.started_at, self.arguments = Result(name), event["instant"]["absolute"], []
             self.results.append(self.running)
+        elif event["kind"] == "testCancelled" and self.running and self.running.outcome == "passed":
+            self.running.outcome, self.running.messages = "skipped", event.get("_comments", [])
         elif event["kind"] == "testCaseStarted" and "_testCase" in event:
             self.arguments = [f"with the arguments {event['_testCase']['displayName']}"]
         elif event["kind"] == "issueRecorded" and not event["issue"]["isKnown"] and not self.running:

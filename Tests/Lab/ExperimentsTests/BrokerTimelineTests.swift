@@ -256,6 +256,15 @@ private final class Replay {
     /// All of them side by side, each with a broker, a NameServer and a link of its own; it takes as long as the longest.
     @Test("With real packets between network namespaces", .slow, .needsNamespaces)
     func namespaces() throws {
+        var result = try playInNamespaces()
+        if !result.isConclusive { result = try playInNamespaces() }
+        guard result.isConclusive else {
+            try Test.cancel("the host was too busy in two runs: this process waited for \(result.stall)")
+        }
+        #expect(result.differences.isEmpty, "\(result.differences.joined(separator: "\n"))")
+    }
+
+    private func playInNamespaces() throws -> NamespaceStage.Result {
         let timelines = BrokerTimeline.all
         var scenario = Experiments.Scenario.sample
         scenario.nodes = timelines.indices.map { .init(name: "ns-\($0)") }
@@ -265,11 +274,16 @@ private final class Replay {
         let setting = LiveSetting(
             executable: ProductsDirectory.executable("hearsay"), workDirectory: directory.path, seed: 1,
             apacheCommand: nil, usesNamespaces: true)
+        var result: NamespaceStage.Result?
         try withLoop(limit: .seconds(240)) { loop in
             let stage = try NamespaceStage(loop, scenario, setting, timelines)
-            stage.onEnd = { loop.stop() }
+            stage.onEnd = {
+                result = $0
+                loop.stop()
+            }
             return stage
         }
+        return try #require(result)
     }
 }
 
@@ -280,7 +294,16 @@ private final class NamespaceStage {
     /// Half of what separates a fault from the next event that it must come before.
     private static let longestStall = Duration.seconds(Bound.stall)
 
-    var onEnd: (() -> Void)?
+    struct Result {
+        /// One text for each timeline that the stand-in did not follow.
+        var differences: [String] = []
+        var stall: Duration
+
+        /// After a long stall the faults came late, and brokers had no time to answer. A difference then shows nothing.
+        var isConclusive: Bool { differences.isEmpty || stall <= NamespaceStage.longestStall }
+    }
+
+    var onEnd: ((Result) -> Void)?
     private let loop: EventLoop
     private let ground: NamespaceGround
     private var replays: [Replay] = []
@@ -348,18 +371,15 @@ private final class NamespaceStage {
         due = loop.now + .milliseconds(50)
         timer.start(at: due)
         guard replays.allSatisfy({ $0.time > end(of: $0.timeline) + 2 }) else { return }
+        var result = Result(stall: stall)
         for replay in replays {
-            let difference = replay.timeline.difference(from: replay.result, until: end(of: replay.timeline))
-            // Then faults came late, too, and brokers gave up who had no time to answer.
-            withKnownIssue("the machine was too busy", isIntermittent: true) {
-                #expect(
-                    difference == nil,
-                    "\(replay.timeline.testDescription): \(replay.timeline.text)\n   own: \(replay.result.text)")
-            } when: {
-                stall > Self.longestStall
+            let timeline = replay.timeline
+            if let difference = timeline.difference(from: replay.result, until: end(of: timeline)) {
+                result.differences.append(
+                    "\(timeline.testDescription): \(difference): \(timeline.text)\n   own: \(replay.result.text)")
             }
             replay.server.close()
         }
-        onEnd?()
+        onEnd?(result)
     }
 }

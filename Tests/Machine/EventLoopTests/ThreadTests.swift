@@ -134,15 +134,26 @@ import Testing
         }
     }
 
-    /// A loop that was never run leaves nothing behind either (the address sanitizer's business).
-    @Test func isMadeAndDropped() throws {
-        for _ in 0..<10 {
-            let loop = try EventLoop()
-            _ = loop.makeMailbox { (_: Int) in }
-            _ = loop.files
+    /// In a process of its own, because other tests open descriptors too.
+    @Test func aLoopThatNeverRanClosesItsDescriptors() async {
+        await #expect(processExitsWith: .success) {
+            func countWithLoop() throws -> Int {
+                let loop = try EventLoop()
+                _ = loop.makeMailbox { (_: Int) in }
+                _ = loop.files
+                return withExtendedLifetime(loop, openDescriptors)
+            }
+            // The first loop makes libuv open a pipe that it keeps for the whole process.
+            _ = try countWithLoop()
+            let before = openDescriptors()
+            for _ in 0..<10 { #expect(try countWithLoop() > before) }
+            #expect(openDescriptors() == before)
         }
     }
 }
+
+/// A process gets the lowest free numbers, so a small one has none above these.
+private func openDescriptors() -> Int { (0..<Int32(1_024)).count { fcntl($0, F_GETFD) != -1 } }
 
 func makePipe() -> (reader: Int32, writer: Int32) {
     var ends: [Int32] = [-1, -1]
