@@ -2,15 +2,16 @@ import Basics
 
 /// Whether and how the nodes compare what they heard (gossip.md 2).
 public struct GossipConfiguration: Hashable, Sendable {
-    /// What a node may do with what its peers tell it; each mode may do all that the one before may (gossip.md 2.8).
+    /// What a node may do with its peers' reports. Each mode adds to the one before it (gossip.md 2.8).
     public enum Mode: String, CaseIterable, Hashable, Sendable {
-        /// Nothing: no socket, no comparison.
+        /// The node does not gossip, and opens no gossip port.
         case off
-        /// Compare and report; every answer to brokers and clients is what it would be without gossip.
+        /// The node compares its table with its peers', and reports divergences. Its routes are those of `off`.
         case observe
-        /// Also put off a removal while a peer provably heard the broker recently.
+        /// The node also keeps a broker whose heartbeats reach a peer, learns a broker that at least half of the nodes have, and
+        /// excludes a broker that no node can reach. After a restart it gets its peers' tables.
         case protect
-        /// Also fill gaps with registrations learned from peers.
+        /// The node also learns a broker that fewer nodes have, and keeps it writable although only a peer reaches it.
         case replicate
     }
 
