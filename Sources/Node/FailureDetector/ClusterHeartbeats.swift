@@ -14,15 +14,16 @@ struct ClusterHeartbeats {
     init(of cluster: String, in brokers: borrowing BrokerTable) {
         for id in brokers.ids where brokers[id].cluster == cluster {
             // A learned broker has no heartbeats or timeout here, but it can show that a part of the cluster is alive.
-            newest = max(newest, id.isLearned ? brokers[id].evidence.lastSign : brokers[id].lastHeartbeat)
+            newest = max(
+                newest, id.isLearned ? brokers[id].observed.evidence.lastSign : brokers[id].observed.lastHeartbeat)
             if id.isLearned { continue }
-            allOverdueAt = max(allOverdueAt, brokers[id].heartbeatOverdueAt)
-            lastExpiry = max(lastExpiry, brokers[id].expiry)
+            allOverdueAt = max(allOverdueAt, brokers[id].observed.heartbeatOverdueAt)
+            lastExpiry = max(lastExpiry, brokers[id].observed.expiry)
         }
     }
 
     /// Until when a broker stays whose timeout has come.
-    func end(for broker: borrowing Broker, now: Instant) -> Instant {
+    func end(for broker: Observations, now: Instant) -> Instant {
         now >= allOverdueAt && newest <= broker.heartbeatOverdueAt ? lastExpiry : broker.expiry
     }
 }

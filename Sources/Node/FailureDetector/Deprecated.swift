@@ -20,6 +20,6 @@ extension FailureDetector {
 
     /// The time of the close or refusal for which the broker is in doubt; nil if it is not.
     package func doubtStart(of id: BrokerID) -> Instant? {
-        report(id)?.state == .inDoubt ? brokers[id].doubt?.since : nil
+        report(id)?.state == .inDoubt ? brokers[id].liveness.doubt?.since : nil
     }
 }

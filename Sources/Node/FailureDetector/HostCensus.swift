@@ -35,7 +35,7 @@ struct HostCensus {
 
     /// Brings `isOutage` up to date, and returns what has changed.
     mutating func judge(now: Instant, grace: Duration) -> Change? {
-        if silentCount * 100 > hosts.count * outageShare, !planted(.noMassGuard) {
+        if silentCount * 100 > hosts.count * outageShare {
             outageEnd = .distantFuture
             defer { isOutage = true }
             return isOutage ? nil : .began

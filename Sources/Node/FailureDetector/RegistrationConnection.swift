@@ -20,6 +20,8 @@ struct RegistrationConnection {
     /// From when on Apache's rule does not list the broker. Until then it stays in the tables.
     var unlistedAt: Instant { state == .open ? (timeoutStart + timeout).advanced(byNanoseconds: 1) : .never }
 
+    func isListedByApache(at now: Instant) -> Bool { now < unlistedAt }
+
     mutating func opened() { state = .open }
     mutating func closed(asIdle: Bool) { state = asIdle ? .closedAsIdle : .closed }
     mutating func clusterIsBack() { if state == .closedAsIdle { state = .closed } }

@@ -1,0 +1,212 @@
+import Basics
+
+/// Decides whether a broker lives, which is its `BrokerState`.
+///
+/// Three things speak against a broker, each with its own time limit. *Silence* makes it suspect and then unreachable, and any
+/// sign ends that. A *doubt*, from a close or a refusal, gives it `closeGrace` to show that it lives. Its *timeout* removes it
+/// whatever its port answers. A reused address is a doubt that only a heartbeat can clear.
+///
+/// Events only record these. The state changes in two places: `judgeEnd` makes it `dead` or `expired`, and `judgeSilence`
+/// chooses among the other four.
+struct Liveness {
+    /// What has been silent for `DetectorTimeouts.suspect`.
+    enum Silence {
+        case none
+        /// Only its port. The outage guard counts that too, because a one-way cut lets one more heartbeat pass.
+        case port
+        /// The broker: no node has had a sign, although it could be probed.
+        case broker
+    }
+
+    /// Another broker has registered with its address, so that broker may be the one that answers there.
+    private struct Reuse {
+        let since: Instant
+        let unreachableAt: Instant
+    }
+
+    private(set) var state = BrokerState.alive
+    private(set) var silence = Silence.none
+    private(set) var doubt: OpenDoubt?
+    private var reuse: Reuse?
+    /// Whether an event has ended the broker without a doubt.
+    private var isDeadAtOnce = false
+    /// The last timeout that has come, and until when the broker then waits for the others of its cluster.
+    var postponement = (from: Instant.never, to: Instant.never)
+    /// When its timeout passed at this node, while it stays nevertheless.
+    private(set) var leasedSince: Instant?
+
+    /// Whether nothing speaks against it, so that a heartbeat cannot change anything here.
+    @inline(__always) var isHealthy: Bool { state == .alive && doubt == nil && reuse == nil && leasedSince == nil }
+    var isAddressReused: Bool { reuse != nil }
+    var isDoubtPending: Bool { doubt?.deadline != nil }
+    /// From when on it is unreachable without any silence: a doubt was confirmed, or its address is another broker's.
+    var goneAt: Instant { min(reuse?.unreachableAt ?? .distantFuture, doubt?.confirmedAt ?? .distantFuture) }
+
+    /// Whether its `closeGrace` is running, after a doubt or a reuse of its address.
+    func isInGrace(at now: Instant) -> Bool { isDoubtPending || now < reuse?.unreachableAt ?? .never }
+
+    /// The last instant at which it has not expired.
+    func end(_ observed: Observations) -> Instant {
+        observed.expiry <= postponement.from ? postponement.to : observed.expiry
+    }
+
+    // MARK: What speaks against the broker
+
+    /// The registration connection has closed. Returns whether that begins a doubt.
+    mutating func connectionClosed(_ observed: inout Observations, _ step: Step) -> Bool {
+        let waitsForCluster = waitsForCluster(observed, at: step.now)
+        observed.connection.closed(asIdle: waitsForCluster)
+        // The broker has stayed although this connection was idle for the whole timeout, so its close shows nothing.
+        if waitsForCluster || observed.isKeptByPeers(at: step.now) { return false }
+        isDeadAtOnce = step.policy == .apache || step.timeouts.closeGrace == .zero
+        return !isDeadAtOnce
+    }
+
+    /// Whether its timeout has passed, and it stays until the last timeout of its cluster.
+    private func waitsForCluster(_ observed: Observations, at now: Instant) -> Bool {
+        let (expiry, end) = (observed.expiry, end(observed))
+        return end > expiry && (expiry...end).contains(now)
+    }
+
+    /// A probe was refused or closed. Returns whether that raises a doubt.
+    mutating func probeRejected(_ kind: Doubt, _ observed: Observations) -> Bool {
+        let isAlreadyReported = isDoubtPending && doubt?.isRefusedHere == true
+        doubt?.probeRejected(kind)
+        // While the registration connection is open, a rejected probe is only silence.
+        let probeStandsIn = observed.connection.state == .closed
+        return probeStandsIn && !isAlreadyReported
+    }
+
+    /// Begins a doubt, or adds a close or a refusal to the one that is open.
+    mutating func raiseDoubt(_ kind: Doubt, isOwn: Bool, _ step: Step) {
+        if doubt == nil { doubt = OpenDoubt(step) }
+        doubt?.raise(kind, isOwn: isOwn, step)
+    }
+
+    /// The doubt is about this node's registration connection, so it is reported if the broker survives it.
+    mutating func reportSurvival() { doubt?.registrationClosed() }
+
+    /// Another broker has registered with its address. The answer to a probe names no broker, so from now on only heartbeats count.
+    mutating func addressReused(_ observed: inout Observations, _ step: Step) {
+        let isKeptByProbes = !observed.isConnected && observed.port.answeredAt != .never
+        if isKeptByProbes, step.policy != .protect { isDeadAtOnce = true }
+        // If its port has never answered, no probe can be mistaken for its answer.
+        guard step.policy.isWatching, observed.hasPortAnswered else { return }
+        if isAddressReused { return }
+        let grace = state == .unreachable ? .zero : step.timeouts.doubt
+        reuse = Reuse(since: step.now, unreachableAt: step.now + grace)
+        observed.evidence.forgetAnswers()
+    }
+
+    // MARK: What speaks for the broker
+
+    /// A heartbeat at this node clears everything.
+    mutating func heartbeatReceived(_ observed: inout Observations, _ step: inout Step) {
+        reuse = nil
+        clearDoubt(&observed, &step)
+    }
+
+    mutating func probeAnswered(sentAt: Instant, _ observed: inout Observations, _ step: inout Step) {
+        doubt?.probeAnswered()
+        settleDoubt(bySignAt: sentAt, &observed, &step)
+    }
+
+    /// Clears the doubt if the sign is newer than its last close or refusal.
+    mutating func settleDoubt(bySignAt sign: Instant, _ observed: inout Observations, _ step: inout Step) {
+        if doubt?.settle(bySignAt: sign, step) == true { clearDoubt(&observed, &step) }
+    }
+
+    /// Ends the reuse of its address if the sign is newer. It must be a sign that no other broker can have given.
+    mutating func settleReuse(bySignAt sign: Instant) { if sign >= reuse?.since ?? .never { reuse = nil } }
+
+    private mutating func clearDoubt(_ observed: inout Observations, _ step: inout Step) {
+        guard let cleared = doubt.take(), !observed.isConnected else { return }
+        if cleared.isUnreportedClose { step.effects.append(.survivedClose(observed.id)) }
+        guard cleared.isRefusedHere else { return }
+        // The broker lives although its port refuses, so further refusals mean nothing.
+        observed.port.forgetAnswers()
+        observed.evidence.forgetWitness()
+    }
+
+    // MARK: The state
+
+    /// Makes the broker `dead` or `expired` if it is. Returns whether it did.
+    mutating func judgeEnd(_ observed: Observations, _ step: inout Step) -> Bool {
+        if isDeadAtOnce || judgeDoubt(observed, &step) {
+            state = .dead
+            return true
+        }
+        // Only the timer acts on a timeout, because the shell reads its sockets before it lets the timer run.
+        guard step.isTimer, let final = overdueEnd(observed, step) else { return false }
+        state = final
+        return true
+    }
+
+    /// Chooses among `alive`, `suspect`, `inDoubt` and `unreachable`.
+    mutating func judgeSilence(_ observed: Observations, _ step: Step, _ next: inout Deadline) {
+        let silentSince = observed.silentSince(step)
+        let suspectAt = min(goneAt, silentSince + step.timeouts.suspect)
+        let unreachableAt = min(goneAt, silentSince + step.timeouts.unreachable)
+        let portSilentAt = observed.portSilentSince(step) + step.timeouts.suspect
+        silence =
+            if step.isReached(suspectAt, wasReached: silence == .broker) {
+                .broker
+            } else if step.isReached(portSilentAt, wasReached: silence != .none) {
+                .port
+            } else {
+                .none
+            }
+        state =
+            if step.isReached(unreachableAt, wasReached: state == .unreachable) {
+                .unreachable
+            } else if isDoubtPending || isAddressReused {
+                .inDoubt
+            } else if silence == .broker {
+                .suspect
+            } else {
+                .alive
+            }
+        next.add([suspectAt, unreachableAt])
+    }
+
+    /// Reports when its timeout has passed at this node and it stays, and when a heartbeat ends that.
+    mutating func updateLease(_ observed: Observations, _ step: inout Step) {
+        guard step.now >= step.pause.graceEnd, step.now <= observed.expiry else { return }
+        let isLeased = step.now > observed.leaseStart && !observed.id.isLearned
+        guard isLeased != (leasedSince != nil) else { return }
+        leasedSince = isLeased ? observed.leaseStart : nil
+        step.effects.append(.lease(observed.id, isOver: !isLeased))
+    }
+
+    /// When the timer must run at the latest, if nothing is due before `next`. An end that waits for the timer is due already.
+    func nextReview(_ observed: Observations, _ step: Step, _ next: consuming Deadline) -> Instant {
+        if let final = overdueEnd(observed, step) { return final == .expired ? end(observed) : step.now }
+        next.add([deadAt(observed), doubt?.deadline ?? .distantFuture, step.pause.graceEnd])
+        next.add([observed.leaseStart.advanced(byNanoseconds: 1), end(observed).advanced(byNanoseconds: 1)])
+        return next.instant
+    }
+
+    /// Applies the verdict on the doubt, if there is one by now. Returns whether the broker is dead.
+    private mutating func judgeDoubt(_ observed: Observations, _ step: inout Step) -> Bool {
+        guard let open = doubt, let verdict = open.verdict(observed, step) else { return false }
+        switch verdict {
+        case .dead: return true
+        case .firewall: doubt = nil
+        case .unreachable, .survives:
+            if open.isUnreportedClose { step.effects.append(.survivedClose(observed.id)) }
+            doubt?.judged(verdict == .unreachable ? .confirmed(at: step.now) : .survived, at: step.now)
+        }
+        return false
+    }
+
+    /// The final state whose time has come, if any.
+    private func overdueEnd(_ observed: Observations, _ step: Step) -> BrokerState? {
+        if end(observed) < step.judgedUntil { return .expired }
+        return !isDoubtPending && deadAt(observed) <= step.judgedUntil ? .dead : nil
+    }
+
+    /// After a confirmed doubt, the broker is dead as soon as Apache's rule no longer lists it.
+    private func deadAt(_ observed: Observations) -> Instant {
+        doubt?.confirmedAt == nil ? .distantFuture : observed.connection.unlistedAt
+    }
+}

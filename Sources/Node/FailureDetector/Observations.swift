@@ -1,0 +1,69 @@
+import Basics
+
+/// What a node has observed of one broker: its registration connection, its listen port, and its signs at all nodes.
+/// `Liveness`, `Writability` and `ProbeSchedule` decide from this.
+struct Observations {
+    let id: BrokerID
+    var connection = RegistrationConnection()
+    var port: ListenPort
+    var evidence: Evidence
+    /// When the node reported `BrokerEvent.portExpected`.
+    var portExpectedAt = Instant.never
+
+    init(of id: BrokerID, timeouts: DetectorTimeouts) {
+        self.id = id
+        port = ListenPort(of: id, timeouts: timeouts)
+        // The period of a learned broker is not known. This is about as long as the usual one.
+        evidence = Evidence(overdueAfter: id.isLearned ? timeouts.unreachable.wholeNanoseconds : 0)
+    }
+
+    // MARK: Heartbeats
+
+    /// Whether its registration connection is open.
+    var isConnected: Bool { connection.state == .open }
+    /// The last heartbeat at any node, from which its timeout counts.
+    var lastHeartbeat: Instant { max(connection.timeoutStart, evidence.peerHeartbeat) }
+    var heartbeatOverdueAt: Instant { evidence.overdue(after: lastHeartbeat) }
+    /// The last instant at which its own timeout has not passed.
+    var expiry: Instant { id.isLearned ? .distantFuture : lastHeartbeat + connection.timeout }
+    /// From when on only a peer or a pause of this node keeps it.
+    var leaseStart: Instant { evidence.heartbeat + connection.timeout }
+
+    /// Whether its timeout has passed at this node, and the peers keep it.
+    func isKeptByPeers(at now: Instant) -> Bool {
+        guard now >= leaseStart else { return false }
+        return id.isLearned || now < evidence.peerHeartbeat + connection.timeout
+    }
+
+    // MARK: The port
+
+    /// The last answer of its port at any node.
+    var portAnswer: Instant { max(port.workedAt, evidence.peerPortAnswer) }
+    /// Whether its silence or a refusal at this node means anything.
+    var isProbeable: Bool { port.isReliable(lastSign: evidence.ownSign) }
+    /// Whether its port is known to work, from this node's probes or from a witness.
+    var isPortKnownToWork: Bool { isProbeable || evidence.isPortWitnessed }
+    /// Whether its port has answered any node.
+    var hasPortAnswered: Bool { max(port.answeredAt, evidence.peerPortAnswer) != .never || evidence.isPortWitnessed }
+
+    /// Since when it has given no sign although it was probed; `.distantFuture` if no node probes it.
+    func silentSince(_ step: Step) -> Instant {
+        step.policy.isWatching ? evidence.silentSince(port, step) : .distantFuture
+    }
+
+    /// Since when a port that should answer has answered no node; `.distantFuture` if its silence shows nothing.
+    func portSilentSince(_ step: Step) -> Instant {
+        let last = max(portAnswer, portExpectedAt)
+        guard step.policy.isWatching, last != .never else { return .distantFuture }
+        let shouldAnswer = port.mayAnswer && port.status(lastSign: .never) != .accessControl
+        return shouldAnswer ? last : .distantFuture
+    }
+
+    /// The last answer of its port at any node, if the port has stopped answering here while the broker gave other signs.
+    func portLostAt(_ timeouts: DetectorTimeouts) -> Instant? {
+        guard port.workedAt != .never, !port.isSparing else { return nil }
+        let hasRefused = port.answeredAt == .never
+        let hasMissedTwoProbes = evidence.ownSign >= port.workedAt + timeouts.probeInterval * 2
+        return hasRefused || hasMissedTwoProbes ? portAnswer : nil
+    }
+}
