@@ -58,8 +58,8 @@ final class SiteFinder: SyntaxVisitor {
         let start = node.positionAfterSkippingLeadingTrivia
         let line = converter.location(for: start).line
         let context = lines[line - 1].trimmingCharacters(in: .whitespacesAndNewlines)
-        // Bugs that were planted on purpose are in no release, and claims do nothing.
-        if context.contains("planted(") || Self.claims.contains(where: { context.hasPrefix($0 + "(") }) { return }
+        // Claims do nothing.
+        if Self.claims.contains(where: { context.hasPrefix($0 + "(") }) { return }
         sites.append(
             Site(
                 file: file, line: line,

@@ -1,18 +1,18 @@
-// Drawn worlds as `hearsay simulate` plays them, without the rest of that program, which takes as long to build.
+// The simulator without the rest of `hearsay simulate`, which takes as long to build.
 //
-//   sweep FIRST COUNT [BUG]
+//   sweep FIRST COUNT       runs random worlds, each seed in one mode, and ends at the first that fails
+//   sweep TABLE BUG INDEX   plays one run of a planted bug
 //
-// Each seed runs in one mode. Ends at the first that fails. Without arguments it lists the bugs.
+// HEARSAY_MUTANT chooses the bug or mutant that is on.
 
 import Basics
 import Glibc
 import GossipCore
 import Simulator
 
-let arguments = CommandLine.arguments
-guard arguments.count > 2, let first = UInt64(arguments[1]), let count = UInt64(arguments[2]) else {
-    for bug in PlantedBug.allCases { print(bug) }
-    exit(0)
+func fail(_ text: String) -> Never {
+    print("✘ \(text)")
+    exit(1)
 }
 
 func sweep(_ seeds: Range<UInt64>) {
@@ -22,13 +22,16 @@ func sweep(_ seeds: Range<UInt64>) {
         cluster.mode = modes[Int(seed % UInt64(modes.count))]
         cluster.drawWorld()
         guard let violation = Simulation(SimulationOptions(cluster: cluster)).run().violation else { continue }
-        print("✘ seed \(seed) in \(cluster.mode.name): \(violation)")
-        exit(1)
+        fail("seed \(seed) in \(cluster.mode.name): \(violation)")
     }
 }
 
-#if PLANTED_BUGS
-PlantedBug.$active.withValue(PlantedBug(rawValue: arguments.last!)) { sweep(first..<first + count) }
-#else
-sweep(first..<first + count)
-#endif
+let arguments = Array(CommandLine.arguments.dropFirst())
+if arguments.count == 2, let first = UInt64(arguments[0]), let count = UInt64(arguments[1]) {
+    sweep(first..<first + count)
+} else if arguments.count == 3, let index = Int(arguments[2]) {
+    let runs = try PlantedBugRun.all(inTable: arguments[0]).filter { $0.bug == arguments[1] }
+    if let failure = runs[index].failure() { fail(failure) }
+} else {
+    fail("usage: sweep FIRST COUNT, or sweep TABLE BUG INDEX")
+}

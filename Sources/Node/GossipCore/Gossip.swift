@@ -110,7 +110,6 @@ public struct Gossip: ~Copyable {
             nextPeriod = now + settings.period
             clocks.read(wallTime: wallTime, now: now)
             findLateReplicas(tables, now: now)
-            if planted(.agesStandStill) { witnesses.renewEvidenceOfDisconnectedPeers() }
             learned.prune(now: now)
             contact = findContact(tables, now: now)
             advanceWarmUp(now: now)
@@ -157,7 +156,7 @@ public struct Gossip: ~Copyable {
     var digest: Digest {
         Digest(
             state: state, mode: settings.mode, localHealth: context.localHealth.score, replicas: own.count,
-            late: min(own.late.count, own.count), root: !planted(.learnedInDigest) ? own.sketch.root : rootWithLearned,
+            late: min(own.late.count, own.count), root: own.sketch.root,
             versionXor: own.versionDigest, keyValueDigest: own.keyValueDigest,
             administrationDigest: own.administrationDigest,
             epoch: own.epoch)
@@ -192,10 +191,7 @@ public struct Gossip: ~Copyable {
         _ answer: GossipMessage.SynAck, from peer: Peer, _ tables: borrowing some Tables,
         now: Instant
     ) {
-        guard let round = sessions[peer].syn, round.nonce == answer.echo else {
-            if planted(.lateDigestCounts) { peer.digest = answer.digest }
-            return context.ignoreResponse()
-        }
+        guard let round = sessions[peer].syn, round.nonce == answer.echo else { return context.ignoreResponse() }
         (sessions[peer].syn, peer.digest) = (nil, answer.digest)
         let response = Response(peer: peer, round: round, clock: answer.clock, receivedAt: now)
         // Pauses come first, because they make the ages in both directions older.
@@ -209,10 +205,8 @@ public struct Gossip: ~Copyable {
     }
 
     private func received(_ ack: GossipMessage.Ack, from peer: Peer, _ tables: borrowing some Tables, now: Instant) {
-        var pending = sessions[peer].synAck
-        if pending == nil, planted(.adoptUnasked) { pending = Round(nonce: ack.echo, sentAt: now) }
-        guard let round = pending, round.nonce == ack.echo else { return context.ignoreResponse() }
-        if !planted(.adoptTwice) { sessions[peer].synAck = nil }
+        guard let round = sessions[peer].synAck, round.nonce == ack.echo else { return context.ignoreResponse() }
+        sessions[peer].synAck = nil
         let response = Response(peer: peer, round: round, clock: ack.clock, receivedAt: now)
         completed(response)
         adopt(ack.ages, in: response, tables)
@@ -240,7 +234,7 @@ public struct Gossip: ~Copyable {
         context.counters.missedExchanges += 1
         context.localHealth.failed()
         (session.syn, session.nextExchange) = (nil, now)
-        if !planted(.deadLinkKept) { session.missed += 1 }
+        session.missed += 1
         guard session.missed >= GossipLimits.missedExchanges, let link = peer.link else { return }
         links.drop(link, "it has not answered \(session.missed) gossip exchanges", now: now)
     }
@@ -251,7 +245,7 @@ public struct Gossip: ~Copyable {
         let (peer, now, asked) = (response.peer, response.receivedAt, Set(response.round.asked))
         for report in reports {
             let replica = report.replica
-            guard asked.contains(replica) || planted(.adoptUnasked) else {
+            guard asked.contains(replica) else {
                 context.ignoreResponse()
                 continue
             }
@@ -342,11 +336,10 @@ public struct Gossip: ~Copyable {
     /// The ages of the heartbeats that this node has received itself (rule R1). A warming node reports none.
     private func ages(of asks: [UInt64], _ tables: borrowing some Tables, now: Instant) -> [AgeReport] {
         asks.map { replica in
-            guard state != .warming || planted(.answerWhileWarming), let entry = own.replica(hash: replica),
+            guard state != .warming, let entry = own.replica(hash: replica),
                 let hearing = tables.hearing(of: entry.token)
             else { return AgeReport(replica: replica, heard: nil) }
-            var report = clocks.report(hearing, now: now)
-            if planted(.relayHearsay) { report.age = min(report.age, youngestReportedAge(of: replica, now: now)) }
+            let report = clocks.report(hearing, now: now)
             return AgeReport(replica: replica, heard: .init(hearing: report, registrationHash: entry.registration))
         }
     }

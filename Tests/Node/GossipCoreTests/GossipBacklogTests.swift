@@ -16,8 +16,5 @@ import Testing
 
     @Test func aHeartbeatThatWaitedIsAsOldAsThePause() {
         #expect(reportedAge() >= .seconds(40))
-        #if PLANTED_BUGS
-        #expect(PlantedBug.$active.withValue(.ignoreBacklog) { reportedAge() } < .seconds(1))
-        #endif
     }
 }

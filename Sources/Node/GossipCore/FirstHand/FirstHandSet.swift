@@ -108,7 +108,6 @@ final class FirstHandSet {
         }
         if let old {
             remove(token, staysInGroup: old.group == new.group)
-            if planted(.sketchKeepsOld) { sketch.insert(old.item) }
         }
         while replicas.count <= Int(token.number) { replicas.append(nil) }
         replicas[Int(token.number)] = new

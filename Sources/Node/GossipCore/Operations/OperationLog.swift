@@ -94,7 +94,7 @@ struct OperationLog {
     mutating func join(_ operation: KVOperation, at wall: WallTime) -> Outcome {
         guard operation.hlc < HybridClock.highest, operation.hlc > 0 || operation.value != nil else { return .refused }
         let key = Key(namespace: operation.namespace, key: operation.key)
-        if let bound = lost[key], operation.hlc < bound, !planted(.editsGiveWay) {
+        if let bound = lost[key], operation.hlc < bound {
             let own = keyValues[key]?.register.winner ?? KeyValueRegister.Claim(value: nil, node: "")
             if !own.hasValue(of: KeyValueRegister.Claim(value: operation.value, node: "")) { return .contested }
         }

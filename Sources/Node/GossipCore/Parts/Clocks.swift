@@ -79,9 +79,7 @@ final class Clocks {
         case .peerStalled(let loss):
             // The peer may never learn of its pause, so its later reports are corrected here too. So are the heartbeats that
             // waited in its sockets.
-            if !planted(.ignorePeerStalls) {
-                clock.losses.note(loss, by: peer.name, at: response.clock + context.settings.readingOut)
-            }
+            clock.losses.note(loss, by: peer.name, at: response.clock + context.settings.readingOut)
             clock.totalLoss += loss
             clock.unreported += loss
             clock.pausedAt = now
@@ -147,15 +145,14 @@ final class Clocks {
 
     /// Includes the time for which the request may have waited in a socket, and the pauses of this node's clock since then.
     func reportedAge(heardAt instant: Instant, now: Instant) -> Duration {
-        let sent = !planted(.ignoreBacklog) ? ledger.sent(heardAt: instant) : instant
+        let sent = ledger.sent(heardAt: instant)
         return AgeBound.reportedAge(heardAt: sent, now: now) + ledger.loss(since: sent)
     }
 
     /// When an event happened whose age a peer reports. The whole round trip is added to the age (rule R2).
     func bound(age reported: Duration, in response: Response) -> AgeBound? {
         let (sentAt, now, eventAt) = (response.round.sentAt, response.receivedAt, response.clock + (.zero - reported))
-        let age = !planted(.foreignClock) ? reported : max(.zero, now - eventAt)
-        var bound = AgeBound(age: age, roundTrip: now - sentAt + ledger.loss(since: sentAt), receivedAt: now)
+        var bound = AgeBound(age: reported, roundTrip: now - sentAt + ledger.loss(since: sentAt), receivedAt: now)
         bound?.age(by: peerClocks[response.peer].losses.loss(since: eventAt))
         return bound
     }

@@ -141,7 +141,7 @@ final class DivergenceMonitor: GossipPart {
             """)
         set(
             .permission,
-            hasSameRoot && digest.administrationDigest != own.administrationDigest && !planted(.permissionUntold),
+            hasSameRoot && digest.administrationDigest != own.administrationDigest,
             "write permissions or topics were changed by request on one of \(node) and \(peer.name) only",
             "Run hearsay diff to see where, then repeat hearsay admin perm or topic delete on the node that missed it")
     }
@@ -270,7 +270,7 @@ final class DivergenceMonitor: GossipPart {
             let identity = remote.summary.identity
             if here.removeValue(forKey: remote.replica) == nil {
                 if isNew(.missingHere, remote.replica) { noteMissing(.missingHere, remote.replica, identity) }
-            } else if !planted(.contentUntold), isNew(.content, remote.replica) {
+            } else if isNew(.content, remote.replica) {
                 let nodes = "\(settings.node) and \(peer.name)"
                 note(
                     .content, peer, subject: remote.replica, identity,

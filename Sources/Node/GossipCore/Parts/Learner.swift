@@ -69,14 +69,10 @@ final class Learner: GossipPart {
         guard context.state != .warming else { return }
         link.queue = []
         for (item, remote) in difference.remote where learned[remote.replica]?.item != item {
-            if planted(.slavesUnlearned), remote.summary.identity.id != 0 { continue }
-            if planted(.learnedOnce), learned[remote.replica] != nil { continue }
             // Counting stops at two, which saves a write in each later exchange.
             if remote.exchanges < 2 { reconciler.countExchange(item, at: peer) }
             // The usual difference is a change in transit, which needs no search for rivals.
-            if let entry = own.replica(hash: remote.replica), !own.isLate(entry), !planted(.learnedBesideFirstHand) {
-                continue
-            }
+            if let entry = own.replica(hash: remote.replica), !own.isLate(entry) { continue }
             let rivals = rivals(of: remote, tables)
             witnesses.raiseFloor(of: remote, below: rivals, now: now)
             guard isWanted(remote, item: item, rivals, now: now) else { continue }
@@ -93,7 +89,7 @@ final class Learner: GossipPart {
     private func rivals(of remote: RemoteItem, _ tables: borrowing some Tables) -> [Rival] {
         let identity = remote.summary.identity
         var rivals = learned.rivals(of: identity)
-        for entry in own.candidates(named: identity.name) where !planted(.learnedBesideFirstHand) {
+        for entry in own.candidates(named: identity.name) {
             guard let summary = tables.summary(of: entry.token), let hearing = tables.hearing(of: entry.token),
                 let rival = Rival(entry.hash, summary, hearing: hearing, of: identity)
             else { continue }

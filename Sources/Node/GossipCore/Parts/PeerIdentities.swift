@@ -89,7 +89,7 @@ final class PeerIdentities {
     /// Makes the requests that can prove another process, and waits for them only while there may be one.
     private func verdict(on claim: Claim, _ dialler: some AddressDialler, now: Instant) -> Verdict {
         let (peer, incarnation) = (context.peer(named: claim.hello.node), claim.hello.incarnation)
-        if peer?.identity.admitted == incarnation || planted(.trustDuplicates) { return .admitted }
+        if peer?.identity.admitted == incarnation { return .admitted }
         if isCopy(claim.hello) { return .copy }
         let isLive = peer.map { dialler.isLive($0, now: now) } ?? false
         if isLive, claim.arrivedAt == now { peer?.isUrgent = true }
@@ -123,7 +123,7 @@ final class PeerIdentities {
     /// Whether another process keeps the name against one that has answered at another address than the name's first one.
     /// The copy of a peer that is not listed succeeds it once it is gone, because discovery gives no address to a name.
     func hasRival(_ hello: Hello, _ dialler: some AddressDialler, now: Instant) -> Bool {
-        guard let peer = context.peer(named: hello.node), !planted(.trustDuplicates) else { return false }
+        guard let peer = context.peer(named: hello.node) else { return false }
         if peer.isListed, isCopy(hello) { return true }
         return peer.incarnation != hello.incarnation && dialler.isLive(peer, now: now)
     }

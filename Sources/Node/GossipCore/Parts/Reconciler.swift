@@ -108,7 +108,6 @@ final class Reconciler: GossipPart {
             (state.itemRound, state.unnamed, state.compared) = (nil, [], nil)
         }
         if roots.own == roots.peer {
-            if planted(.compareEquals) { context.send(.listRequest(.init(epoch: digest.epoch)), to: peer) }
             return found(SetDifference(onlyHere: [], onlyThere: []), roots, with: peer, now: now)
         }
         guard state.compared != roots, state.search == nil, backoffs[peer].until <= now,

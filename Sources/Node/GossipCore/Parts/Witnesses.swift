@@ -63,7 +63,6 @@ final class Witnesses: GossipPart {
         // A pause of the peer's clock before the first exchange cannot be detected.
         let isTrusted =
             clocks[peer].offset?.isAfterFirstContact(age: hearing.age, reading: response.clock) == true
-            || planted(.adoptBeforeContact)
         let new = Evidence(
             life: heartbeat, trusted: isTrusted ? heartbeat : nil, isConnected: hearing.isConnected,
             registration: registration, answeredAt: response.receivedAt, incarnation: peer.incarnation,
@@ -98,9 +97,7 @@ final class Witnesses: GossipPart {
 
     /// Makes the evidence older by the time that a clock has lost.
     func correct(_ pause: Clocks.Pause, now: Instant) {
-        if !planted(pause.peer == nil ? .ignoreOwnStalls : .ignorePeerStalls) {
-            evidence.age(by: pause.loss, from: pause.peer?.number)
-        }
+        evidence.age(by: pause.loss, from: pause.peer?.number)
         learned.age(by: pause.loss, from: pause.peer?.number)
         reviewAll(now: now)
     }
@@ -125,22 +122,16 @@ final class Witnesses: GossipPart {
         departures.rename(hashes)
     }
 
-    /// For `PlantedBug.agesStandStill`.
-    func renewEvidenceOfDisconnectedPeers() {
-        for peer in peers where peer.link == nil { evidence.renew(by: settings.period, from: peer.number) }
-    }
-
     // MARK: Leases
 
     /// Gives the failure detector the newest heartbeat that enough witnesses have received, or takes it back.
     func reviewLease(of entry: FirstHandSet.Replica, _ hearing: Hearing, now: Instant) {
-        guard settings.mode >= .protect || planted(.observeHolds) else { return }
+        guard settings.mode >= .protect else { return }
         let heartbeats = reports(at: now).usableLives(of: entry.hash, timeout: hearing.timeout)
-        let wanted = !planted(.oneWitness) ? settings.witnesses : 1
+        let wanted = settings.witnesses
         var until = heartbeats.count >= wanted ? heartbeats[wanted - 1].life.usableUntil(timeout: hearing.timeout) : nil
         if until ?? .never <= hearing.lastHeard + hearing.timeout { until = nil }
         guard until != hearing.heldUntil else { return }
-        if until == nil, departures.tombstones[entry.hash] != nil, planted(.goodbyeReleasesNothing) { return }
         if hearing.heldUntil == nil { context.counters.holds += 1 }
         context.outbox.append(.evidence(entry.token, .heartbeat(until.map { $0 + (.zero - hearing.timeout) })))
     }
@@ -220,7 +211,7 @@ final class Witnesses: GossipPart {
     /// Sends one frame of the unregistrations that were not sent on this link yet. The next exchange continues.
     func sendUnregistrations(to peer: Peer, now: Instant) {
         let unsent = departures.own(after: links[peer].lastSent, atMost: WireLimits.tombstones)
-        guard let last = unsent.last, !planted(.goodbyesUntold) else { return }
+        guard let last = unsent.last else { return }
         links[peer].lastSent = last.sequence
         let reports = unsent.map {
             TombstoneReport(

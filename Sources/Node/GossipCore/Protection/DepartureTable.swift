@@ -35,7 +35,6 @@ struct DepartureTable {
         lastSequence += 1
         if own.count >= GossipLimits.departures { own.removeFirst(own.count / 2) }
         own.append(OwnUnregistration(sequence: lastSequence, replica: replica, receivedAt: now, timeout: timeout))
-        if planted(.forgetTombstones) { return }
         Self.put(
             Departed(event: AgeBound(heardAt: now), keptUntil: now + Self.retention(timeout)), replica, in: &tombstones)
     }
@@ -61,14 +60,12 @@ struct DepartureTable {
     /// Whether the replica is known to have gone after this sign of life, or may have.
     func covers(_ life: AgeBound, of replica: UInt64) -> Bool {
         guard let tombstone = tombstones[replica] else { return false }
-        let slack = !planted(.noHeartbeatSlack) ? Self.heartbeatSlack : .zero
-        if planted(.flipTombstone) { return life.earliest > tombstone.event.latest + slack }
-        return life.earliest <= tombstone.event.latest + slack
+        return life.earliest <= tombstone.event.latest + Self.heartbeatSlack
     }
 
     /// Whether this sign of life is not surely newer than what the eviction already knew.
     func isBelowFloor(_ life: AgeBound, of replica: UInt64) -> Bool {
-        planted(.forgetFloor) ? false : floors[replica].map { life.earliest <= $0.event.latest } ?? false
+        floors[replica].map { life.earliest <= $0.event.latest } ?? false
     }
 
     /// It registered here at this instant: what was before does not matter any more.
@@ -78,7 +75,7 @@ struct DepartureTable {
     }
 
     mutating func prune(at now: Instant) {
-        for (replica, entry) in tombstones where entry.keptUntil < now && !planted(.tombstonesForEver) {
+        for (replica, entry) in tombstones where entry.keptUntil < now {
             tombstones[replica] = nil
         }
         for (replica, entry) in floors where entry.keptUntil < now { floors[replica] = nil }
@@ -103,9 +100,7 @@ struct DepartureTable {
     }
 
     /// For how long a goodbye is remembered.
-    private static func retention(_ timeout: Duration) -> Duration {
-        planted(.shortRetention) ? timeout / 8 : timeout * 2
-    }
+    private static func retention(_ timeout: Duration) -> Duration { timeout * 2 }
 
     /// Static, because a method would hold a second reference to the table, and each insertion would copy it.
     private static func put(_ entry: Departed, _ replica: UInt64, in table: inout [UInt64: Departed]) {

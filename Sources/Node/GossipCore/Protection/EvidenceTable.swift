@@ -94,17 +94,6 @@ struct EvidenceTable {
         }
     }
 
-    /// For `PlantedBug.agesStandStill`: makes what a peer said younger, which nothing else does.
-    mutating func renew(by span: Duration, from peer: Int) {
-        for (replica, var list) in table {
-            for index in list.indices where list[index].peer == peer {
-                let life = list[index].evidence.life
-                list[index].evidence.life.merge(AgeBound(heardAt: life.earliest + span))
-            }
-            table[replica] = list
-        }
-    }
-
     /// A peer that is forgotten: its number is another's from now on.
     mutating func removeAll(of peer: Int) {
         for replica in Array(table.keys) { remove(replica, from: peer) }

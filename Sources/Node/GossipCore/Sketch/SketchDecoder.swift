@@ -95,7 +95,7 @@ public struct SketchDecoder: Sendable {
     }
 
     private func verdict() -> Outcome {
-        if cells.allSatisfy({ $0 == .zero }) || (planted(.decodeUnchecked) && received >= 16) {
+        if cells.allSatisfy({ $0 == .zero }) {
             guard !cells.isEmpty else { return .needsMore }
             let difference = SetDifference(
                 onlyHere: found.filter { $0.copies < 0 }.map(\.item),

@@ -195,19 +195,4 @@ extension Gossip {
             floors: witnesses.departures.floors.count, divergences: divergences.table.entries.count,
             links: links.open.count, peers: peers.count, reconciliations: reconciler.searchCount)
     }
-
-    // MARK: What planted bugs do
-
-    /// For `PlantedBug.relayHearsay`: the youngest age that any peer told.
-    func youngestReportedAge(of replica: UInt64, now: Instant) -> Duration {
-        let ages = witnesses.evidence.evidence(of: replica).map { $0.evidence.life.ageHi(at: now).wholeMilliseconds }
-        return ages.min().map { .milliseconds($0) } ?? ClockRate.longestAge
-    }
-
-    /// For `PlantedBug.learnedInDigest`: the root with everything learned.
-    var rootWithLearned: SketchSymbol {
-        var sketch = own.sketch
-        for item in learned.all.map(\.value.item).sorted() { sketch.insert(item) }
-        return sketch.root
-    }
 }

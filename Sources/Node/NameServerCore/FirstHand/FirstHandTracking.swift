@@ -85,7 +85,7 @@ struct FirstHandTracking: ~Copyable {
     }
 
     private mutating func takeFields(of live: LiveID, _ tables: borrowing RouteTables) {
-        replicas[live.index].zone = planted(.zoneUntold) ? nil : tables.live[live.index].zone
+        replicas[live.index].zone = tables.live[live.index].zone
         let fields = RegistrationFields(
             haAddress: tables.live[live.index].haAddress, zone: replicas[live.index].zone,
             actingMaster: tables.live[live.index].actingMaster,

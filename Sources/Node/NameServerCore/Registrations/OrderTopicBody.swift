@@ -58,7 +58,7 @@ struct OrderTopicBody {
             let values = pieces[index].values
             pieces[index] = Piece(values[..<(count / 2)])
             pieces.insert(Piece(values[(count / 2)...]), at: index + 1)
-        } else if !planted(.staleOrder) {
+        } else {
             pieces[index].encode()
         }
     }

@@ -25,7 +25,7 @@ enum RegistrationOutcome {
     }
 
     private func masterFields(for live: LiveID?, _ tables: borrowing RouteTables) -> ResponseFields {
-        guard let live, tables.live[live.index].isInUse, tables.live[live.index].brokerID != 0, !planted(.masterUntold)
+        guard let live, tables.live[live.index].isInUse, tables.live[live.index].brokerID != 0
         else { return .empty }
         let group = tables.live[live.index].group
         guard let slot = tables.groups[group.index].slot(0),

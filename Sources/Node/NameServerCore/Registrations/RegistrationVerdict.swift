@@ -88,7 +88,7 @@ struct IncomingRegistration {
         if longest > limits.nameBytes {
             return "a name of \(longest) bytes is above the limit of \(limits.nameBytes)"
         }
-        if standing.live == nil, tables.liveCount >= limits.brokers + (planted(.oneBrokerMore) ? 1 : 0) {
+        if standing.live == nil, tables.liveCount >= limits.brokers {
             return "the limit of \(limits.brokers) brokers is reached"
         }
         if tables.clusterCount >= limits.clusters, !tables.exists(names.cluster) {

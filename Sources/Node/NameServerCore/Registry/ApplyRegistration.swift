@@ -160,8 +160,7 @@ extension BrokerRegistry {
                 .reregistered, request.identity, step.difference.facts, text,
                 registration.arrival, &directives)
         }
-        if request.brokerID < standing.previousSmallest, properties.notifyMinBrokerIdChanged, !planted(.smallestUntold)
-        {
+        if request.brokerID < standing.previousSmallest, properties.notifyMinBrokerIdChanged {
             tables.notifySmallestID(
                 of: registration.names.group, offline: nil, haAddress: request.haAddress, &directives)
         }

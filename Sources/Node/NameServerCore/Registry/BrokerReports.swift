@@ -29,7 +29,7 @@ extension BrokerRegistry {
             json.member("haAddress", entry.haAddress)
             json.member("ageMillis", now.milliseconds(since: entry.lastHeard))
             json.member("registrationAgeMillis", now.milliseconds(since: entry.registeredAt))
-            json.member("timeoutMillis", planted(.usualTimeoutShown) ? 120_000 : entry.timeout / 1_000_000)
+            json.member("timeoutMillis", entry.timeout / 1_000_000)
             json.member("lateAfterMillis", entry.tolerance / 1_000_000)
             json.member("topics", entry.topics.count)
             json.name("dataVersion")

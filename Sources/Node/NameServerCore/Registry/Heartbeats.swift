@@ -128,11 +128,7 @@ extension BrokerRegistry {
     mutating func queryDataVersion(
         _ version: DataVersion?, _ beat: LightHeartbeat, _ arrival: Arrival, _ directives: inout [Directive]
     ) -> DataVersion? {
-        guard let id = lightHeartbeat(beat, arrival, &directives) else {
-            return planted(.learnedAnswersQuery)
-                && !learnedTable.entries(at: String(decoding: beat.address, as: UTF8.self)).isEmpty
-                ? version : nil
-        }
+        guard let id = lightHeartbeat(beat, arrival, &directives) else { return nil }
         let known = tables.live[id.index].dataVersion
         guard known == version else { return known }
         // Overdue topics are removed first, so that the result does not depend on when the timer runs.

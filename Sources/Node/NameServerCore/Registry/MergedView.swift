@@ -328,7 +328,7 @@ extension BrokerRegistry {
     /// All topics that have a broker, in byte order.
     mutating func sortedShownTopics() -> ContiguousArray<ShownTopic> {
         let firstHand = tables.sortedTopics()
-        if learnedTable.isEmpty || planted(.learnedTopicsUnlisted) {
+        if learnedTable.isEmpty {
             return ContiguousArray(firstHand.lazy.map { ShownTopic(firstHand: $0) })
         }
         let learned = learnedTable.sortedTopics()

@@ -101,7 +101,7 @@ final class ClientGroup {
     /// Appends addresses by broker id. The keys are bare numbers in the legacy dialect.
     static func encode(_ addresses: Addresses, _ dialect: JSONDialect, _ output: inout ByteWriter) {
         output.append(ascii: "{")
-        output.appendList(addresses.prefix(planted(.missingSlave) ? 1 : .max)) { replica, output in
+        output.appendList(addresses) { replica, output in
             output.appendJSON(integerKey: replica.id, dialect: dialect)
             output.append(ascii: ":")
             output.appendJSON(string: replica.address, dialect: dialect)

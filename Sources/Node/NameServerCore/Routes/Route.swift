@@ -76,7 +76,7 @@ struct Route {
         output.append(",\"topicSysFlag\":")
         output.append(decimal: queues.systemFlag)
         output.append(",\"writeQueueNums\":")
-        output.append(decimal: queues.writeQueues + (planted(.wrongQueueCount) ? 1 : 0))
+        output.append(decimal: queues.writeQueues)
         output.append(ascii: "}")
     }
 

@@ -13,7 +13,7 @@ enum TopicLists {
         }
         let topics =
             switch header.code {
-            case RequestCode.getTopicsByCluster where !planted(.foreignTopics):
+            case RequestCode.getTopicsByCluster:
                 registry.shownTopics(of: header.field("cluster").map { registry.shownGroups(inCluster: $0) } ?? [])
             case RequestCode.getUnitTopicList: unitTopics(&registry) { $0 & 1 == 1 }
             case RequestCode.getHasUnitSubTopicList: unitTopics(&registry) { $0 & 2 == 2 }

@@ -191,7 +191,7 @@ extension RouteTables {
         for topic in topics {
             guard var entry = entry(of: group, in: topic) else { continue }
             entry.permission = change(entry.permission)
-            if !planted(.stalePermission) { put(entry, in: topic, at: tick) }
+            put(entry, in: topic, at: tick)
         }
         groups[group.index].revisedAt = tick
         return topics.count
