@@ -77,6 +77,39 @@ import Testing
         #expect(try demo.terminate() == .exit(0))
     }
 
+    private static func inOwnNetwork(_ script: String) throws -> NodeProcess {
+        let unshare = "PATH=$PATH:/usr/sbin exec unshare -rnpf --kill-child --mount-proc bash -ec \"$0\" \"$1\""
+        return try NodeProcess(
+            "/bin/sh",
+            arguments: ["-c", unshare, "ip link set lo up; " + script, ProductsDirectory.executable("hearsay")])
+    }
+
+    /// A container's published port does not lead to its loopback address.
+    @Test(.enabled("needs network namespaces") { (try? inOwnNetwork("true").waitForExit()) == .exit(0) })
+    func theConsoleMayListenOnEveryAddress() throws {
+        let shell = try Self.inOwnNetwork(
+            """
+            ip address add 10.88.0.1/32 dev lo
+            TMPDIR=$PWD "$0" demo --page 0.0.0.0:9870 >out &
+            until grep -s Console: out; do kill -0 $!; sleep 0.1; done
+            exec 3<>/dev/tcp/10.88.0.1/9870
+            printf 'GET / HTTP/1.0\\r\\nHost: 127.0.0.1:9870\\r\\n\\r\\n' >&3
+            head -n 1 <&3 | cut -d ' ' -f 2
+            kill $!
+            wait $!
+            """)
+        #expect(try shell.waitForExit(within: Self.limit) == .exit(0), "\(shell.errorText)")
+        #expect(shell.outputLines == ["Console: http://127.0.0.1:9870/", "200"])
+    }
+
+    @Test func theConsoleOfRunStaysOnLoopback() throws {
+        let run = try NodeProcess(
+            ProductsDirectory.executable("hearsay"),
+            arguments: ["run", "--config", Repository.path("cluster.yaml"), "--page", "0.0.0.0:0"])
+        #expect(try run.waitForExit() == .exit(2))
+        #expect(run.errorText.contains("is not on loopback"))
+    }
+
     @Test(arguments: [SIGINT, SIGKILL]) func noProcessIsLeft(signal: Int32) throws {
         let demo = try start()
         let children = try children(of: demo)

@@ -32,7 +32,12 @@ private func executeLab() throws -> Never {
     // The path has no directory only where /proc is missing and a shell found `hearsay` on the PATH.
     execvp(lab, arguments)
     let reason = String(cString: strerror(errno))
+    // Only a program in a build directory shows that its user has Swift.
+    let advice =
+        own.split(separator: "/").contains { $0.hasPrefix(".build") }
+        ? "Run 'make build' in the repository's root."
+        : "Copy it there from the package, or build an image with all programs in the repository's root: "
+            + "docker build -f deploy/container/Containerfile --build-arg SWIFT=swift:6.3-bookworm -t hearsay ."
     throw failUsage(
-        "'simulate' and 'experiment' need the program \(lab), which cannot be executed: \(reason). "
-            + "In a clone of the repository, run 'make build'. Otherwise copy it there from the package.")
+        "'simulate' and 'experiment' need the program \(lab), which cannot be executed: \(reason). \(advice)")
 }

@@ -2,8 +2,8 @@ import Basics
 import HTTPServer
 import Remoting
 
-/// Lets a page, and nobody else, switch: a request must come from this machine, from this page's origin, and with a token that
-/// only who can read the page's stream knows.
+/// Lets a page, and nobody else, switch: a request must come from an allowed address, from this page's origin, and with a token
+/// that only who can read the page's stream knows.
 struct PageControl {
     /// Drawn at the start, 128 bits.
     let token: String
@@ -49,7 +49,7 @@ struct PageControl {
 
     /// Switches what `POST /page/switch?do=cut&from=broker-a:0&to=ns-1` asks for.
     func answer(_ request: HTTPRequest, from remote: Address?) -> HTTPResponse {
-        guard let remote, remote.isLoopback else {
+        guard let remote, switches.areAllowed(at: remote) else {
             return .failure(.forbidden, "faults can be injected only from the host of hearsay run")
         }
         if let origin = request.field("origin"), origin != "http://\(request.field("host") ?? "")" {

@@ -4,9 +4,11 @@ import NameServerNode
 import Platform
 
 /// A port that serves nothing but a page with its switches; on loopback only, since whoever reaches it can pull them.
+/// The demo is the exception.
 public final class PageServer: HTTPHandler {
     private let page: ClusterPage
     private let platform: any Platform
+    private let switches: any PageSwitches
     private lazy var server: HTTPServer = {
         var options = HTTPServerOptions()
         options.takesPosts = true
@@ -15,7 +17,7 @@ public final class PageServer: HTTPHandler {
 
     /// A server that does not listen yet.
     public init(platform: any Platform, site: PageSite, switches: any PageSwitches) {
-        self.platform = platform
+        (self.platform, self.switches) = (platform, switches)
         page = ClusterPage(platform: platform, site: site, switches: switches)
     }
 
@@ -24,7 +26,7 @@ public final class PageServer: HTTPHandler {
 
     /// Opens the port.
     public func start(at address: Address) throws(PlatformError) {
-        precondition(address.isLoopback, "the fault switches must listen on loopback, not on \(address)")
+        precondition(switches.areAllowed(at: address), "the fault switches must listen on loopback, not on \(address)")
         try server.start(at: address)
     }
 

@@ -110,3 +110,10 @@ public protocol PageSwitches: AnyObject {
     /// Switches something that `positions` has; answers why not, in a sentence for people, or nil when it is done.
     func set(_ change: PageSwitch) -> String?
 }
+
+extension PageSwitches {
+    /// Whether a browser at `address` may use the switches, and whether they may listen there.
+    ///
+    /// Only the demo allows more than loopback, which a container's published port needs. Its cluster has no real clients or data.
+    func areAllowed(at address: Address) -> Bool { address.isLoopback || positions.demo != nil }
+}

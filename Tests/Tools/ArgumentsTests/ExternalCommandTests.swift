@@ -70,13 +70,18 @@ import Testing
         #expect(try run(link, "simulate --scenarios").ending == .exit(0))
     }
 
-    @Test func withoutTheLabOnlyItsCommandsFail() throws {
-        let alone = directory.file("hearsay")
+    /// The user of an image or a package may have neither Swift nor make.
+    @Test(arguments: [(".build/release", true), ("usr/local/bin", false)])
+    func withoutTheLabOnlyItsCommandsFail(place: String, isClone: Bool) throws {
+        try FileManager.default.createDirectory(atPath: directory.file(place), withIntermediateDirectories: true)
+        let alone = directory.file(place + "/hearsay")
         try FileManager.default.copyItem(atPath: ProductsDirectory.executable("hearsay"), toPath: alone)
         for line in ["simulate --seed 1", "experiment list", "help simulate"] {
             let outcome = try run(alone, line)
             #expect(outcome.ending == .exit(2) && outcome.output.isEmpty)
-            #expect(outcome.errors.contains(directory.file("hearsay-lab")) && outcome.errors.contains("'make build'"))
+            #expect(outcome.errors.contains(alone + "-lab"))
+            #expect(outcome.errors.contains("'make build'") == isClone, "\(outcome)")
+            #expect(outcome.errors.contains("docker build -f") != isClone, "\(outcome)")
         }
         #expect(try run(alone, "--help") == run(ProductsDirectory.executable("hearsay"), "--help"))
         #expect(try run(alone, "serve -p").ending == .exit(0))

@@ -12,6 +12,7 @@ private final class Recorder: PageSwitches {
     var told: [PageSwitch] = []
     var done: [PageSwitch] = []
     var refusal: String?
+    var demo: DemoReport?
     var positions: SwitchPositions {
         var positions = SwitchPositions()
         positions.parties = [
@@ -19,6 +20,7 @@ private final class Recorder: PageSwitches {
         ]
         positions.links = [.init(from: "broker-a:0", to: "ns-1"), .init(from: "ns-1", to: "broker-a:0")]
         positions.cuts = [.init(from: "ns-1", to: "broker-a:0")]
+        positions.demo = demo
         return positions
     }
 
@@ -96,6 +98,18 @@ private final class Recorder: PageSwitches {
         let answer = control.answer(request([("do", "healAll")], token: control.token, fields: fields), from: from)
         #expect(answer.status == (admitted ? .noContent : .forbidden), "\(fields) from \(String(describing: from))")
         #expect(switches.told.isEmpty == !admitted)
+    }
+
+    /// Through a container's published port, the browser has the address of the bridge. All other checks still apply.
+    @Test(arguments: Self.strangers.filter { $0.from == here }.map { ($0.fields, $0.admitted) })
+    func theDemoAdmitsItsOwnPageFromAnyAddress(fields: [String: String], admitted: Bool) {
+        let switches = Recorder()
+        switches.demo = DemoReport()
+        let control = PageControl(switches) { _ in }
+        let answer = control.answer(
+            request([("do", "healAll")], token: control.token, fields: fields),
+            from: Address(host: "172.18.0.1", port: 1))
+        #expect(answer.status == (admitted ? .noContent : .forbidden))
     }
 
     @Test func tokensDiffer() {

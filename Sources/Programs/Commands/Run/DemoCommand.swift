@@ -9,7 +9,12 @@ struct DemoCommand: ParsableCommand {
         discussion: "Runs three nodes, and models of brokers and clients, on free loopback ports. It needs no file.")
 
     @Flag(help: "Exit after the story.") var once = false
-    @Option(help: "Address of the console, as for hearsay run.") var page: String?
+    @Option(
+        help: """
+            Address of the console. Default: 127.0.0.1:9870, or the next free port. In a container, use \
+            0.0.0.0:9870; anyone who can reach it can inject faults into the demo.
+            """)
+    var page: String?
 
     func run() throws {
         guard let cluster = DemoCluster() else { throw failUsage("there are no free ports on 127.0.0.1") }
@@ -22,13 +27,19 @@ struct DemoCommand: ParsableCommand {
         let result = Result {
             try writeNewFile(run.config, Array(cluster.text.utf8))
             try withExtendedLifetime(cluster) {
-                try run.run(demo: DemoScreen(exitsAtEnd: once, doctorCommand: cluster.doctorCommand))
+                try run.run(demo: DemoScreen(exitsAtEnd: once, doctorCommand: containerPrefix + cluster.doctorCommand))
             }
         }
         // Status 1 means that a process has died. Its log stays.
         if case .failure(let error) = result, error as? ExitCode == ExitCode(1) { throw error }
         removeTree(run.logs)
         try result.get()
+    }
+
+    /// What a command needs in front of it to reach the nodes, if the demo is the main process of a Docker container.
+    /// By default, the host name of a container is its id.
+    private var containerPrefix: String {
+        getpid() == 1 && access("/.dockerenv", F_OK) == 0 ? "docker exec \(ownHostName()) " : ""
     }
 
     private func removeTree(_ path: String) {

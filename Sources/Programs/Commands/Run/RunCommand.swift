@@ -40,8 +40,9 @@ struct RunCommand: ParsableCommand {
         if noPage, page != nil { throw ValidationError("--page and --no-page cannot be used together") }
     }
 
-    /// Where the page is wanted: all addresses to try. Whoever reaches it can pull switches, so it is on loopback only.
-    func pageAddresses(_ cluster: ClusterConfiguration) throws -> [Address] {
+    /// Where the page is wanted: all addresses to try. Whoever reaches it can pull switches, so it is on loopback only,
+    /// except in the demo.
+    func pageAddresses(_ cluster: ClusterConfiguration, isDemo: Bool) throws -> [Address] {
         if noPage { return [] }
         guard let page else {
             let first = Self.pageAddress
@@ -50,7 +51,7 @@ struct RunCommand: ParsableCommand {
                 .filter { !own.contains($0.port) }
         }
         let address = try address(page, "--page")
-        guard address.isLoopback else {
+        guard address.isLoopback || isDemo else {
             throw failUsage(
                 "--page '\(page)' is not on loopback: anyone who could reach it could cut links and kill processes")
         }
@@ -67,7 +68,7 @@ struct RunCommand: ParsableCommand {
         }
         let cluster = try ClusterConfiguration.loadOrExit(path: config)
         try cluster.exitOnConflicts()
-        let pages = try pageAddresses(cluster)
+        let pages = try pageAddresses(cluster, isDemo: demo != nil)
         try checkPortsAreFree(cluster)
         do {
             let loop = try EventLoop()

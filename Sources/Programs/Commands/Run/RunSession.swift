@@ -64,7 +64,9 @@ final class RunSession {
         poller = ClusterPoller(client, cluster: cluster.name, tellsFirstSight: true)
         screen = ClusterScreen(
             isPlain: command.plain, hint: "Ctrl-C stops everything", firstSummary: loop.now + .seconds(2))
-        screen.page = page?.address.map { "http://\($0)/" }
+        screen.page = page?.address.map {
+            "http://\($0.isEveryAddress ? Address(host: "127.0.0.1", port: $0.port) : $0)/"
+        }
     }
 
     /// Opens the page at the first of these addresses that is free. An only one that is not is an error; of several nobody asked
