@@ -15,6 +15,8 @@ permissions:
 jobs:
   packages:
     strategy:
+      # A failure on one architecture does not cancel the other, whose packages are kept with the run.
+      fail-fast: false
       matrix:
         include:
           - {architecture: amd64, runner: ubuntu-24.04}
@@ -38,6 +40,35 @@ jobs:
           path: packages
           if-no-files-found: error
 
+  # Each architecture's image must become healthy on its own hardware, before anything is published.
+  start-image:
+    needs: packages
+    # Also when the other architecture has no packages.
+    if: ${{ !cancelled() }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {architecture: amd64, runner: ubuntu-24.04}
+          - {architecture: arm64, runner: ubuntu-24.04-arm}
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/download-artifact@v8
+        with:
+          name: packages-${{ matrix.architecture }}
+          path: packages
+      - run: docker build --tag hearsay --file deploy/container/Containerfile packages
+      - name: Start the image, and wait until it is healthy
+        run: |
+          docker run --detach --name node --read-only hearsay
+          state() { docker inspect --format '{{.State.Status}} {{.State.Health.Status}}' node; }
+          while [ "$(state)" = "running starting" ]; do sleep 1; done
+          docker logs node
+          state
+          test "$(state)" = "running healthy"
+
   # What `publish` builds, in a job that has no permission to write.
   trial-image:
     if: github.event_name == 'workflow_dispatch'
@@ -58,7 +89,7 @@ jobs:
 
   publish:
     if: github.event_name == 'push'
-    needs: packages
+    needs: [packages, start-image]
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     permissions:

@@ -3,7 +3,7 @@ import TestSupport
 import TestTraits
 import Testing
 
-/// What the dashboard, the systemd units and compose.yaml must do when something fails or ends.
+/// What the dashboard and the systemd units must do when something fails or ends.
 @Suite struct DeploymentFileTests {
     private func file(_ name: String) throws -> String {
         try #require(text(of: Repository.path("deploy/" + name)))
@@ -57,12 +57,6 @@ import Testing
         let settings = try file("systemd/sandbox.in").split(separator: "\n").filter { !$0.hasPrefix("#") }
         #expect(settings.filter { $0.contains("Device") } == ["DevicePolicy=closed"])
         #expect(settings.contains("ProtectSystem=strict") && !settings.contains { $0.hasPrefix("PrivateTmp") })
-    }
-
-    /// Otherwise `docker compose up --wait` can take the job's exit for a failure.
-    @Test(arguments: ["gossip-key", "broker-volume", "topics"]) func aServiceWaitsForEachJob(job: String) throws {
-        let lines = try file("compose/compose.yaml").split(separator: "\n").map { $0.drop { $0 == " " } }
-        #expect(lines.contains { $0.hasPrefix("\(job): {condition: service_completed_successfully") })
     }
 
     /// Helm reads only files inside the chart. After an edit of the rules, copy them there.

@@ -16,6 +16,7 @@ SHARED = {
     "cluster.yaml": "demonstration.yaml",
     "bench/experiments": "experiments",
     "bench/workloads": "workloads",
+    "deploy/compose/compose.yaml": "compose.yaml",
     "deploy/kubernetes": "kubernetes",
     "deploy/monitoring": "monitoring",
 }
