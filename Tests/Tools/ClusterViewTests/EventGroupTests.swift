@@ -148,6 +148,27 @@ import Testing
         #expect(history(events).groups.map(\.kind.rawValue) == kinds)
     }
 
+    /// Each story has the kind and the broker of one event a second, and then the members of each line.
+    @Test(arguments: [
+        ("unregistered a, registered a, unregistered b, registered b", "a a b b"),
+        ("connectionClosed a, registered a, connectionClosed b, registered b", "a a b b"),
+        ("closing a, reregistered a, closing b, reregistered b", "a a b b"),
+        ("putAside a, broughtBack a, putAside b", "a a b"),
+        ("unregistered a, registered c, unregistered b", "a c b"),
+        ("registered a, expired c, registered b", "a c b"),
+        ("unregistered a, keyValueChanged c, unregistered b", "a c b"),
+        ("unregistered a, unregistered b, registered a, registered b", "ab ab"),
+        ("expired a, connectionClosed c, expired b", "ab c"),
+    ])
+    func brokersThatLeaveInTurnShareNoLine(story: String, members: String) {
+        let events = story.split(separator: ", ").enumerated().flatMap { second, step in
+            let words = step.split(separator: " ").map(String.init)
+            return (1...3).map { event(Int64(second), at: $0, words[0], words[1], text: String(step)) }
+        }
+        let lines = history(events).groups.map { $0.members.map { $0.prefix(1) }.joined() }
+        #expect(lines.joined(separator: " ") == members)
+    }
+
     @Test func aNodeIsSelectedWithWhatItsPeersSayAboutIt() {
         var history = history(cut("a", at: 100) + [event(1, at: 1, "registered"), event(2, at: 2, "registered", "b")])
         history.keep(node: "ns-2")

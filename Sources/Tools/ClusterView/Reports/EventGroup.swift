@@ -51,6 +51,8 @@ public struct EventGroup: Hashable, Sendable, Encodable {
 /// Merges events into lines: first the nodes that report the same about one member, then the members with the same nodes.
 ///
 /// Merging never changes the order of what one node reports about one member. It moves no event before a start or stop of its node.
+/// Members share a line only if their nodes report nothing of another `Trend` in between. So one broker's stop is never listed before
+/// another's return, or before an operator's command that preceded it.
 public struct EventGrouper: Sendable {
     /// Events are merged if they happen within so many milliseconds. Brokers register every 30 to 60 s, so one network failure
     /// is noticed for one broker after the other during that time.
@@ -66,7 +68,7 @@ public struct EventGrouper: Sendable {
 
     /// The lines for events that are sorted by time. Call it again with later events to continue.
     public mutating func lines(for events: [ClusterHistory.Event]) -> [EventGroup] {
-        var lines = Self.merged(filter.lines(for: events), within: Self.nodeWindow) { line in
+        var lines = Self.merged(filter.lines(for: events), within: Self.nodeWindow, crossesTrends: true) { line in
             // Nodes that stopped or started together already have one time.
             if EventGroup.startsAndStops.contains(line.kind) {
                 return [line.kind.rawValue, line.headline, "\(line.wallMillis)"]
@@ -78,7 +80,7 @@ public struct EventGrouper: Sendable {
             let nodes = lines[index].nodes
             lines[index].nodes = order.filter(nodes.contains) + nodes.filter { !order.contains($0) }
         }
-        lines = Self.merged(lines, within: Self.window) { line in
+        lines = Self.merged(lines, within: Self.window, crossesTrends: false) { line in
             line.isSummarised ? [line.kind.rawValue, line.causeKey] + line.nodes : nil
         }
         return lines.map { line in
@@ -93,21 +95,26 @@ public struct EventGrouper: Sendable {
         }
     }
 
-    private static func merged(_ lines: [EventGroup], within window: Int64, by key: (EventGroup) -> [String]?)
-        -> [EventGroup]
-    {
+    private static func merged(
+        _ lines: [EventGroup], within window: Int64, crossesTrends: Bool, by key: (EventGroup) -> [String]?
+    ) -> [EventGroup] {
         var result: [EventGroup] = []
         var open: [[String]: Int] = [:]
         // The latest line about each pair of node and member.
         var latest: [[String]: Int] = [:]
         var restarts: [String: Int] = [:]
+        // By node: the trend of its latest line, and from which line on all have that trend.
+        var trends: [String: (trend: EventGroup.Trend, start: Int)] = [:]
         for line in lines {
-            let pairs = (line.nodes.isEmpty ? [""] : line.nodes).map { [$0, line.subject ?? ""] }
+            let nodes = line.nodes.isEmpty ? [""] : line.nodes
+            let pairs = nodes.map { [$0, line.subject ?? ""] }
+            for node in nodes where trends[node]?.trend != line.trend { trends[node] = (line.trend, result.count) }
             let key = key(line)
             var place = result.count
             if let key, let index = open[key], line.wallMillis - result[index].wallMillis <= window,
                 pairs.allSatisfy({ latest[$0, default: -1] < index }),
-                line.nodes.allSatisfy({ restarts[$0, default: -1] < index })
+                line.nodes.allSatisfy({ restarts[$0, default: -1] < index }),
+                crossesTrends || nodes.allSatisfy({ trends[$0]?.start ?? 0 <= index })
             {
                 place = index
                 result[index].absorb(line)
@@ -125,6 +132,17 @@ public struct EventGrouper: Sendable {
 extension EventGroup {
     static let startsAndStops: [EventKind] = [.started, .stopped, .crashed, .nodeUp, .nodeDown]
     static let problemKinds: [EventKind] = [.problemBegan, .problemEnded, .problemClosed]
+
+    /// Whether something leaves or fails, or returns. Unlike `Phase`, it does not ask whether that is planned.
+    fileprivate enum Trend { case down, up, neither }
+
+    fileprivate var trend: Trend {
+        switch kind {
+        case .unregistered, .closing, .held, .learnedDropped, .problemClosed: .down
+        case .reregistered, .learned: .up
+        default: phase == .began ? .down : phase == .ended ? .up : .neither
+        }
+    }
 
     /// Whether `headline` names the nodes.
     package var isAboutHeartbeats: Bool { kind == .heartbeatsStopped || kind == .heartbeatsResumed }
@@ -154,7 +172,7 @@ extension EventGroup {
         case .expired: "\(brokers) were removed: no heartbeat within the timeout"
         case .connectionClosed: "\(brokers) were removed: their connections closed"
         case .closing: "\(brokers) lost their connections, but are still running"
-        case .putAside: "\(brokers) were excluded from routes: they answer no node"
+        case .putAside: "\(brokers) were excluded from routes: they do not answer"
         case .broughtBack: "\(brokers) are back in the routes"
         case .autoDrained: "\(brokers) became read-only: they do not answer"
         case .autoUndrained: "\(brokers) are no longer kept read-only"
