@@ -159,6 +159,16 @@ import Testing
         #expect(try node.terminate() == .exit(0))
     }
 
+    /// A link to a topic asks for its route before the page has sent any other request.
+    @Test(arguments: ["A", "none"]) func aLinkToATopicIsNoClient(topic: String) throws {
+        let (node, port) = try serve([], in: TemporaryDirectory())
+        let broker = try RawConnection(port: node.listenPort)
+        try broker.register().expectOK()
+        #expect(try RawConnection.get("/page/route?topic=\(topic)", port: port).status == 200)
+        #expect(try JSONMeaning(RawConnection.get("/page/client-list", port: port).text)["count"]?.integer == 0)
+        #expect(try node.terminate() == .exit(0))
+    }
+
     /// What is asked for is answered or refused, whatever it is.
     @Test(arguments: [
         ("/page/topics?search=A", 200), ("/page/topics", 200), ("/page/route?topic=none", 200), ("/page/route", 400),

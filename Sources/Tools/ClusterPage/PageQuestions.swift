@@ -147,10 +147,10 @@ final class PageQuestions {
     /// A topic's route as the clients of a view or of the main port get it, and what it lacks, from every node.
     func route(of topic: String, inView view: String?, showsValues: Bool, _ reply: HTTPReply) {
         var explain = TopicState.request(topic)
-        var lookup = RemotingCommand(
-            request: view == nil ? RequestCode.getRouteInfoByTopic : RequestCode.getRouteInView,
-            fields: ["topic": topic])
-        (explain["view"], lookup["view"]) = (view, view)
+        explain["view"] = view
+        let lookup =
+            view.map { RemotingCommand(request: RequestCode.getRouteInView, fields: ["topic": topic, "view": $0]) }
+            ?? RemotingCommand(inspectingRouteOf: topic)
         // A node answers in order, so its explanation arrives before its route. RocketMQ 4 never sends one.
         var states: [String: TopicState] = [:]
         for (index, node) in nodes.nodes.enumerated() {
