@@ -99,6 +99,16 @@ import Testing
         ("scanNotActiveBrokerInterval=60000", "", "n.properties:1 scanNotActiveBrokerInterval without effect"),
         ("waitSecondsForService=5", "", "n.properties:1 waitSecondsForService without effect"),
         ("waitSecondsForService=5\nneedWaitForService=true", "", "n.properties:1 waitSecondsForService applied"),
+        ("enableControllerInNamesrv=true", "", "n.properties:1 enableControllerInNamesrv applied"),
+        (
+            "controllerDLegerPeers=n0-a:9878\nenableControllerInNamesrv=true", "",
+            "n.properties:1 controllerDLegerPeers applied"
+        ),
+        ("controllerDLegerPeers=n0-a:9878", "", "n.properties:1 controllerDLegerPeers unknown"),
+        (
+            "jRaftServerId=a:9880\ncontrollerType=jRaft\nenableControllerInNamesrv=true", "",
+            "n.properties:1 jRaftServerId applied"
+        ),
         ("hearsay.gossip.period=2s", "", "n.properties:1 hearsay.gossip.period without effect"),
         ("hearsay.http.hosts=a", "", "n.properties:1 hearsay.http.hosts without effect"),
         (

@@ -103,6 +103,17 @@ import Testing
         )
     }
 
+    @Test func theSuggestedHTTPPortIsNotTheControllers() throws {
+        try directory.write(
+            "enableControllerInNamesrv=true\ncontrollerDLegerPeers=n0-127.0.0.1:9878", to: "n.properties")
+        let node = try NodeProcess(
+            ProductsDirectory.executable("hearsay"),
+            arguments: ["serve", "--listen", "127.0.0.1:0", "-c", directory.file("n.properties")])
+        try node.line { $0.contains("boot success") ? () : nil }
+        #expect(try node.terminate() == .exit(0))
+        #expect(node.errorText.contains("HEARSAY_NODES_HTTP=127.0.0.1:9887"), "\(node.errorText)")
+    }
+
     @Test func aGossipPortInUseNamesTheSetting() throws {
         let ports = try PortReservation.pair()
         let other = try NodeProcess(

@@ -12,9 +12,16 @@ struct ControllerFile {
 
     init(_ file: PropertiesFile) { self.file = file }
 
+    private var usesJRaft: Bool { text["controllerType"]?.trimmed == "jRaft" }
+
+    /// The keys that `address` reads.
+    var addressKeys: [String] {
+        ["controllerType"] + (usesJRaft ? ["jRaftServerId"] : ["controllerDLegerSelfId", "controllerDLegerPeers"])
+    }
+
     /// Where this host's controller listens; nil if the file does not name that.
     var address: Address? {
-        if text["controllerType"]?.trimmed == "jRaft" {
+        if usesJRaft {
             // An index and a priority may follow the port.
             let parts = text["jRaftServerId"]?.trimmed.split(separator: ":") ?? []
             return (0...2).lazy.compactMap { Address(parts.dropLast($0).joined(separator: ":")) }.first

@@ -77,19 +77,22 @@ extension PropertiesFile {
 
     /// What becomes of a line that is neither Hearsay's nor about TLS, unless a stronger source overrides it.
     func status(of line: Line) -> SettingAccount.Status {
+        if embedsController, ControllerFile(self).addressKeys.contains(line.key) {
+            return replacement(of: line) ?? .applied
+        }
         guard let effect = NamesrvProperties.effect(of: line.key) else {
             return .unknown(hint: Self.hint(for: line.key))
         }
         if let status = replacement(of: line) { return status }
         let (properties, fault) = Self.read(line)
         if let fault, properties == NamesrvProperties() { return .withoutEffect(fault) }
-        if properties.enableControllerInNamesrv {
-            return .withoutEffect(
-                "Hearsay has no embedded controller, so brokers will not find one. Run RocketMQ's mqcontroller "
-                    + "separately; hearsay check writes a controller.conf for it")
-        }
+        if properties.enableControllerInNamesrv { return .applied }
         if properties.clusterTest { return .withoutEffect("Hearsay has no cluster test mode") }
         return effect == .none ? .withoutEffect("only Apache's NameServer uses such settings") : .applied
+    }
+
+    private var embedsController: Bool {
+        self["enableControllerInNamesrv"].map { Self.read($0).properties.enableControllerInNamesrv } ?? false
     }
 
     /// The defaults with this one line applied, and what is wrong with its value.
@@ -148,6 +151,12 @@ extension PropertiesFile {
             }
             guard case .overridden(let last) = replacement(of: line) else { continue }
             notices.append("\(last): \(line.key) is also set on line \(line.number); the last value is used")
+        }
+        if embedsController {
+            notices.append(
+                "\(place(of: "enableControllerInNamesrv")): Hearsay has no embedded controller, so the node only checks "
+                    + "that one runs. Run RocketMQ's mqcontroller separately; hearsay check writes a controller.conf for it"
+            )
         }
         if !isUnicode,
             let line = lines.first(where: { $0.value.unicodeScalars.contains { (0x80...0xFF).contains($0.value) } })

@@ -138,8 +138,10 @@ struct ServeConfiguration {
     /// How to turn HTTP on; nil if it is on.
     var httpHint: String? {
         guard options.http == nil else { return nil }
-        let port =
-            options.listen.port == 0 ? 9878 : NodeConfiguration.defaultGossip(besides: options.listen, offset: 2).port
+        let listen = Address(host: options.listen.host, port: options.listen.port == 0 ? 9876 : options.listen.port)
+        let own = options.views.map(\.port) + (options.gossip.map { [$0.listen.port] } ?? [])
+        var ports = PortPlan([listen], avoiding: (source.rocketMQ?.controller?.ports ?? []).union(own))
+        let port = NodeConfiguration.defaultGossip(besides: listen, offset: ports.takeOffset(nil, usual: 2)).port
         let setting = source.rocketMQ == nil ? "nodes.http to " : "HEARSAY_NODES_HTTP="
         return "HTTP is off, so there is no console, /metrics or /readyz. To turn it on, set "
             + "\(setting)\(Address(host: options.listen.host, port: port)), or give --http"

@@ -9,9 +9,10 @@ struct PortPlan {
     /// The distance of the old settings' HTTP port; nil if they have none.
     private(set) var oldHTTPOffset: Int?
 
-    init(_ peers: PeerList, controller: Set<UInt16>) {
-        nodes = peers.nodes.map(\.address)
-        taken = controller.union(nodes.map(\.port))
+    init(_ peers: PeerList, controller: Set<UInt16>) { self.init(peers.nodes.map(\.address), avoiding: controller) }
+
+    init(_ nodes: [Address], avoiding ports: Set<UInt16>) {
+        (self.nodes, taken) = (nodes, ports.union(nodes.map(\.port)))
     }
 
     /// Avoids the ports that the old settings give to HTTP and to views.
