@@ -19,7 +19,7 @@ import Testing
         .enabled("no namespaces here", Self.hasNamespaces),
         arguments: [
             "slow", "slow_brokers", "late_entry", "late_address", "slow_address", "local_node", "failed_start",
-            "replaced_pod",
+            "replaced_pod", "shared_name", "loopback_name",
         ])
     func dnsOnlyDelays(story: String) throws {
         let process = try Self.start([story])

@@ -186,6 +186,43 @@ def slow_address() -> None:
     assert not is_open("127.0.0.9", 9876)
 
 
+def shared_name() -> None:
+    """The list of nodes is one name. It leads to a second node only after the first has started."""
+    subprocess.run(["ip", "address", "add", "192.0.2.1/32", "dev", "lo"], check=True)
+    subprocess.run(["ip", "address", "add", "192.0.2.2/32", "dev", "lo"], check=True)
+    records.update({"mq.test": ["127.0.0.2"], "own.test": ["127.0.1.1", "192.0.2.1", "192.0.2.2"]})
+    serve("single", "--bind 192.0.2.1 --peers own.test")
+    serve("a", "--bind 127.0.0.2 --peers mq.test")
+    assert "no peer" not in run("status -n 127.0.0.2")
+    records["mq.test"] = ["127.0.0.2", "127.0.0.3"]
+    serve("b", "--bind 127.0.0.3 --peers mq.test")
+    for name, other in ("b", "127.0.0.2"), ("a", "127.0.0.3"):
+        wait_for_line(name, f"has no peer: mq.test is the only entry in its list of nodes, and also leads to {other}")
+    assert "has no peer" in run("status --strict -n 127.0.0.2", 1)
+    assert "no peer" not in log("single")
+
+
+def wait_for_line(name: str, text: str) -> None:
+    until(lambda: text in log(name))
+
+
+def loopback_name() -> None:
+    """The host's own name resolves to loopback, as in Debian's /etc/hosts."""
+    records["container"] = ["127.0.1.1"]
+    Path("cluster.yaml").write_text("nodes: [{name: a, listen: 'container.:9876'}]\n")
+    Path("n.properties").write_text("bindAddress=container\nlistenPort=9886\n")
+    serve("a", "--node a")
+    serve("b", "-c n.properties")
+    for name in "a", "b":
+        wait_for_line(name, "listens only on loopback")
+        assert "resolves to 127.0.1.1 here" in log(name)
+    for port, words in enumerate(["127.0.1.1", "0.0.0.0"], 9900):
+        node = serve("c", f"--listen {words}:{port}")
+        node.terminate()
+        assert node.wait() == 0
+        assert "loopback" not in log("c")
+
+
 def is_open(host: str, port: int) -> bool:
     with socket.socket() as connection:
         return connection.connect_ex((host, port)) == 0

@@ -37,7 +37,8 @@ final class TCPListener: HandleOwner, Listener {
         self.group = group
         self.handler = handler
         descriptor = try makeListeningSocket(at: address, backlog: group.options.backlog)
-        self.address = Address(host: address.host, port: SocketAddress.local(of: descriptor)?.address.port ?? 0)
+        let bound = SocketAddress.local(of: descriptor)?.address
+        self.address = Address(host: address.host, port: bound?.port ?? 0)
         reserve = TCPListener.openReserve()
         poll = .allocate(capacity: 1)
         super.init()
@@ -45,6 +46,12 @@ final class TCPListener: HandleOwner, Listener {
         precondition(status == 0, "a fresh socket that cannot be polled: \(status)")
         adopt(poll)
         startPolling()
+        // Debian's /etc/hosts gives the host's own name the address 127.0.1.1.
+        if let bound, bound.isLoopback, !address.isNumeric, !address.host.lowercased().contains("localhost") {
+            loop.onWarning?(
+                "\(self.address) listens only on loopback, so other hosts cannot reach it: \(address.host) resolves to "
+                    + "\(bound.host) here. Correct /etc/hosts or DNS, or bind to another address, such as 0.0.0.0")
+        }
     }
 
     deinit { poll.deallocate() }

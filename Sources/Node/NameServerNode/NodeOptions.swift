@@ -56,7 +56,9 @@ public struct NodeOptions: Sendable {
     package var otherNodes: [(name: String, address: Address)] = []
     /// This node's own address in that list.
     package var listedAddress: Address?
-    /// Signs those requests; nil for no signature.
+    /// Returns the addresses of this host's interfaces, in digits. Default none.
+    package var hostAddresses: @Sendable () -> [String] = { [] }
+    /// Signs the requests to the other nodes; nil for no signature.
     package var signer: RequestSigner?
     /// All broker groups with a master, if the caller starts them itself. They replace the stored list. Default none.
     package var allBrokerGroups: Set<String> = []

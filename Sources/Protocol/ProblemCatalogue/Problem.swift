@@ -20,7 +20,7 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
     case missingController
     case noLink, unseenPeer, shutOut, nodeMisfit, otherLabel, otherKey, unlistedNode, otherProtocol, duplicateNode
     case otherTimings, certificate, storage, forbiddenStore, unsavedKeyValues, unsavedHistory, oldNodeList, clock
-    case versionOnly
+    case noPeers, versionOnly
     // Notices.
     case actingMaster, stoppedMaster, copiedBrokers, unprobedBroker, drained, wiped, unreadQueues, missingTopic
 
@@ -744,6 +744,16 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                 advice: Text(
                     "give it the new list and reload it (SIGHUP); a list in a variable or a flag needs a restart",
                     "请更新它的节点列表并重新加载配置（SIGHUP）。通过环境变量或命令行参数指定的列表需要重启才能生效。"))
+        case .noPeers:
+            Entry(
+                kind: .oldNodeList,
+                sentence: Text(
+                    "{subject} should gossip, but has no peer[: {host} is the only entry in its list of nodes, and also leads to {addresses*}]",
+                    "节点 {subject} 已启用 Gossip，但没有任何对等节点[：其节点列表中只有 {host}，而该域名还指向 {addresses*}]"),
+                advice: Text(
+                    "list each node under its own name or address, or set gossip.discovery to a DNS name with the addresses of all nodes; then restart the nodes one at a time",
+                    "请在节点列表中逐个列出各节点自己的域名或地址，或将 gossip.discovery 设为指向所有节点地址的域名，然后逐个重启节点。"),
+                several: Text("{count} nodes should gossip, but have no peer", "{count} 个节点已启用 Gossip，但没有任何对等节点"))
         case .clock:
             Entry(
                 alert: "HearsayGossipMisfit",

@@ -1,3 +1,4 @@
+import NodeReport
 import Testing
 
 @testable import ClusterView
@@ -16,6 +17,18 @@ import Testing
             number, [],
             gossip: #"{"node":"ns-\#(number)","mode":"protect","peers":[\#(peers.joined(separator: ","))],"#
                 + #""divergences":[\#(divergences)]}"#)
+    }
+
+    @Test func aNodeWithoutPeersIsReportedIfOthersGossipToo() {
+        func headlines(_ nodes: NodeReading...) -> [String] {
+            ClusterStatus(cluster: "", nodes).problemGroups.map(\.headline)
+        }
+        var started = node(2, [:])
+        started.status?.uptimeMillis = 1_000
+        #expect(headlines(node(1, [:])) == [] && headlines(node(1, [:]), ours(2, [])) == [])
+        #expect(headlines(node(1, [:]), node(2, [:])) == ["2 nodes should gossip, but have no peer"])
+        #expect(headlines(node(1, [3: 0]), started, node(3, [1: 0])) == [])
+        #expect(headlines(node(1, [3: 0]), node(2, [:]), node(3, [1: 0])) == ["ns-2 should gossip, but has no peer"])
     }
 
     @Test func oneNodeOnItsOwn() {

@@ -32,6 +32,7 @@ final class NodeFindings {
     private var refusedClients: [String: Refusal] = [:]
     private var topicFile: TopicFile?
     private var controller: ControllerWatch?
+    private lazy var sharedName = SharedNameWatch(node: node)
     private var displacement: (statement: Statement, first: Instant, last: Instant)?
     private lazy var scanTimer = node.platform.makeTimer { [unowned self] in scanTopics() }
 
@@ -45,6 +46,7 @@ final class NodeFindings {
             controller = ControllerWatch(at: node.options.controller, on: node.platform)
             controller?.start()
         }
+        sharedName.start()
     }
 
     func stop() {
@@ -52,6 +54,7 @@ final class NodeFindings {
         topicFile?.update(isLast: true)
         scanTimer.cancel()
         controller?.stop()
+        sharedName.stop()
     }
 
     /// Called once a second.
@@ -85,6 +88,7 @@ final class NodeFindings {
             found.append((statement, now - first))
         }
         if let missing = controller?.problem(of: node.name) { found.append(missing) }
+        if let lone = sharedName.problem { found.append(lone) }
         return found
             + (sharedAddresses + expiringCertificates + node.inspectTables { $0.unreadQueues }).map { ($0, nil) }
     }

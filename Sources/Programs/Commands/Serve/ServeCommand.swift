@@ -150,6 +150,7 @@ struct ServeCommand: ParsableCommand {
         let signer = try signing.signer()
         options.http?.pageSigner = signer
         options.signer = signer
+        options.hostAddresses = { interfaceAddresses() }
         options.allBrokerGroups = Set(brokerGroups)
         let routes = try routes()
         let shortage = options.keepWithin(openFiles: allowOpenFiles(options.openFiles))

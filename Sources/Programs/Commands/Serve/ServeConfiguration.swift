@@ -131,7 +131,8 @@ struct ServeConfiguration {
         let advice =
             source.rocketMQ == nil
             ? "set gossip.mode to protect"
-            : "set HEARSAY_PEERS to the namesrvAddr list and HEARSAY_GOSSIP_KEY_FILE to a shared key (openssl rand -hex 32)"
+            : "set HEARSAY_PEERS to the namesrvAddr list, with one entry for each node, and HEARSAY_GOSSIP_KEY_FILE to a "
+                + "shared key (openssl rand -hex 32)"
         return "gossip is off. To turn it on, \(advice)"
     }
 
