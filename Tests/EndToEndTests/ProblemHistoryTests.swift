@@ -257,6 +257,17 @@ private final class Stage {
                 try $0.reload(0, more: views($0, "default: 'port-{port}.example.com:10911'"))
             }
         case .unmappedBroker: view("addresses: {'a:0': 'x:10'}")
+        case .viewOutage:
+            Story { stage in
+                try stage.register("a")
+                try stage.reload(0, more: views(stage, "addresses: {'b:0': 'x:10'}"))
+                _ = try RawConnection(port: stage.viewPort.port).route("A")
+                try #require(try poll { try stage.run("status", "--fail-on", "critical").status == .exit(1) })
+                let status = try stage.run("status")
+                #expect(status.output.contains("1 topic cannot be written through view outside (A)"), "\(status)")
+            } end: {
+                try $0.reload(0, more: views($0, "addresses: {'a:0': 'x:10'}"))
+            }
         case .orderedTopic:
             Story { stage in
                 try stage.register("a")

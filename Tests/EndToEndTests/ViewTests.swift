@@ -3,6 +3,29 @@ import TestTraits
 import Testing
 
 @Suite(.slow, .ownThread) struct ViewTests {
+    @Test(.slow) func aTopicWithoutAWritableQueueInAViewRaisesTheAlert() throws {
+        let (main, outer, http) = (try PortReservation(), try PortReservation(), try PortReservation())
+        let files = TemporaryDirectory()
+        try files.write(
+            """
+            nodes: [{name: ns-1, listen: '\(main.address)', http: '\(http.address)'}]
+            views: [{name: outside, port: \(outer.port), addresses: {'other:0': 'x:1'}}]
+            """, to: "cluster.yaml")
+        let node = ClusterMember(
+            name: "ns-1", reservation: main,
+            arguments: ["serve", "--config", files.file("cluster.yaml"), "--node", "ns-1"], greeting: "boot success")
+        try node.start()
+        let broker = try node.connect()
+        try broker.register().expectOK()
+        func metrics() throws -> String { try RawConnection.get("/metrics", port: http.port).text }
+        #expect(try metrics().contains("hearsay_unwritable_topics 0"))
+        _ = try RawConnection(port: outer.port).route("A")
+        #expect(try poll { try metrics().contains("hearsay_unwritable_topics 1") })
+        #expect(try metrics().contains(#"hearsay_critical_problems{problem="topicOutage"} 1"#))
+        broker.close()
+        try node.terminate()
+    }
+
     @Test func aViewOnlyReadsAndItsRulesChangeByReload() throws {
         let directory = TemporaryDirectory()
         let (ports, outer) = (try (0..<2).map { _ in try PortReservation() }, try PortReservation())

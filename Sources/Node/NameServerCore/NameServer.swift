@@ -48,6 +48,7 @@ public struct NameServer: ~Copyable {
     public var views: [AddressView] { responder.views }
     var callers = CallerLog()
     var topicScan = TopicScan()
+    var viewWatch = ViewWatch()
 
     /// Decides which brokers are in the routes, and when they leave the tables.
     public var detector: FailureDetector { _read { yield registry.detector } }

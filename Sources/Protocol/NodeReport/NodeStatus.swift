@@ -148,6 +148,8 @@ package struct NodeStatus: Codable, Hashable, Sendable {
         package var changedIDs: [String]?
         /// Whether applications use it; nil unless it leads to a wrong broker, and from earlier releases.
         package var isAsked: Bool?
+        /// Nil if there is none, and from earlier releases.
+        package var outage: ViewOutage?
 
         package init(
             name: String, port: UInt16, rules: String, unmapped: [String], clashes: [String],
@@ -155,6 +157,25 @@ package struct NodeStatus: Codable, Hashable, Sendable {
         ) {
             (self.name, self.port, self.rules) = (name, port, rules)
             (self.unmapped, self.clashes, self.changedIDs) = (unmapped, clashes, changedIDs)
+        }
+    }
+
+    /// The topics that applications use through a view, and that only groups without an outer address take sends for.
+    package struct ViewOutage: Codable, Hashable, Sendable {
+        /// Some of `count` topics, sorted.
+        package var topics: [String]
+        package var count: Int
+        /// Those groups, sorted.
+        package var brokers: [String]
+        package var sinceMillis: Int64
+
+        package init(topics: [String], count: Int, brokers: [String], sinceMillis: Int64) {
+            (self.topics, self.count, self.brokers, self.sinceMillis) = (topics, count, brokers, sinceMillis)
+        }
+
+        package func statement(view: String) -> Statement {
+            Statement(
+                .viewOutage, view, [.number: "\(count)", .topics: topics.listed(of: count), .brokers: brokers.listed])
         }
     }
 

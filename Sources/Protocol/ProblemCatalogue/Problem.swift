@@ -5,7 +5,7 @@
 package enum Problem: String, CaseIterable, Sendable, Encodable {
     // Critical: clients fail now.
     case allNodesDown, topicOutage, unreachableTopics, lostTopics, unregisteredTopics, orderedOutage
-    case cutOffTopics, brokerlessTopics, routesDiffer
+    case cutOffTopics, brokerlessTopics, viewOutage, routesDiffer
     case contested, sharedAddress, missedElection, duplicateID, addressClash, changedBrokerID
     // Warnings: brokers are missing, or do not reach a node.
     case mostNodesDown, isolated, droppedTopics
@@ -94,6 +94,16 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "check that the brokers run, and list {nodes*} in their namesrvAddr",
                     "请确认 Broker 正在运行，且其 namesrvAddr 包含 {nodes*}。"
                 ).orDelete)
+        case .viewOutage:
+            Entry(
+                level: .critical, alert: "HearsayTopicsUnwritable",
+                sentence: Text(
+                    "{number} {number|topic|topics} cannot be written through view {subject} ({topics*}): the view has no outer address for {brokers*}, and no other master takes {number|its|their} sends",
+                    "{number} 个 Topic 无法通过地址视图 {subject} 写入（{topics*}）：该视图缺少 {brokers*} 的外部地址，且没有其他可写的 Master"),
+                advice: Text(
+                    "add the addresses to the view, or give it a default, and reload the nodes. If you have left them out on purpose, hearsay route TOPIC --view {subject} shows why no other master takes the sends",
+                    "请在该视图中补充地址或设置默认规则，然后重新加载各节点的配置。如果是有意省略，运行 hearsay route TOPIC --view {subject} 可查看其他 Master 不可写的原因。"
+                ))
         case .droppedTopics:
             Entry(
                 sentence: Text(

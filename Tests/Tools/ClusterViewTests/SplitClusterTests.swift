@@ -46,4 +46,15 @@ import Testing
         let topics = ClusterModel(cluster: "", readings: readings).topicsInUse
         #expect(topics?.count == 1 && topics?.healthy == healthy)
     }
+
+    /// The clients of a deleted topic either still have their route, or keep asking for one.
+    @Test(arguments: [false, true]) func aDeletedTopicInUseIsNotHealthy(hasAskedAgain: Bool) {
+        var reading = ours(1, [])
+        let keys = (hasAskedAgain ? ["T"] : ["T", "gone"]).map { TopicReport.key($0.utf8) }
+        reading.status?.topics = TopicReport(
+            inUse: keys, inUseCount: keys.count, deleted: ["gone": 1, "idle": 1], digests: [])
+        if hasAskedAgain { reading.status?.missingTopics = [.init(name: "gone", count: 3, sinceMillis: 1, hosts: [])] }
+        let topics = ClusterModel(cluster: "", readings: [reading]).topicsInUse
+        #expect(topics?.count == 2 && topics?.healthy == 1)
+    }
 }

@@ -164,6 +164,19 @@ struct CallerLog: ~Copyable {
         }
     }
 
+    /// The topics that applications poll through this view, without RocketMQ's own.
+    func topicsInUse(through view: String, now: Instant) -> [AskedID] {
+        var isUsed = [Bool](repeating: false, count: facts.count)
+        for slot in connections.indices where connections[slot]?.view == view && connections[slot]?.isMonitor == false {
+            // It may yet turn out to be a monitor.
+            if let lister = listers[slot], now - lister.grewAt < Self.listerWait { continue }
+            for lookup in tables[slot].all where now - lookup.at < CallerReport.pollingWindow {
+                isUsed[lookup.topic.index] = true
+            }
+        }
+        return facts.indices.filter { isUsed[$0] && facts[$0].isPolled(now: now) }.map { AskedID(number: UInt32($0)) }
+    }
+
     // MARK: Monitors
 
     mutating func listed(by slot: UInt32, now: Instant) {

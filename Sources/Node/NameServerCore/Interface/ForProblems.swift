@@ -160,6 +160,7 @@ extension NameServer {
             if !clashes.isEmpty || report.changedIDs != nil {
                 report.isAsked = callers.isAsked(view: view.name, now: now)
             }
+            report.outage = viewWatch.outage(in: view.name, now: now)
             return report
         }
     }

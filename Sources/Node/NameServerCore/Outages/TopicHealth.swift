@@ -22,10 +22,13 @@ extension NameServer {
         }
     }
 
-    /// Call it once a second. It updates which callers are monitors and which masters have answered a probe. Returns the masters
-    /// that need `BrokerEvent.portExpected`.
+    /// Call it once a second. It updates which callers are monitors, the outages of views, and which masters have answered a probe.
+    /// Returns the masters that need `BrokerEvent.portExpected`.
     package mutating func watchTopics(now: Instant) -> [BrokerID] {
         callers.judgeListers(topics: topicScan.ordinaryTopics, now: now)
+        var watch = viewWatch
+        watch.update(self, now: now)
+        viewWatch = watch
         guard detector.policy.isWatching else { return [] }
         var expected: [BrokerID] = []
         for known in registry.knownGroups {
@@ -67,6 +70,11 @@ extension NameServer {
         let inUse = topicScan.outages.values.filter { $0.topic.withBytes { callers.isInUse($0, now: now) } }
         let remembered = inUse.sorted { $0.position ?? .max < $1.position ?? .max }
         return report(remembered + unrememberedOutages(now: now, wallTime: wallTime), now: now, wallTime: wallTime)
+    }
+
+    /// The outages that only the clients of a view have, in the order of the views.
+    package func viewOutages(now: Instant) -> [(view: String, outage: NodeStatus.ViewOutage)] {
+        views.compactMap { view in viewWatch.outage(in: view.name, now: now).map { (view.name, $0) } }
     }
 
     /// The topics in use that work, but lose the sends to one broker group; by that group.

@@ -144,9 +144,10 @@ extension HTTPShell {
         for (problem, count) in node.findings.critical(outages: outages) {
             text.sample(count, ["problem": problem.rawValue])
         }
+        let inViews = node.inspectTables { $0.viewOutages(now: now) }.reduce(0) { $0 + $1.outage.count }
         text.single(
-            "hearsay_unwritable_topics", .gauge, outages.reduce(0) { $0 + $1.count },
-            "Topics that applications ask this node for, and that have no working master although no operator ordered that."
+            "hearsay_unwritable_topics", .gauge, outages.reduce(inViews) { $0 + $1.count },
+            "Topics that applications ask this node for, and that have no working master although no operator ordered that. A topic also counts for each address view in use that omits all its working masters."
         )
         text.single(
             "hearsay_lost_brokers", .gauge, troubles.lost,

@@ -97,7 +97,7 @@ final class NodeFindings {
     func critical(outages: [TopicReport.Outage]) -> [(problem: Problem, count: Int)] {
         let views = node.inspectTables { $0.viewReports(now: node.platform.now) }.filter { $0.isAsked == true }
         return [
-            (.topicOutage, outages.count),
+            (.topicOutage, outages.count + node.inspectTables { $0.viewOutages(now: node.platform.now) }.count),
             (.contested, node.inspectTables { $0.contestedBrokers }.count { $0.id == 0 }),
             (.sharedAddress, sharedAddresses.count), (.addressClash, views.count { !$0.clashes.isEmpty }),
             (.changedBrokerID, views.count { $0.changedIDs != nil }),

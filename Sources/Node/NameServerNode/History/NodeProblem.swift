@@ -77,8 +77,11 @@ enum NodeProblem {
                 $0.broker.isEmpty ? .brokerlessTopics : $0.problem.problem ?? .topicOutage, $0.broker,
                 [
                     .number: "\($0.count)", .topics: $0.topics.listed(of: $0.count),
-                    .nodes: $0.problem.problem == .unregisteredTopics ? node : nil,
+                    .nodes: isInMinority || $0.problem.problem == .unregisteredTopics ? node : nil,
                 ], broker: $0.broker)
+        }
+        found += tables.viewOutages(now: now).map { view, outage in
+            Found(.viewOutage, view, outage.statement(view: view).values, subject: view)
         }
         found += tables.silentBrokers(now: now).map {
             Found(.silentAtNode, $0.label, [.seconds: $1.inSeconds], broker: $0.name, id: $0.id)
@@ -141,6 +144,8 @@ enum NodeProblem {
         case .topicOutage:
             if tables.serves(name, id: 0) { return ended("no topic in use fails because of \(name) any more") }
             return closed("no topic in use depends on \(name) any more, and its master has not returned")
+        case .viewOutage: return ended("no topic in use fails because view \(subject) lacks an outer address any more")
+        case .oldNodeList: return ended("this node no longer lacks its peers")
         case .sharedAddress: return ended("\(subject) is no longer advertised by several brokers")
         case .refusedBroker: return ended("the registrations of \(subject) are no longer refused")
         case .refusedClient: return ended("no request of \(subject) has been refused for a minute")

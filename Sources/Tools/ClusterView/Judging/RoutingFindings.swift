@@ -13,7 +13,7 @@ extension ClusterJudgement {
             $0.obstacles.filter { $0.obstacle == .autoDrained }.map(\.broker)
         }
         return drained + silent + findings(.wiped, at: nodes) { $0.status?.wiped } + views(statuses)
-            + brokenOrders(readings) + missingTopics(statuses)
+            + viewOutages(statuses) + brokenOrders(readings) + missingTopics(statuses)
     }
 
     /// One finding for each broker group that a node lists. It names the nodes that do, unless all do.
@@ -49,6 +49,20 @@ extension ClusterJudgement {
                 if wrong.allSatisfy({ $0.isAsked == false }) { finding.level = .warning }
                 return finding
             }
+        }
+    }
+
+    private static func viewOutages(_ statuses: [NodeStatus]) -> [ClusterFinding] {
+        Dictionary(grouping: statuses.flatMap { $0.views ?? [] }, by: \.name).compactMap { name, views in
+            let reports = views.compactMap(\.outage)
+            guard let since = reports.map(\.sinceMillis).max() else { return nil }
+            let topics = Set(reports.flatMap(\.topics)).sorted()
+            let outage = NodeStatus.ViewOutage(
+                topics: topics, count: reports.map(\.count).reduce(topics.count, max),
+                brokers: Set(reports.flatMap(\.brokers)).sorted(), sinceMillis: since)
+            var finding = ClusterFinding(outage.statement(view: name), noun: "view", since: since, members: topics)
+            finding.unnamedMembers = outage.count - topics.count
+            return finding
         }
     }
 
