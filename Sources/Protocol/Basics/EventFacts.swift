@@ -8,6 +8,7 @@ package enum EventFacts: Hashable, Sendable {
     case reregistered(added: Int, changed: Int, removed: Int, isNewConnection: Bool, isNewRole: Bool, zone: String?)
     case reconnected
     case registrationRefused(remark: String)
+    case incrementRefused
     case conflict(holder: String)
     case idReturned(taker: String)
     case contested(addresses: String, isDecided: Bool)

@@ -50,6 +50,13 @@ import Testing
             registration: Registration().with { $0.body = [UInt8](#"{"topicConfigSerializeWrapper":null}"#.utf8) }),
     ]
 
+    @Test func theLogExplainsARefusedIncrement() {
+        let node = CoreNode()
+        node.register(Registration().with { $0.topics.removeLast() })
+        let texts = node.directives.compactMap { if case .event(let event) = $0 { event.text } else { nil } }
+        #expect(texts.count == 1 && texts[0].contains("refused: it has sent a single topic"), "\(texts)")
+    }
+
     @Test("A refused registration changes nothing", arguments: refusals) func refuses(_ refusal: Refusal) {
         let node = CoreNode()
         let answer = node.register(refusal.registration)

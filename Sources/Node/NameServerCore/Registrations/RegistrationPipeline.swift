@@ -137,9 +137,15 @@ struct RegistrationPipeline: ~Copyable {
         _ request: RegistrationRequest, _ error: RequestError, _ arrival: Arrival, _ registry: inout BrokerRegistry,
         _ directives: inout [Directive]
     ) -> RegistrationOutcome {
+        // Apache's remark for this case gives no reason.
+        let isIncrement = error.remark == NameServer.incrementRefusal
+        let reason =
+            isIncrement
+            ? "it has sent a single topic, but this node needs its whole table first, as after a restart. Its next full "
+                + "registration is accepted" : error.remark
         registry.events.note(
-            .refused, request.identity, .registrationRefused(remark: error.remark),
-            "\(request.label) refused: \(error.remark)", arrival, &directives)
+            .refused, request.identity, isIncrement ? .incrementRefused : .registrationRefused(remark: error.remark),
+            "\(request.label) refused: \(reason)", arrival, &directives)
         return .refused(error)
     }
 

@@ -165,5 +165,5 @@ extension RouteTables {
 
 extension NameServer {
     /// Apache's remark for the increment of an unknown broker. The broker's next full registration succeeds.
-    package static let incrementRefusal = "register broker failed"
+    static let incrementRefusal = "register broker failed"
 }

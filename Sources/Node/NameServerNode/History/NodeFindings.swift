@@ -133,7 +133,7 @@ final class NodeFindings {
         guard let broker = event.broker else { return }
         if event.kind == .registered {
             refusals[broker.label] = nil
-        } else if case .registrationRefused(let remark)? = event.facts, remark != NameServer.incrementRefusal {
+        } else if case .registrationRefused(let remark)? = event.facts {
             refused(broker.name, id: broker.id, host: broker.address, because: remark)
         }
     }

@@ -145,8 +145,10 @@ extension ClusterModel {
         let inUse = Set(reports.flatMap(\.inUse))
         let split = RouteComparison(nodes.map(\.reading)).splitTopics.map { TopicReport.key($0.utf8) }
         let partial = reports.flatMap { $0.partialOutages ?? [] }.flatMap(\.topics)
-        let named = inUse.intersection(split).union(
-            (broken.flatMap { $0.members ?? [] } + partial).map { TopicReport.key($0.utf8) })
+        let deleted = reports.flatMap { ($0.deleted ?? [:]).keys }.map { TopicReport.key($0.utf8) }
+        let missing = nodes.flatMap { $0.status?.missingTopics ?? [] }.map(\.name)
+        let named = inUse.intersection(split + deleted).union(
+            (broken.flatMap { $0.members ?? [] } + partial + missing).map { TopicReport.key($0.utf8) })
         let count = reports.map(\.inUseCount).reduce(named.union(inUse).count, max)
         return (count, max(0, count - named.count - broken.map(\.unnamedMembers).reduce(0, +)))
     }
