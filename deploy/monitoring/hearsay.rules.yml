@@ -139,8 +139,8 @@ groups:
         annotations:
           summary: "At least {{ $value }} topic(s) in use cannot be written"
           description: >-
-            They have lost a master that they need, and no operator ordered that. hearsay status names the
-            topics and the broker.
+            At least one node has no working master for them, at its main port or in an address view. A node that is cut
+            off reports the same, although the masters run. Run hearsay status, which names the cause, before you change a broker.
       # The two problems that are left out have their own critical alerts.
       - alert: HearsayCriticalProblem
         expr: max by (job, cluster, namespace, service, problem) (hearsay_critical_problems{problem!~"topicOutage|contested"}) > 0
@@ -247,10 +247,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "No node gets an answer from {{ if $labels.broker }}{{ $labels.broker }}:{{ $labels.id }}{{ else }}{{ $value }} broker(s){{ end }}"
+          summary: "At least one node gets no answer from {{ if $labels.broker }}{{ $labels.broker }}:{{ $labels.id }}{{ else }}{{ $value }} broker(s){{ end }}"
           description: >-
-            The broker is excluded from routes until it answers again. Check whether its host is down or its process hangs.
-            hearsay explain BROKER shows what each node observed.
+            The broker is excluded from routes until it answers again. Its host may be down, or its process may hang. A node
+            without a majority knows only that it gets no answer itself, so run hearsay status first.
       - alert: HearsayMassSilence
         expr: max by (job, cluster, namespace, service) (hearsay_spared_brokers unless on (job, cluster, namespace, service, instance) ALERTS{alertname="HearsayIsolated"} unless on (job, cluster, namespace, service, instance) (max by (job, cluster, namespace, service, instance) (hearsay_gossip_peer_connected) == 0 and on (job, cluster, namespace, service) hearsay_gossip_peer_connected == 1)) > 0
         labels:
@@ -285,7 +285,8 @@ groups:
         annotations:
           summary: "The nodes refuse broker registrations ({{ $labels.kind }})"
           description: >-
-            A limit is exceeded, or two brokers use the same id. Run hearsay events to see the broker and the reason.
+            A limit is exceeded, a registration is malformed, or two brokers use the same id. A new topic that a broker registers
+            right after a node's restart counts too, and needs no repair. Run hearsay events to see the broker and the reason.
       - alert: HearsayBrokerCountsDiffer
         expr: max by (job, cluster, namespace, service) (rocketmq_namesrv_active_brokers) - min by (job, cluster, namespace, service) (rocketmq_namesrv_active_brokers) > 0 unless on (job, cluster, namespace, service) ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated|HearsayDivergence"}
         for: 5m

@@ -117,8 +117,18 @@ extension Gossip {
     ///
     /// - Parameter nodes: how many nodes the configuration or DNS lists, including this one and those that do not gossip.
     package func hasMajority(of nodes: Int, now: Instant) -> Bool {
+        hasMajority(of: nodes, within: settings.peerSilence, now: now)
+    }
+
+    /// The same with only the peers that have just sent something. A broker can be excluded after 5 s, before a silent peer counts
+    /// as disconnected.
+    package func hearsMajority(of nodes: Int, now: Instant) -> Bool {
+        hasMajority(of: nodes, within: max(.seconds(3), settings.period * 3), now: now)
+    }
+
+    private func hasMajority(of nodes: Int, within silence: Duration, now: Instant) -> Bool {
         let connected = peers.count { peer in
-            peer.link.flatMap { links.open[$0] }.map { now - $0.lastReceived < settings.peerSilence } ?? false
+            peer.link.flatMap { links.open[$0] }.map { now - $0.lastReceived < silence } ?? false
         }
         return 2 * (connected + 1) > max(nodes, peers.count(where: context.isMember) + 1)
     }

@@ -115,7 +115,7 @@ extension GossipEvent {
             text: isOver
                 ? "exclusion applies again: "
                     + (hosts == 0 ? "no broker is left" : "\(silent) of \(hosts) broker hosts are unreachable")
-                : "\(silent) of \(hosts) broker hosts are unreachable from all nodes, \(advice)")
+                : "\(silent) of \(hosts) broker hosts give no answer here, and no peer reports one, \(advice)")
         facts = isOver ? .outageOver(silent: silent, hosts: hosts) : .outage(silent: silent, hosts: hosts)
     }
 }

@@ -25,9 +25,11 @@ package enum EventFacts: Hashable, Sendable {
     case keptByPeer(silentMillis: Int64)
     case released
     case excluded(silentMillis: Int64?, isHung: Bool)
+    case excludedInMinority(silentMillis: Int64?, isHung: Bool)
     case included
     case includedInOutage
     case autoDrained(silentMillis: Int64?, isHung: Bool)
+    case autoDrainedInMinority(silentMillis: Int64?, isHung: Bool)
     case autoDrainedHere
     case autoUndrained
     case autoUndrainedInOutage

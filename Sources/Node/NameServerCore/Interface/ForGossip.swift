@@ -140,6 +140,16 @@ extension NameServer {
         set { registry.setMajority(newValue) }
     }
 
+    /// Whether such a majority has sent something in the last few seconds, so that messages may speak for the cluster. It changes no
+    /// route. Default false, as without gossip.
+    package var hearsMajority: Bool {
+        get { registry.hearsMajority }
+        set { registry.hearsMajority = newValue }
+    }
+
+    /// Whether the node gossips, but cannot speak for the cluster.
+    package var isInMinority: Bool { registry.firstHand != nil && !hearsMajority }
+
     /// The number of learned replicas.
     public var learnedCount: Int { registry.learnedCount }
 

@@ -33,6 +33,8 @@ struct BrokerRegistry: ~Copyable {
 
     /// Whether this node and its connected peers are more than half of the cluster. If not, routes list excluded brokers.
     private(set) var hasMajority = true
+    /// See `NameServer.hearsMajority`.
+    var hearsMajority = false
 
     mutating func setMajority(_ new: Bool) {
         guard new != hasMajority else { return }

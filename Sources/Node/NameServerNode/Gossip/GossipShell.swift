@@ -265,6 +265,7 @@ final class GossipShell {
         if isScheduleDue {
             let nodes = max(node.serving.listed.nodes.count + 1, discovery?.nodeCount ?? 0)
             node.hot.pointee.core.hasMajority = core.pointee.hasMajority(of: nodes, now: now)
+            node.hot.pointee.core.hearsMajority = core.pointee.hearsMajority(of: nodes, now: now)
         }
         let directives = core.pointee.takeOutbox()
         for directive in directives { carryOut(directive) }

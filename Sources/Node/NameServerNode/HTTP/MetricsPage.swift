@@ -128,7 +128,8 @@ extension HTTPShell {
             "The longest time that a protected broker has been kept beyond its timeout.")
         text.single(
             "hearsay_aside_brokers", .gauge, figures.aside,
-            "Brokers excluded from routes before their timeout, because no node gets an answer from them.")
+            "Brokers excluded from routes before their timeout, because neither this node nor a connected peer gets an answer from them."
+        )
         text.single(
             "hearsay_closing_brokers", .gauge, figures.closing,
             "Brokers whose connection closed or was refused, and that stay while the nodes probe them.")

@@ -67,7 +67,7 @@ enum NodeProblem {
         }.map {
             Found($0.why == .lost ? .masterless : .actingMaster, $0.name, broker: $0.name)
         }
-        let node = tables.name
+        let (node, isInMinority) = (tables.name, tables.isInMinority)
         // A master that has failed is a problem of its own.
         let dropped = tables.partialOutages(now: now, wallTime: wallTime).filter {
             $0.problem.problem == .droppedTopics
