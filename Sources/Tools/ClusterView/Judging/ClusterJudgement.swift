@@ -22,7 +22,8 @@ struct ClusterJudgement {
     /// The gravest first, then by subject.
     var findings: [ClusterFinding] {
         let (rows, majority) = (model.brokersByID, unreachableMajority)
-        let lists = oldLists + Self.loneNodes(readings)
+        // A misfit is the reason why a node has no peer.
+        let lists = oldLists + (misfits.isEmpty ? Self.loneNodes(readings) : [])
         let nodes = readings.flatMap(node) + misfits + unseenPeers + lists + Self.reported(readings)
         let topics =
             Self.outages(readings, rows, model.differences) + Self.droppedTopics(readings)
