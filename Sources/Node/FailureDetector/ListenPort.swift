@@ -82,8 +82,10 @@ struct ListenPort {
     }
 
     func isOpen(dialledSince instant: Instant, mustHaveAnswered: Bool) -> Bool {
-        [older, newer].contains {
-            $0.map { $0.isOpen && $0.dialledAt >= instant && ($0.hasAnswered || !mustHaveAnswered) } ?? false
+        [older, newer].contains { connection in
+            guard let connection, connection.isOpen else { return false }
+            let hasAnsweredIfNeeded = connection.hasAnswered || !mustHaveAnswered
+            return hasAnsweredIfNeeded && connection.dialledAt >= instant
         }
     }
 

@@ -2,11 +2,11 @@ import Basics
 
 /// Decides whether a broker lives, which is its `BrokerState`.
 ///
-/// Three things speak against a broker, each with its own time limit. *Silence* makes it suspect and then unreachable, and any
+/// Three things can take a broker out of the routes, each with its own time limit. *Silence* makes it suspect and then unreachable, and any
 /// sign ends that. A *doubt*, from a close or a refusal, gives it `closeGrace` to show that it lives. Its *timeout* removes it
 /// whatever its port answers. A reused address is a doubt that only a heartbeat can clear.
 ///
-/// Events only record these. The state changes in two places: `judgeEnd` makes it `dead` or `expired`, and `judgeSilence`
+/// Events only record these. The state changes in two places: `judgeEnd` makes it `dead` or `expired`, and `judgeState`
 /// chooses among the other four.
 struct Liveness {
     /// What has been silent for `DetectorTimeouts.suspect`.
@@ -35,7 +35,7 @@ struct Liveness {
     /// When its timeout passed at this node, while it stays nevertheless.
     private(set) var leasedSince: Instant?
 
-    /// Whether nothing speaks against it, so that a heartbeat cannot change anything here.
+    /// Whether it has no silence, doubt or lease that a heartbeat would end.
     @inline(__always) var isHealthy: Bool { state == .alive && doubt == nil && reuse == nil && leasedSince == nil }
     var isAddressReused: Bool { reuse != nil }
     var isDoubtPending: Bool { doubt?.deadline != nil }
@@ -45,12 +45,12 @@ struct Liveness {
     /// Whether its `closeGrace` is running, after a doubt or a reuse of its address.
     func isInGrace(at now: Instant) -> Bool { isDoubtPending || now < reuse?.unreachableAt ?? .never }
 
-    /// The last instant at which it has not expired.
-    func end(_ observed: Observations) -> Instant {
+    /// `Observations.expiry`, or later if it waits for the others of its cluster.
+    func postponedExpiry(_ observed: Observations) -> Instant {
         observed.expiry <= postponement.from ? postponement.to : observed.expiry
     }
 
-    // MARK: What speaks against the broker
+    // MARK: Closes, refusals and a reused address
 
     /// The registration connection has closed. Returns whether that begins a doubt.
     mutating func connectionClosed(_ observed: inout Observations, _ step: Step) -> Bool {
@@ -64,11 +64,11 @@ struct Liveness {
 
     /// Whether its timeout has passed, and it stays until the last timeout of its cluster.
     private func waitsForCluster(_ observed: Observations, at now: Instant) -> Bool {
-        let (expiry, end) = (observed.expiry, end(observed))
+        let (expiry, end) = (observed.expiry, postponedExpiry(observed))
         return end > expiry && (expiry...end).contains(now)
     }
 
-    /// A probe was refused or closed. Returns whether that raises a doubt.
+    /// Records a refused or closed probe in the open doubt, where it can show a firewall. Returns whether it raises a doubt itself.
     mutating func probeRejected(_ kind: Doubt, _ observed: Observations) -> Bool {
         let isAlreadyReported = isDoubtPending && doubt?.isRefusedHere == true
         doubt?.probeRejected(kind)
@@ -83,8 +83,8 @@ struct Liveness {
         doubt?.raise(kind, isOwn: isOwn, step)
     }
 
-    /// The doubt is about this node's registration connection, so it is reported if the broker survives it.
-    mutating func reportSurvival() { doubt?.registrationClosed() }
+    /// The doubt is about this node's registration connection, so `survivedClose` is due if the broker survives it.
+    mutating func noteUnreportedClose() { doubt?.noteUnreportedClose() }
 
     /// Another broker has registered with its address. The answer to a probe names no broker, so from now on only heartbeats count.
     mutating func addressReused(_ observed: inout Observations, _ step: Step) {
@@ -98,7 +98,7 @@ struct Liveness {
         observed.evidence.forgetAnswers()
     }
 
-    // MARK: What speaks for the broker
+    // MARK: Signs
 
     /// A heartbeat at this node clears everything.
     mutating func heartbeatReceived(_ observed: inout Observations, _ step: inout Step) {
@@ -137,13 +137,13 @@ struct Liveness {
             return true
         }
         // Only the timer acts on a timeout, because the shell reads its sockets before it lets the timer run.
-        guard step.isTimer, let final = overdueEnd(observed, step) else { return false }
+        guard step.isTimer, let final = dueFinalState(observed, step) else { return false }
         state = final
         return true
     }
 
     /// Chooses among `alive`, `suspect`, `inDoubt` and `unreachable`.
-    mutating func judgeSilence(_ observed: Observations, _ step: Step, _ next: inout Deadline) {
+    mutating func judgeState(_ observed: Observations, _ step: Step, _ next: inout Deadline) {
         let silentSince = observed.silentSince(step)
         let suspectAt = min(goneAt, silentSince + step.timeouts.suspect)
         let unreachableAt = min(goneAt, silentSince + step.timeouts.unreachable)
@@ -180,9 +180,9 @@ struct Liveness {
 
     /// When the timer must run at the latest, if nothing is due before `next`. An end that waits for the timer is due already.
     func nextReview(_ observed: Observations, _ step: Step, _ next: consuming Deadline) -> Instant {
-        if let final = overdueEnd(observed, step) { return final == .expired ? end(observed) : step.now }
+        if let final = dueFinalState(observed, step) { return final == .expired ? postponedExpiry(observed) : step.now }
         next.add([deadAt(observed), doubt?.deadline ?? .distantFuture, step.pause.graceEnd])
-        next.add([observed.leaseStart.advanced(byNanoseconds: 1), end(observed).advanced(byNanoseconds: 1)])
+        next.add([observed.leaseStart.advanced(byNanoseconds: 1), postponedExpiry(observed).advanced(byNanoseconds: 1)])
         return next.instant
     }
 
@@ -200,8 +200,8 @@ struct Liveness {
     }
 
     /// The final state whose time has come, if any.
-    private func overdueEnd(_ observed: Observations, _ step: Step) -> BrokerState? {
-        if end(observed) < step.judgedUntil { return .expired }
+    private func dueFinalState(_ observed: Observations, _ step: Step) -> BrokerState? {
+        if postponedExpiry(observed) < step.judgedUntil { return .expired }
         return !isDoubtPending && deadAt(observed) <= step.judgedUntil ? .dead : nil
     }
 

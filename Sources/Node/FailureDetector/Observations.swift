@@ -7,7 +7,7 @@ struct Observations {
     var connection = RegistrationConnection()
     var port: ListenPort
     var evidence: Evidence
-    /// When the node reported `BrokerEvent.portExpected`.
+    /// From when on its port's silence counts, because the port answered before this node or the broker restarted.
     var portExpectedAt = Instant.never
 
     init(of id: BrokerID, timeouts: DetectorTimeouts) {
@@ -21,7 +21,7 @@ struct Observations {
 
     /// Whether its registration connection is open.
     var isConnected: Bool { connection.state == .open }
-    /// The last heartbeat at any node, from which its timeout counts.
+    /// From when its timeout counts: the last heartbeat at any node, plus the pauses of this node that are excused.
     var lastHeartbeat: Instant { max(connection.timeoutStart, evidence.peerHeartbeat) }
     var heartbeatOverdueAt: Instant { evidence.overdue(after: lastHeartbeat) }
     /// The last instant at which its own timeout has not passed.
@@ -39,9 +39,9 @@ struct Observations {
 
     /// The last answer of its port at any node.
     var portAnswer: Instant { max(port.workedAt, evidence.peerPortAnswer) }
-    /// Whether its silence or a refusal at this node means anything.
+    /// Whether its port has answered this node reliably, so that its silence or a refusal means something.
     var isProbeable: Bool { port.isReliable(lastSign: evidence.ownSign) }
-    /// Whether its port is known to work, from this node's probes or from a witness.
+    /// Whether its port is known to work, from this node's probes or from an answer to a peer or an earlier entry.
     var isPortKnownToWork: Bool { isProbeable || evidence.isPortWitnessed }
     /// Whether its port has answered any node.
     var hasPortAnswered: Bool { max(port.answeredAt, evidence.peerPortAnswer) != .never || evidence.isPortWitnessed }

@@ -6,16 +6,16 @@ struct OpenDoubt {
     enum Phase {
         /// The broker has until the deadline to give a sign. An earlier confirmation holds meanwhile.
         case pending(deadline: Instant, confirmedAt: Instant?)
-        /// Its process has ended, but Apache's rule still lists the broker.
+        /// Its process seems to have ended, but Apache's rule still lists the broker.
         case confirmed(at: Instant)
         /// No sign came, but a connection to the broker is still open.
         case survived
     }
 
     enum Verdict {
-        /// Its process has ended, and Apache's rule does not list it.
+        /// Its process seems to have ended, and Apache's rule does not list it.
         case dead
-        /// Its process has ended, and Apache's rule lists it.
+        /// Its process seems to have ended, and Apache's rule lists it.
         case unreachable
         /// Nothing shows that its process has ended. If it is paused for long, its silence makes it unreachable.
         case survives
@@ -28,7 +28,7 @@ struct OpenDoubt {
     private(set) var since: Instant
     private var latest: Instant
     /// Whether a port that has answered before has refused, at any node.
-    private var isRefused = false
+    private var isRefusedAtAnyNode = false
     /// Whether a probe of this node was refused meanwhile, and whether one was refused or closed.
     private(set) var isRefusedHere = false
     private var isRejectedHere = false
@@ -63,11 +63,11 @@ struct OpenDoubt {
             (isRefusedHere, isRejectedHere) = (false, false)
         }
         guard kind == .refused else { return }
-        isRefused = true
+        isRefusedAtAnyNode = true
         if isOwn { isRefusedHere = true } else { peerRefusals += 1 }
     }
 
-    mutating func registrationClosed() { isUnreportedClose = true }
+    mutating func noteUnreportedClose() { isUnreportedClose = true }
     mutating func probeRejected(_ kind: Doubt) {
         (isRejectedHere, isRefusedHere) = (true, isRefusedHere || kind == .refused)
     }
@@ -98,13 +98,14 @@ struct OpenDoubt {
         if !observed.isConnected, isRefusedEverywhere(observed.port, step) { return .dead }
         guard deadline <= step.judgedUntil else { return nil }
         if isFirewall(observed) { return .firewall }
-        // A close at a peer proves nothing while this node's own connection is open and no port has refused.
-        if observed.isConnected, !isRefused { return .survives }
+        // A peer's close alone shows nothing while this node's own connection is open.
+        if observed.isConnected, !isRefusedAtAnyNode { return .survives }
         if processExists(observed, step) { return .survives }
         return observed.connection.isListedByApache(at: step.now) ? .unreachable : .dead
     }
 
-    /// Whether the port has refused this node and every connected peer. Only `protect` counts the peers.
+    /// Whether the port has refused this node, or is not probed here, and has refused every connected peer. Only `protect` counts
+    /// the peers.
     private func isRefusedEverywhere(_ port: ListenPort, _ step: Step) -> Bool {
         let cannotAnswerHere = isRefusedHere || !port.isUsable
         return cannotAnswerHere && peerRefusals >= (step.policy == .protect ? step.connectedPeers : 0)
@@ -120,6 +121,7 @@ struct OpenDoubt {
     private func processExists(_ observed: Observations, _ step: Step) -> Bool {
         guard step.policy == .protect else { return false }
         guard observed.isProbeable || observed.isConnected else { return false }
-        return observed.port.isOpen(dialledSince: isRefused ? since : .never, mustHaveAnswered: !observed.isConnected)
+        return observed.port.isOpen(
+            dialledSince: isRefusedAtAnyNode ? since : .never, mustHaveAnswered: !observed.isConnected)
     }
 }

@@ -6,6 +6,9 @@ import Basics
 /// The peers are consulted only when this node lacks a sign, early enough for their answer to come before the broker is suspect.
 /// A doubt cannot wait for either, so the node then asks at once.
 struct ProbeSchedule {
+    /// As the start of a wait: it has always been over.
+    private static var atOnce: Instant { .never }
+
     private var consultedAt = Instant.never
     /// The end of the pause after which the broker was last asked.
     private var askedAfterPause = Instant.never
@@ -27,7 +30,7 @@ struct ProbeSchedule {
         consultedAt = step.now
     }
 
-    /// A node that was paused has missed heartbeats through no fault of the broker. It asks before it expires anybody.
+    /// A node that was paused may have missed heartbeats, so it probes each overdue broker before that can expire.
     mutating func askAfterPause(_ observed: inout Observations, _ doubt: OpenDoubt?, _ step: inout Step) {
         guard step.isTimer, step.now < step.pause.graceEnd else { return }
         let isOverdue =
@@ -53,12 +56,12 @@ struct ProbeSchedule {
 
         let mayEndCutOff = step.now >= cutOffAt && observed.port.mayAnswer
         let isWorthProbing = observed.isPortKnownToWork || isPortLost || mayEndCutOff
-        // Without gossip a probe connection only stands in for a closed registration connection.
+        // Unless the policy probes regularly, a probe connection only stands in for a closed registration connection.
         let isAllowed = step.policy.isWatching || !observed.isConnected
         let isProbed = isWorthProbing && isAllowed
         if isProbed {
             let isSparing = observed.port.isSparing && !isPortSilent
-            let from = isSparing ? Self.sparingProbeAt(observed, cutOffAt: cutOffAt, step.timeouts) : .never
+            let from = isSparing ? Self.sparingProbeAt(observed, cutOffAt: cutOffAt, step.timeouts) : Self.atOnce
             if step.now >= max(from, observed.port.nextProbe) { observed.port.probe(&step) }
             next.add([max(from, observed.port.nextProbe)])
         }
@@ -75,7 +78,7 @@ struct ProbeSchedule {
     ) {
         let isUrgent = step.policy == .protect && liveness.isInGrace(at: step.now)
         let interval = isUrgent ? step.timeouts.doubtInterval : step.timeouts.probeInterval
-        let from = isUrgent || isPortLost ? .never : Self.lacksSignAt(observed, step)
+        let from = isUrgent || isPortLost ? Self.atOnce : Self.lacksSignAt(observed, step)
         if step.now >= max(from, consultedAt + interval) {
             consultedAt = step.now
             step.effects.append(.consultPeers(observed.id, isUrgent ? .unresolved : nil))
@@ -86,8 +89,9 @@ struct ProbeSchedule {
     /// Whether the port has answered no node for `DetectorTimeouts.suspect`, or a doubt about it was confirmed.
     private static func isPortSilent(from start: Instant, _ liveness: Liveness, now: Instant) -> Bool {
         if liveness.doubt?.confirmedAt != nil { return true }
-        let isAliveOrSilent = liveness.state == .alive || liveness.silence == .broker
-        return now >= start && isAliveOrSilent
+        // A doubt about a broker that has given recent signs sends its own probes.
+        let isOnlyInDoubt = liveness.state != .alive && liveness.silence != .broker
+        return now >= start && !isOnlyInDoubt
     }
 
     /// A port that is probed sparingly is asked when a sign is overdue, and just before its broker would become read-only.

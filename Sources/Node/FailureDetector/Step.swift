@@ -17,7 +17,9 @@ struct Step {
 
     /// Whether a condition holds that begins at `start`. A pause delays its beginning, but does not end it.
     func isReached(_ start: Instant, wasReached: Bool) -> Bool {
-        start <= now && (wasReached || judgedUntil != .never && start <= judgedUntil)
+        // Just after a pause, the node may act on no deadline at all.
+        let mayBegin = judgedUntil != .never && start <= judgedUntil
+        return start <= now && (wasReached || mayBegin)
     }
 }
 

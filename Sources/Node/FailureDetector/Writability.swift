@@ -3,9 +3,9 @@ import Basics
 /// Decides whether a broker that stays in the tables takes sends.
 ///
 /// Consumers need the same routes at every node, so a sign at any node keeps a broker alive. Producers are often beside their node,
-/// so sends also need this node's own evidence. Without it the broker is *drained*: it stays in the routes, and is read-only.
-/// An unreachable broker is *excluded* from the routes. This type finds what is due. `FailureDetector` applies it, unless so many
-/// hosts are silent that the fault is more likely in the network.
+/// so sends also need this node's own evidence. Without it the broker is *drained* automatically: it stays in the routes, and is
+/// read-only. This type finds when that is due. `FailureDetector` applies it and *excludes* unreachable brokers, unless so many
+/// hosts are silent that the fault is more likely in the network. Both are recorded here. An operator's drain is not.
 struct Writability {
     enum DrainReason {
         /// The broker or its port has been silent for `DetectorTimeouts.drain`.
@@ -26,7 +26,7 @@ struct Writability {
     /// Stands in for the last answer of a witnessed port at this node, until there is one.
     private var assumedPortAnswer: Instant?
     /// Until when it needs no evidence to stay writable, if it is not probed regularly: after a handover, and while a close is judged.
-    private var graceEnd = Instant.never
+    private var writableUntil = Instant.never
     /// Whether the node has decided where to probe it, if anywhere. That ends the events which introduce a broker.
     private var isIntroduced = false
 
@@ -35,7 +35,7 @@ struct Writability {
     // MARK: Events
 
     mutating func targetDecided() { isIntroduced = true }
-    mutating func staysWritable(until end: Instant) { graceEnd = end }
+    mutating func staysWritable(until end: Instant) { writableUntil = end }
     mutating func portSilent(since instant: Instant) { assumedPortAnswer = instant }
 
     /// An answer at a peer does not show that this node reaches a broker again that it was cut off from.
@@ -50,7 +50,7 @@ struct Writability {
     private func isNew(_ observed: Observations) -> Bool {
         guard observed.port.workedAt == .never else { return false }
         if let assumedPortAnswer { return assumedPortAnswer == .never }
-        return observed.evidence.heartbeat == .never && graceEnd == .never
+        return observed.evidence.heartbeat == .never && writableUntil == .never
     }
 
     // MARK: What is due
@@ -89,6 +89,6 @@ struct Writability {
         if isProbedRegularly, let lastAnswer { return lastAnswer + timeouts.suspect }
         // An answer of a port that is probed sparingly lasts for a heartbeat period.
         let answerEnd = observed.evidence.overdue(after: observed.port.workedAt)
-        return max(graceEnd, observed.evidence.heartbeat + timeouts.suspect, answerEnd)
+        return max(writableUntil, observed.evidence.heartbeat + timeouts.suspect, answerEnd)
     }
 }
