@@ -15,7 +15,7 @@ import Testing
 /// `status` and the critical alert's metric report an outage exactly if sends fail and no operator has ordered that.
 /// `explain`, `route` and `topics` call a topic writable exactly if sends succeed.
 /// `doctor` pages unless there is a writable master and each one takes sends. With `--send` that also holds for faults that only a
-/// message shows. `StoryBlame` checks what the screens blame.
+/// message shows. `StoryBlame` checks every 5 s what the screens blame.
 ///
 /// `HEARSAY_STORIES=1-500` selects other seeds. docs/monitoring.md lists what no node can know, and no story draws that.
 @Suite(.slow) struct RandomStoryTests {
@@ -33,6 +33,10 @@ import Testing
             let isPlanned = step > 0 && story.takeStep()
             // Longer than a broker's timeout plus a node's wait after its start.
             story.cluster.pass(seconds: step == 0 ? 60 : 210)
+            guard story.mistakes.isEmpty else {
+                Issue.record("seed \(seed): \(story.mistakes.joined(separator: " | ")) in \(story.text)")
+                return
+            }
             let (outages, model) = (story.unorderedOutages(), story.cluster.model())
             let lines = Verdict(model).problems.filter {
                 $0.level == .critical && [.topicOutage, .orderedTopic].contains($0.kind)
@@ -52,7 +56,7 @@ import Testing
             }
             story.noteWitnesses()
             let blame = story.blame
-            let wrong = blame.mistakes(in: model) + (isPlanned && wasSound ? blame.alarms(in: model, since: start) : [])
+            let wrong = blame.settledMistakes(in: model) + (isPlanned && wasSound ? blame.alarms(in: model, since: start) : [])
             guard wrong.isEmpty else {
                 Issue.record("seed \(seed): \(wrong.joined(separator: " | ")) in \(story.text)")
                 return
@@ -84,19 +88,31 @@ private final class RandomStory {
     private var drains: [String: Bool] = [:]
     /// By group: the node that its master cannot reach.
     private var cuts: [String: SimulatedNode] = [:]
+    private let damage: StoryDamage
+    /// Those of the first look that has found any.
+    private(set) var mistakes: [String] = []
+    private var stepStart: Int64 = 0
 
     init(seed: UInt64) {
         var random = SeededGenerator(seed: seed)
         let cluster = StoryCluster(&random)
         (self.cluster, self.random, pasts) = (cluster, random, cluster.nodes.map { _ in [:] })
+        damage = StoryDamage(cluster)
         text =
             "\(cluster.mode.name), \(cluster.nodes.count) nodes, groups of \(cluster.groups.map(\.count)), \(cluster.topicsInUse)"
         moveClients()
+        cluster.onLook = { [unowned self] in look { $0.mistakes(in: cluster.model()) } }
+    }
+
+    private func look(_ check: (StoryBlame) -> [String]) {
+        damage.note()
+        guard mistakes.isEmpty else { return }
+        mistakes = check(blame).map { "\((cluster.world.time - stepStart) / 1_000_000_000) s into the step, \($0)" }
     }
 
     // MARK: The truth
 
-    var blame: StoryBlame { StoryBlame(cluster: cluster, cuts: cuts, witnesses: witnesses) }
+    var blame: StoryBlame { StoryBlame(cluster: cluster, damage: damage, witnesses: witnesses) }
 
     /// By group: the processes of nodes that have received its master's heartbeats.
     private var witnesses: [String: [SimulatedPlatform]] = [:]
@@ -197,9 +213,10 @@ private final class RandomStory {
         let (group, node) = (
             cluster.groups.randomElement(using: &random)!, cluster.nodes.randomElement(using: &random)!
         )
-        let steps = faults(of: group, node) + jobs(on: group[0]) + steps(of: node)
+        let steps = faults(of: group, node) + jobs(on: group[0]) + steps(of: node) + episodes(of: group, node)
         let step = steps.filter(\.isPossible).randomElement(using: &random)!
         text += "; \(step.name)"
+        stepStart = cluster.world.time
         step.take()
         let isPlanned = ["rolling restart", "clients move", "drain", "undrain"].contains(where: step.name.hasPrefix)
         isSound = isSound && isPlanned
@@ -219,7 +236,7 @@ private final class RandomStory {
                     pasts[node][topic]?.closed.remove(name)
                 }
             }
-            cluster.world.run(for: .seconds(5))
+            cluster.wait(seconds: 5)
             for broker in group where !broker.isUp {
                 if !broker.host.isOn { broker.host.powerOn() }
                 broker.topics = master.topics
@@ -229,7 +246,7 @@ private final class RandomStory {
         func rebootWithoutBroker() {
             node.kill()
             for broker in group { broker.kill() }
-            cluster.world.run(for: .seconds(20))
+            cluster.wait(seconds: 20)
             node.start()
         }
         func toggleCut() {
@@ -239,7 +256,7 @@ private final class RandomStory {
             master.host.pause(.process)
             cluster.pass(seconds: 60)
             node.stop()
-            cluster.world.run(for: .seconds(5))
+            cluster.wait(seconds: 5)
             node.start()
         }
         return [
@@ -257,6 +274,9 @@ private final class RandomStory {
 
     private func cut(_ brokers: some Sequence<StoryBroker>, from node: SimulatedNode, _ isCut: Bool) {
         for broker in brokers {
+            let link = StoryDamage.link(broker, node)
+            guard damage.planted.contains(link) != isCut else { continue }
+            damage.planted.formSymmetricDifference([link])
             cluster.world.cut(from: broker.host, to: node.host, isCut)
             cluster.world.cut(from: node.host, to: broker.host, isCut)
             cuts[broker.identity.name] = isCut ? node : nil
@@ -334,7 +354,7 @@ private final class RandomStory {
         func restartInTurn() {
             for node in cluster.running {
                 node.stop()
-                cluster.world.run(for: .seconds(5))
+                cluster.wait(seconds: 5)
                 node.start()
                 cluster.pass(seconds: 90)
             }
@@ -352,6 +372,29 @@ private final class RandomStory {
                 "start all nodes", cluster.running.count < cluster.nodes.count,
                 { [cluster] in for node in cluster.nodes { node.start() } }
             ),
+        ]
+    }
+
+    private func episodes(of group: [StoryBroker], _ node: SimulatedNode) -> [Step] {
+        let episodes = StoryEpisodes(cluster: cluster, damage: damage) { [self] in look { $0.mistakesAboutTopics() } }
+        let (name, place) = (group[0].identity.name, node.host.name)
+        let other = cluster.nodes[(node.index + 1) % cluster.nodes.count]
+        // A broker that reconnects ends a wipe.
+        let maySplit = other !== node && !cluster.masters.contains { isClosed($0.identity.name) }
+        return [
+            ("cut \(place) from \(other.host.name)", other !== node, { episodes.separate(node, other) }),
+            ("hide \(place)", other !== node, { episodes.hide(node) }),
+            ("isolate \(place)", maySplit, { episodes.isolate(node) }),
+            ("split off \(place) and \(name)", maySplit, { episodes.partition(node, with: group, isHidden: false) }),
+            (
+                "split off and hide \(place) and \(name)", maySplit,
+                { episodes.partition(node, with: group, isHidden: true) }
+            ),
+            (
+                "copy the name \(name)", group[0].takesRequests && cuts[name] == nil && !isClosed(name),
+                { episodes.copyName(of: group[0]) }
+            ),
+            ("use an empty view", true, episodes.emptyView),
         ]
     }
 

@@ -12,28 +12,21 @@ import Simulator
 /// `status` and the console's stream show one `ClusterModel`, and `route` and `explain` show the same causes.
 struct StoryBlame {
     let cluster: StoryCluster
-    /// By group: the node that its master cannot reach.
-    let cuts: [String: SimulatedNode]
+    let damage: StoryDamage
     /// By group: the processes of nodes that have received its master's heartbeats.
     let witnesses: [String: [SimulatedPlatform]]
 
-    /// The problems whose advice is to repair a broker, a broker's store, and the network to a node.
-    private static let aboutBrokers: Set<Problem> = [
-        .topicOutage, .unreachableTopics, .lostTopics, .masterless, .silentBroker, .excludedBroker, .silentPort,
-        .autoDrained, .lostBroker,
-    ]
-    private static let aboutStores: Set<Problem> = [.unregisteredTopics, .droppedTopics]
-    private static let aboutLinks: Set<Problem> = [.cutOffTopics, .noHeartbeats, .allBrokersCut, .noBrokers, .isolated]
-
+    /// What `status` blames although it is sound. This must hold at every moment.
     func mistakes(in model: ClusterModel) -> [String] {
-        let verdict = Verdict(model)
-        // A line for several brokers does not name each, so its findings are checked instead.
-        let statements =
-            verdict.problems.filter { $0.subject != nil }.map(\.statement)
-            + model.findings.filter { $0.kind != .noBrokers }.map(\.statement) + verdict.differences.map(\.statement)
-        return statements.filter { !isFair($0) }.map { "status: \($0.sentence); \($0.advice)" }
-            + falseSummaries(in: model) + cluster.topicsInUse.flatMap(mistakes(about:))
+        let statements = model.findings.map(\.statement) + model.differences.map { DifferenceGroup([$0]).statement }
+        return statements.compactMap(mistake)
     }
+
+    /// What must hold once the nodes have had time to notice a step.
+    func settledMistakes(in model: ClusterModel) -> [String] { falseSummaries(in: model) + mistakesAboutTopics() }
+
+    /// What `route`, `explain` and `doctor` blame although it is sound.
+    func mistakesAboutTopics() -> [String] { cluster.topicsInUse.flatMap(mistakes(about:)) }
 
     /// The warnings, and the events that report a removal.
     func alarms(in model: ClusterModel, since start: WallTime) -> [String] {
@@ -46,50 +39,65 @@ struct StoryBlame {
 
     private func master(_ group: String) -> StoryBroker? { cluster.masters.first { $0.identity.name == group } }
 
-    /// A broker that no running node can hear from looks the same as one that is down.
-    ///
-    /// - Parameter name: a group, or `group:id`.
-    private func isBroken(_ name: String) -> Bool {
-        let parts = name.split(separator: ":").map(String.init)
-        let broker = cluster.groups.joined().first {
-            $0.identity.name == parts.first && "\($0.identity.brokerID)" == parts.dropFirst().first ?? "0"
-        }
-        guard let broker else { return false }
-        return !broker.takesRequests || cluster.running.allSatisfy { $0 === cuts[broker.identity.name] }
-    }
-
-    private func isCutOff(_ node: String) -> Bool { cuts.values.contains { $0.host.name == node } }
+    private func isBroken(_ group: String) -> Bool { damage.has("broker \(group):0") || damage.has("port \(group):0") }
 
     /// Whether a node has restarted since it last received a master that is cut from it. It then cannot know that it is listed.
-    private func mayDoubtList(_ node: String) -> Bool {
-        cuts.contains { group, cut in
-            cut.host.name == node && witnesses[group]?.contains { $0 === cut.platform } != true
+    private func mayDoubtList(_ node: SimulatedNode) -> Bool {
+        cluster.masters.contains { master in
+            damage.has(StoryDamage.link(master, node))
+                && witnesses[master.identity.name]?.contains { $0 === node.platform } != true
         }
     }
 
     // MARK: The screens
 
-    private func isFair(_ statement: Statement) -> Bool {
-        let (problem, subject) = (statement.problem, statement.values[.subject] ?? "")
-        if Self.aboutBrokers.contains(problem) { return isBroken(subject) }
-        if Self.aboutStores.contains(problem) {
-            return master(subject)?.topics.isSuperset(of: cluster.topicsInUse) == false
-        }
-        if Self.aboutLinks.contains(problem) {
-            let nodes = cluster.nodes.map(\.host.name).filter((statement.values[.nodes] ?? subject).contains)
-            let doubtsList = statement.values[.unlisted] != nil || problem == .noBrokers
-            return !nodes.isEmpty && nodes.allSatisfy(isCutOff) && (!doubtsList || nodes.contains(where: mayDoubtList))
-        }
-        return switch problem {
-        case .nodeDown, .nodeHung: !cluster.running.contains { $0.host.name == subject }
-        case .brokerlessTopics: cluster.masters.allSatisfy { isBroken($0.identity.name) }
-        case .orderedOutage: isBroken(subject) || master(subject).map(takesKeyedSends) == false
-        default: true
-        }
+    private func mistake(_ statement: Statement) -> String? {
+        guard let blamed = parts(blamedBy: statement) else { return "status: unknown problem \(statement.problem)" }
+        let doubted = nodes(in: statement).filter { _ in statement.values[.unlisted] != nil }
+        let isFair =
+            blamed.allSatisfy { $0.contains(where: damage.has) }
+            && (doubted.isEmpty || doubted.contains(where: mayDoubtList))
+        return isFair ? nil : "status: \(statement.sentence); \(statement.advice)"
     }
 
-    private func takesKeyedSends(_ master: StoryBroker) -> Bool {
-        master.topics.contains("keyed") && !master.isReadOnly
+    private func nodes(in statement: Statement) -> [SimulatedNode] {
+        let names = statement.values[.nodes] ?? statement.values[.subject] ?? ""
+        return cluster.nodes.filter { names.contains($0.host.name) }
+    }
+
+    /// The parts that its advice is about. Of each list, one part must be broken. Nil for a problem that no story should cause.
+    private func parts(blamedBy statement: Statement) -> [[String]]? {
+        let (subject, nodes) = (statement.values[.subject] ?? "", nodes(in: statement))
+        let broker = subject.contains(":") ? subject : "\(subject):0"
+        let brokers = cluster.groups.joined()
+        func links(to node: SimulatedNode) -> [String] { brokers.map { StoryDamage.link($0, node) } }
+        func silence(of node: String) -> [String] { ["node \(node)", "operator \(node)"] }
+        func gossip(_ node: String) -> String { "peers " + [subject, node].sorted().joined(separator: " ") }
+        switch statement.problem {
+        case .topicOutage, .lostTopics, .masterless, .masterLost, .masterSilent, .stoppedMaster, .actingMaster,
+            .silentBroker, .excludedBroker, .lostBroker, .brokerSilent, .unregistered:
+            return [["broker \(broker)"]]
+        case .unreachableTopics, .autoDrained: return [["broker \(broker)", "port \(broker)"]]
+        case .silentPort: return [["port \(broker)"]]
+        case .unregisteredTopics, .droppedTopics: return [["store \(broker)"]]
+        case .orderedOutage: return [["broker \(broker)", "port \(broker)", "store \(broker)"]]
+        case .orderedTopic:
+            return (statement.values[.brokers] ?? "").split(separator: ", ").map { ["broker \($0):0", "store \($0):0"] }
+        case .brokerlessTopics: return cluster.masters.map { ["broker \($0.label)"] }
+        case .contested, .duplicateID: return [["name \(broker)"]]
+        case .noHeartbeats: return nodes.map { ["link \(broker) \($0.host.name)"] }
+        case .cutOffTopics, .allBrokersCut, .noBrokers, .isolated: return nodes.map(links)
+        case .noLink: return nodes.map { [gossip($0.host.name)] }
+        case .nodeDown: return [silence(of: subject)]
+        case .mostNodesDown, .allNodesDown: return nodes.map { silence(of: $0.host.name) }
+        case .masterOutOfReach: return [cluster.nodes.flatMap { silence(of: $0.host.name) }]
+        case .unmappedBroker: return [["view \(subject)"]]
+        // Their advice is to wait, to look closer, or to complete an operator's own change.
+        case .notReady, .awaitsMasters, .justStarted, .copiedBrokers, .routesDiffer, .missingTopic, .unprobedBroker,
+            .drained, .wiped, .topic, .content, .permission, .keyValue, .drainDiffers, .versionOnly:
+            return []
+        default: return nil
+        }
     }
 
     /// "OK" and "healthy" although sends fail at a master, and the console's mark "sends fail" although they do not.
@@ -128,8 +136,10 @@ struct StoryBlame {
         switch suspect {
         case .masters(let groups): groups.allSatisfy(isBroken)
         case .link(let groups, let node, let mayBeUnlisted):
-            groups.allSatisfy { cuts[$0]?.address == node }
-                && (!mayBeUnlisted || groups.contains { cuts[$0].map { mayDoubtList($0.host.name) } == true })
+            cluster.nodes.contains { cut in
+                cut.address == node && groups.allSatisfy { damage.has("link \($0):0 \(cut.host.name)") }
+                    && (!mayBeUnlisted || mayDoubtList(cut))
+            }
         case .stores(let groups, _): groups.allSatisfy { master($0)?.topics.contains(topic) == false }
         case .deletion: !cluster.masters.contains { $0.topics.contains(topic) && !isBroken($0.identity.name) }
         case .name: false

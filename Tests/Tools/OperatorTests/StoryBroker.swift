@@ -28,6 +28,14 @@ final class StoryBroker: SimulatedMachine {
         super.init(on: host, seed: cluster.options.seed &* 64 &+ UInt64(host.index))
     }
 
+    /// A master of another RocketMQ cluster that has the same name.
+    init(copying master: StoryBroker, on host: Host) {
+        var identity = master.identity
+        (identity.cluster, identity.address) = ("Other", Address(host: host.ip, port: 10_911))
+        (self.identity, nameServers, topics) = (identity, master.nameServers, ["other"])
+        super.init(on: host, seed: UInt64(host.index))
+    }
+
     var takesRequests: Bool { isUp && host.pause == nil && !isPortClosed }
 
     override func launch(on platform: SimulatedPlatform, seed: UInt64) {

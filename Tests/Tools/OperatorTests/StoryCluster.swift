@@ -36,6 +36,17 @@ final class StoryCluster {
     /// The nodes that applications ask.
     var asked: [SimulatedNode] = []
 
+    /// Whether applications also ask at the port of `view`.
+    var usesView = false
+    /// Called every 5 s while time passes.
+    var onLook: (() -> Void)?
+
+    static let view = AddressView(name: "outside", port: 19_876, template: "{host}:{port}")
+
+    /// Where `status` runs. A story can hide a node from it, and not from the applications.
+    let screenHost: Host
+    private let screenPlatform: SimulatedPlatform
+    private var copies: [StoryBroker] = []
     private let script: ScriptedCluster
     private let platform: SimulatedPlatform
     private let applications: [RemotingConnection]
@@ -55,12 +66,15 @@ final class StoryCluster {
         options.hasShadows = false
         options.adjustNode = { node, _ in
             node.properties.orderMessageEnable = true
+            node.views = [Self.view]
             node.http = HTTPOptions(listen: Address(host: node.listen.host, port: 9_878))
         }
         script = ScriptedCluster(options)
         let cluster = script.cluster
         let platform = SimulatedPlatform(on: cluster.world.makeHost("operator", ip: "10.9.0.1"), seed: 1)
         self.platform = platform
+        screenHost = cluster.world.makeHost("screen", ip: "10.9.0.2")
+        screenPlatform = SimulatedPlatform(on: screenHost, seed: 2)
         applications = cluster.nodes.map { RemotingConnection(platform: platform, address: $0.address) }
         dashboard =
             Bool.random(using: &random)
@@ -86,6 +100,22 @@ final class StoryCluster {
 
     static func topics(of broker: StoryBroker) -> Set<String> { ["shared", "keyed", "only-\(broker.identity.name)"] }
 
+    /// A master on a new host that has the name of this one, and does not run yet.
+    func copy(of master: StoryBroker) -> StoryBroker {
+        let host = world.makeHost("copy-\(copies.count)", ip: "10.2.0.\(copies.count + 1)")
+        copies.append(StoryBroker(copying: master, on: host))
+        return copies[copies.count - 1]
+    }
+
+    /// Lets time pass without lookups. A look that waits for a node takes no extra time.
+    func wait(seconds: Int) {
+        let start = world.time
+        for second in stride(from: Int64(5), through: Int64(seconds), by: 5) {
+            world.run(for: .nanoseconds(max(0, start + second * 1_000_000_000 - world.time)))
+            onLook?()
+        }
+    }
+
     /// Lets time pass, while the applications and the dashboard ask every 30 s.
     func pass(seconds: Int) {
         func lookUp(_ topics: [String], _ connection: RemotingConnection?) {
@@ -100,7 +130,13 @@ final class StoryCluster {
                 [dashboard] in
                 lookUp($0.decoded(TopicList.self)?.topicList ?? [], dashboard)
             }
-            world.run(for: .seconds(30))
+            for node in asked where usesView {
+                for topic in topicsInUse {
+                    let request = RemotingCommand(request: RequestCode.getRouteInfoByTopic, fields: ["topic": topic])
+                    call(request, at: Address(host: node.host.ip, port: Self.view.port))
+                }
+            }
+            wait(seconds: 30)
         }
     }
 
@@ -162,7 +198,7 @@ final class StoryCluster {
 
     private func withClient<Value>(_ task: (ClusterClient) -> Value) -> Value {
         let client = ClusterClient(
-            platform: platform, nodes: nodes.map { ($0.host.name, $0.address) }, timeout: .seconds(1))
+            platform: screenPlatform, nodes: nodes.map { ($0.host.name, $0.address) }, timeout: .seconds(1))
         defer { client.close() }
         return task(client)
     }
