@@ -184,8 +184,10 @@ private final class Stage {
 
     /// The general problems that `status` reports as findings. The others show only in a comparison of nodes.
     private static let findings = Problem.allCases.filter {
-        $0.kind == $0 && !differences.contains($0) && !simulated.contains($0)
+        $0.kind == $0 && !differences.contains($0) && !simulated.contains($0) && !causes.contains($0)
     }
+    /// They are only the headlines of causes, and no node records them.
+    private static let causes: [Problem] = [.partition, .brokerOutOfSight, .stoppedBroker]
     /// They need several hosts, or a minute to end, so WorkingDayTests has them.
     private static let simulated: [Problem] = [.sharedAddress, .connectionLimit, .refusedClient]
     private static let differences: [Problem] = [

@@ -41,8 +41,8 @@ import Testing
         let problem =
             isActing ? "broker-a:0 disappeared without" : "broker group broker-a has no master: broker-a:0 disappeared"
         #expect(status.status == .exit(0) && status.text.contains("\nWARNINGS\n  \(problem)"), "\(status)")
-        // The crash of the master is a problem; the slave that acts for it is only a notice.
-        #expect(status.text.contains("\nNOTICES\n  a slave acts as master in broker group broker-a") == isActing)
+        // The crash of the master is the cause, and the slave that acts for it is an effect.
+        #expect(status.text.contains("\n    effect: a slave acts as master in broker group broker-a") == isActing)
         #expect(status.text.split(separator: "\n").allSatisfy { $0.count <= 80 }, "\(status)")
         #expect(status.text.split(separator: "\n").last?.hasPrefix("NOT OK: broker") == true, "\(status)")
         #expect(try run("status", "--strict").status == .exit(1))

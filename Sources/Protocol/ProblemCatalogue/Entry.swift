@@ -60,10 +60,8 @@ extension Problem: Comparable {
     /// 0 for the problem that harms clients most.
     package var rank: Int { Self.ranks[self, default: 0] }
 
-    /// The position of a line in a report. A possible partition comes first, because it may explain all other lines.
-    package func rank(at level: Level) -> Int {
-        self == .mostNodesDown ? -1 : (2 - level.height) * Self.ranks.count + rank
-    }
+    /// The position of a line in a report.
+    package func rank(at level: Level) -> Int { (2 - level.height) * Self.ranks.count + rank }
 
     private static let ranks = Dictionary(uniqueKeysWithValues: zip(allCases, 0...))
 

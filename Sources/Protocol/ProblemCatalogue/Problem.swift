@@ -8,12 +8,12 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
     case cutOffTopics, brokerlessTopics, viewOutage, routesDiffer
     case contested, sharedAddress, missedElection, duplicateID, addressClash, changedBrokerID
     // Warnings: brokers are missing, or do not reach a node.
-    case mostNodesDown, isolated, droppedTopics
+    case mostNodesDown, isolated, partition, brokerOutOfSight, droppedTopics
     case masterless, masterLost, masterSilent, masterOutOfReach, silentBroker, silentAtNode
     case excludedBroker, silentPort, autoDrained, lostBroker, replacedMaster, noBrokers, allBrokersCut, noHeartbeats
     case refusedBroker, refusedClient, refused, missing, unmappedBroker, orderedTopic, contestedSlave, movedSlave
     // Warnings: clients must use another node.
-    case nodeHung, nodeDown, nodeCloses, nodeDenies, connectionLimit, notReady, awaitsMasters, delaysService
+    case nodeHung, nodeDown, nodeUnseen, nodeCloses, nodeDenies, connectionLimit, notReady, awaitsMasters, delaysService
     // Warnings: the answer depends on the node that a client asks.
     case brokerSilent, unregistered, justStarted, topic, content, permission, keyValue, drainDiffers, viewDiffers, other
     // Warnings: routes are right, but the next failure does more harm.
@@ -22,7 +22,7 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
     case otherTimings, certificate, storage, forbiddenStore, unsavedKeyValues, unsavedHistory, oldNodeList, clock
     case noPeers, versionOnly
     // Notices.
-    case actingMaster, stoppedMaster, copiedBrokers, unprobedBroker, drained, wiped, unreadQueues, missingTopic
+    case actingMaster, stoppedMaster, stoppedBroker, copiedBrokers, unprobedBroker, drained, wiped, unreadQueues, missingTopic
 
     var entry: Entry {
         switch self {
@@ -182,6 +182,39 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                 advice: Text(
                     "this may be a partition, and brokers that seem dead may run on its other side; check the network first, and change no broker's role",
                     "这可能是网络分区，看似下线的 Broker 可能仍在另一侧运行。请先检查网络，不要切换任何 Broker 的角色。"))
+        case .partition:
+            Entry(
+                sentence: Text(
+                    "the network is partitioned: {subject} has no connection to any peer, and heartbeats reach only some nodes",
+                    "网络已分区：节点 {subject} 与其他节点均无连接，心跳只能到达部分节点"),
+                advice: Text(
+                    "check the network between {subject} and the other hosts. The brokers run, so change no broker's role",
+                    "请检查 {subject} 与其他主机之间的网络。Broker 仍在运行，请勿切换其角色。"))
+        case .brokerOutOfSight:
+            Entry(
+                sentence: Text(
+                    "{subject} reaches none of the nodes that answered, but may reach another node",
+                    "有响应的节点都收不到 {subject} 的心跳，但其他节点可能收得到"),
+                advice: Text(
+                    "check the network first, because brokers may run on the other side of a partition. Change no broker's role and delete nothing until hearsay status --all-nodes reaches every node, or you have seen that the broker is down",
+                    "请先检查网络，Broker 可能仍在网络分区的另一侧运行。在 hearsay status --all-nodes 能访问所有节点或确认 Broker 已下线之前，请勿切换其角色，也不要删除任何内容。"),
+                several: Text(
+                    "{count} brokers reach none of the nodes that answered, but may reach another node",
+                    "有响应的节点都收不到 {count} 个 Broker 的心跳，但其他节点可能收得到"))
+        case .nodeUnseen:
+            Entry(
+                kind: .nodeDown,
+                sentence: Text(
+                    "{subject} does not answer here, but gossips with its peers[: {detail}]",
+                    "节点 {subject} 对本机无响应，但仍在与其他节点进行 Gossip 通信[：{detail}]"),
+                advice: Text("it runs; check the network from here[ to {address}]", "该节点正在运行。请检查本机[到 {address} ]的网络。"))
+        case .stoppedBroker:
+            Entry(
+                level: .notice,
+                sentence: Text("{subject} has unregistered and shut down", "{subject} 已注销并停止"),
+                advice: Text("start it again, unless it is retired", "如果它没有弃用，请重新启动。"),
+                several: Text("{count} brokers have unregistered and shut down", "{count} 个 Broker 已注销并停止"),
+                adviceForSeveral: Text("start them again, unless they are retired", "如果它们没有弃用，请重新启动。"))
         case .masterOutOfReach:
             Entry(
                 kind: .masterless, alert: "HearsayGroupWithoutMaster",

@@ -18,6 +18,7 @@ enum LineEncoder {
             json.member("advice", line.advice)
             json.member("level", line.level.rawValue)
             json.member("rank", line.rank)
+            json.member("explainedBy", line.explainedBy)
             line.statement.encode(to: &json)
             add(line.headline, line.subject, line.members, to: &json)
         }
@@ -34,9 +35,35 @@ enum LineEncoder {
             json.member("advice", line.advice)
             json.member("level", line.level.rawValue)
             json.member("rank", line.rank)
+            json.member("explainedBy", line.explainedBy)
             line.statement.encode(to: &json)
             add(line.headline, line.subject, line.members, to: &json)
         }
+    }
+
+    /// - Parameter now: the current time on the stream's clock, in milliseconds.
+    static func add(_ cause: ClusterCause, now: Int64, to json: inout JSONWriter) {
+        json.object { json in
+            json.member("state", cause.state.rawValue)
+            json.member("parts", Array(cause.parts.prefix(memberLimit)))
+            json.member("advice", cause.line.advice)
+            if let remedy = cause.remedy { json.member("remedy") { remedy.encode(to: &$0) } }
+            addMembers(of: cause.line, now: now, to: &json)
+            json.member("effects", cause.line.effects.prefix(memberLimit)) { json, effect in
+                json.object { json in
+                    json.member("kind", effect.kind)
+                    addMembers(of: effect, now: now, to: &json)
+                }
+            }
+        }
+    }
+
+    private static func addMembers(of line: ReportLine, now: Int64, to json: inout JSONWriter) {
+        json.member("since", line.sinceMillis.map { now - $0 })
+        json.member("level", line.level.rawValue)
+        json.member("rank", line.rank)
+        line.statement?.encode(to: &json)
+        add(line.headline, line.subject, line.members, to: &json)
     }
 
     /// The catalogue's Chinese templates for kinds.js: `{problem: {one: [sentence, advice], several: [sentence, advice]}}`.

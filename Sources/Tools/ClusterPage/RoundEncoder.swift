@@ -68,6 +68,7 @@ struct RoundEncoder: Sendable {
     private var differences: [ClusterDifference] = []
     private var findings: [ClusterFinding] = []
     /// The groups of the last round, without their ages.
+    private var sentCauses: [ClusterCause] = []
     private var sentProblems: [ProblemGroup] = []
     private var sentDifferences: [DifferenceGroup] = []
 
@@ -82,14 +83,15 @@ struct RoundEncoder: Sendable {
     ) -> (change: [UInt8], whole: [UInt8]?) {
         let brokers = model.brokers
         let change = take(brokers, model)
-        let told = Self.worded(model.differences)
+        let verdict = Verdict(model)
+        let attribution = verdict.attribution
+        let told = Self.worded(attribution.differences)
         let areDifferencesNew = told != differences
         differences = told
-        let found = Self.worded(model.findings)
+        let found = Self.worded(attribution.findings)
         let areFindingsNew = found != findings
         findings = found
-        let verdict = Verdict(model)
-        let areGroupsNew = take(verdict.problems, verdict.differences)
+        let areGroupsNew = take(attribution)
         let (nodes, topics) = (ClusterStatus.nodes(of: model), model.topicsInUse)
         let (kept, sound) = (KeptBrokers.all(brokers, nodes: model.nodes.map(\.name)), model.soundNodes)
         func event(isWhole: Bool) -> [UInt8] {
@@ -109,9 +111,9 @@ struct RoundEncoder: Sendable {
                     Self.add($1.0, $1.1, isSound: sound.contains($1.0.name), to: &$0)
                 }
                 encode(isWhole ? wholeChange : change, &json)
-                if isWhole || areDifferencesNew { encodeDifferences(model.differences, now, &json) }
-                if isWhole || areFindingsNew { encodeFindings(model.findings, now, &json) }
-                if isWhole || areGroupsNew { encodeGroups(verdict.problems, verdict.differences, now, &json) }
+                if isWhole || areDifferencesNew { encodeDifferences(attribution.differences, now, &json) }
+                if isWhole || areFindingsNew { encodeFindings(attribution.findings, now, &json) }
+                if isWhole || areGroupsNew { encodeGroups(attribution, now, &json) }
                 let lines = isWhole ? model.events : events
                 if !lines.isEmpty { json.member("events", lines, Self.add) }
             }
@@ -254,6 +256,7 @@ struct RoundEncoder: Sendable {
             json.member("address", node.address)
             json.member("up", node.isUp)
             json.member("error", node.error)
+            if polled.reading.isRefusing { json.member("refusing", true) }
             guard node.isUp else { return }
             json.member("software", node.software)
             json.member("commit", node.commit)
@@ -292,18 +295,25 @@ struct RoundEncoder: Sendable {
     // MARK: Groups
 
     /// Remembers the groups, and returns whether they have changed in more than their ages.
-    private mutating func take(_ problems: [ProblemGroup], _ differences: [DifferenceGroup]) -> Bool {
-        var (problems, differences) = (problems, differences)
+    private mutating func take(_ attribution: Attribution) -> Bool {
+        var (causes, problems, differences) = (
+            attribution.causes, attribution.problemGroups, attribution.differenceGroups
+        )
+        for index in causes.indices {
+            causes[index].line.sinceMillis = nil
+            for effect in causes[index].line.effects.indices { causes[index].line.effects[effect].sinceMillis = nil }
+        }
         for index in problems.indices { problems[index].sinceMillis = nil }
         for index in differences.indices { differences[index].sinceMillis = nil }
-        defer { (sentProblems, sentDifferences) = (problems, differences) }
-        return problems != sentProblems || differences != sentDifferences
+        defer { (sentCauses, sentProblems, sentDifferences) = (causes, problems, differences) }
+        return causes != sentCauses || problems != sentProblems || differences != sentDifferences
     }
 
-    private func encodeGroups(
-        _ problems: [ProblemGroup], _ differences: [DifferenceGroup], _ now: Instant, _ json: inout JSONWriter
-    ) {
+    private func encodeGroups(_ attribution: Attribution, _ now: Instant, _ json: inout JSONWriter) {
         let (time, limit) = (milliseconds(now), Self.differenceLimit)
+        let (problems, differences) = (attribution.problemGroups, attribution.differenceGroups)
+        json.member("causeCount", attribution.causes.count)
+        json.member("causes", attribution.causes.prefix(limit)) { LineEncoder.add($1, now: time, to: &$0) }
         json.member("problemGroupCount", problems.count)
         json.member("problemGroups", problems.prefix(limit)) { LineEncoder.add($1, now: time, to: &$0) }
         json.member("differenceGroupCount", differences.count)
@@ -341,6 +351,7 @@ struct RoundEncoder: Sendable {
                 json.member("since", finding.sinceMillis.map { milliseconds(now) - $0 })
                 json.member("text", finding.text)
                 json.member("advice", finding.advice)
+                json.member("explainedBy", finding.explainedBy)
             }
         }
     }
@@ -356,6 +367,7 @@ struct RoundEncoder: Sendable {
                 json.member("there", difference.there)
                 json.member("text", difference.text)
                 json.member("advice", difference.advice)
+                json.member("explainedBy", difference.explainedBy)
             }
         }
     }

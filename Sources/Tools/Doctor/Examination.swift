@@ -95,7 +95,7 @@ package struct Examination {
                     if isInDoubt || hasLoneTopic { survey.listGroups(server, finish) } else { finish(server) }
                 } then: {
                     var path = path
-                    path.servers = $0
+                    (path.servers, path.diagnosis) = ($0, $0.diagnosis)
                     trySends(on: path, questions) { TypeSurvey(dialer: dialer).addTypes(to: $0, questions, done) }
                 }
             }

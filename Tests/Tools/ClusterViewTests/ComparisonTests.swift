@@ -142,7 +142,7 @@ struct Scene: Sendable, CustomTestStringConvertible {
         Scene(
             name: "two brokers in turns",
             nodes: [oursTorn(1, sinceMillis: 60_000), ours(2, [broker("a", 0, age: 1, address: "h:1")]), silent(3)],
-            rows: ["unreachable ns-3 ns-1,ns-2|ns-3 -", "duplicateID a:0 |ns-1 60000"]),
+            rows: ["unreachable ns-3 ns-1,ns-2|ns-3 -", "late a:0 ns-1|ns-2 -", "duplicateID a:0 |ns-1 60000"]),
         Scene(
             name: "two brokers in turns, at the only node",
             nodes: [oursTorn(1, sinceMillis: 60_000)], rows: ["duplicateID a:0 |ns-1 60000"],

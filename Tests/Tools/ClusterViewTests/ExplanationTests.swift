@@ -70,7 +70,10 @@ import Testing
                 "  ns-9  no      excluded from routes 4.0 s ago: its machine has not answered for 38 s: 3 of 3 nodes; returns "
                     + "when it answers, otherwise expires in 74 s",
                 "  ns-0  yes     first-hand: last heartbeat 46 s ago; late: expires in 74 s without another heartbeat; its machine "
-                    + "has not answered for 38 s: 3 of 3 nodes, but most hosts are silent: check the network first",
+                    + "has not answered for 38 s: 3 of 3 nodes, but it is not excluded because most hosts are silent",
+                "", "DIVERGENCE",
+                "  ns-0, ns-2, ns-3, ns-4, ns-6, ns-8 and ns-9 receive no heartbeats from a:0 (for 2 m 20 s)",
+                "    to do: check the network from a:0 to ns-0, ns-2, ns-3, ns-4, ns-6, ns-8 and ns-9",
             ])
         #expect(explanation.exitStatus == 1)
         #expect(explanation.errors == ["ns-7": "no answer in time"])

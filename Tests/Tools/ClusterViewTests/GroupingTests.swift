@@ -19,8 +19,9 @@ import Testing
     @Test func sixtyBrokersCutOffFromOneNode() throws {
         let model = ClusterModel(cluster: "c", readings: Self.partition)
         #expect(
-            model.differences.count == 60 && Verdict(model).differences.count == 1 && Verdict(model).problems.isEmpty)
-        let group = try #require(Verdict(model).differences.first)
+            model.differences.count == 60 && Verdict(model).attribution.differenceGroups.count == 1
+                && Verdict(model).attribution.problemGroups.isEmpty)
+        let group = try #require(Verdict(model).attribution.differenceGroups.first)
         #expect(group.headline == "ns-2 receives no heartbeats from 60 brokers")
         #expect(group.cause == .noHeartbeats && group.there == ["ns-2"] && group.here == ["ns-1", "ns-3"])
         #expect(group.members == Self.names.map { "\($0):0" } && group.subject == nil && group.sinceMillis == 110_000)
@@ -30,8 +31,11 @@ import Testing
         var nodes = [Self.partition[0], ours(2, [])]
         nodes[1].status?.warnings = [.init(reason: "noBrokers", text: "no brokers")]
         let status = ClusterStatus(cluster: "c", nodes)
-        #expect(status.verdict == "NOT OK: ns-2 receives no heartbeats from 60 brokers, and is not ready")
-        #expect(status.differenceGroups.isEmpty && status.problemGroups.map(\.members.count) == [60])
+        #expect(status.verdict == "NOT OK: ns-2 receives no heartbeats from 60 brokers")
+        #expect(status.causes.map { $0.line.effects.map(\.kind) } == [["noBrokers"]])
+        #expect(
+            status.problemGroups.map(\.headline) == ["ns-2 receives no heartbeats from 60 brokers, and is not ready"])
+        #expect(status.problemGroups.map(\.members.count) == [60])
     }
 
     @Test func diffHasOneRowUnlessAllAreWanted() {
@@ -54,7 +58,7 @@ import Testing
             ours(3, Array(all.prefix(3)), uptime: 5_000),
         ]
         #expect(
-            Verdict(ClusterModel(cluster: "c", readings: nodes)).differences.map(\.headline) == [
+            Verdict(ClusterModel(cluster: "c", readings: nodes)).attribution.differenceGroups.map(\.headline) == [
                 "ns-2 receives no heartbeats from 2 brokers", "ns-2 refused the registration of a:0",
                 "ns-3 has just started and waits for d:0",
             ])
@@ -79,7 +83,8 @@ import Testing
         node.status?.lost = names.map { .init(cluster: "C", name: $0, id: 0, address: "h:1", sinceMillis: 7) }
         let model = ClusterModel(cluster: "c", readings: [node])
         #expect(model.findings.count == 2 * count)
-        #expect(Verdict(model).problems.map(\.headline) == [headline] && Verdict(model).problems[0].members == names)
+        let lines = Verdict(model).attribution.lines
+        #expect(lines.map(\.headline) == [headline] && lines[0].members == names && lines[0].effects.isEmpty)
     }
 
     @Test(arguments: [3, 12]) func statusFitsEightyColumnsAndEndsWithTheVerdict(_ count: Int) {
@@ -92,7 +97,7 @@ import Testing
         }
         let lines = ClusterStatus(cluster: "c", nodes).lines(colour: false, width: 80)
         #expect(lines.filter { $0.count > 80 } == [])
-        #expect(lines.last == "NOT OK: ns-2 receives no heartbeats from 60 brokers")
+        #expect(lines.last == "NOT OK: ns-2 is isolated: no peer answers it, and it receives no heartbeats")
         let titles = lines.filter { $0.hasPrefix("BROKER ") }.flatMap { $0.split(separator: " ") }
         #expect(nodes.allSatisfy { titles.contains(Substring($0.name)) })
     }

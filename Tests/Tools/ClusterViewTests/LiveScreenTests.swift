@@ -94,7 +94,9 @@ import Testing
         cluster.differences = ClusterComparison.brokerDifferences(cluster.nodes.map(\.reading))
         let lines = LiveScreen(width: 200, height: 60, colour: false).summary(cluster)
         #expect(lines.suffix(4).prefix(2) == ["DIVERGENCE", "  ns-2 has just started and waits for 9 brokers"])
-        for index in cluster.differences.indices { cluster.differences[index].there = ["ns-\(index)"] }
+        for index in cluster.differences.indices {
+            (cluster.differences[index].there, cluster.differences[index].blamed) = (["ns-\(index)"], nil)
+        }
         let separate = LiveScreen(width: 200, height: 60, colour: false).summary(cluster)
         #expect(separate.dropFirst(2).count { $0.contains(" has just started ") } == 4)
         #expect(separate.last == "  and 5 more: hearsay diff")

@@ -47,7 +47,7 @@ import Testing
         (view(port: 9_876, #""clashes":[],"changedIDs":["a"]"#), true, "view v"),
         (view(port: 19_876, #""clashes":\#(clashes)"#), false, "10% full\n"),
         (
-            #""topics":{"inUse":[],"inUseCount":0,"digests":[],"outages":[{"problem":"unreachableTopics","broker":"a","topics":["Orders"],"count":1}]}"#,
+            #""obstacles":[{"broker":"a","kind":"masterFailed"}],"topics":{"inUse":[],"inUseCount":0,"digests":[],"outages":[{"problem":"unreachableTopics","broker":"a","topics":["Orders"],"count":1}]}"#,
             false, "a NameServer reports that 1 topic"
         ),
     ]

@@ -26,10 +26,8 @@ final class Day {
 
     var cluster: Cluster { script.cluster }
     var verdict: Verdict { Verdict(poller.model) }
-    var lines: [String] {
-        (verdict.problems.map { ($0.rank, $0.headline) } + verdict.differences.map { ($0.rank, $0.headline) })
-            .sorted { $0.0 < $1.0 }.map(\.1)
-    }
+    /// The verdict's headlines, and then the notices.
+    var lines: [String] { verdict.causes + verdict.attribution.lines.filter { $0.level == .notice }.map(\.headline) }
 
     init(_ mode: GossipMode, polling polled: [String], startsSmall: Bool = false, traits: Set<Trait> = []) {
         var options = ClusterOptions(seed: 1)

@@ -38,9 +38,9 @@ import Testing
                 return
             }
             let (outages, model) = (story.unorderedOutages(), story.cluster.model())
-            let lines = Verdict(model).problems.filter {
+            let lines = model.findings.filter {
                 $0.level == .critical && [.topicOutage, .orderedTopic].contains($0.kind)
-            }.map(\.headline)
+            }.map(\.text)
             let metrics = story.cluster.running.map(story.cluster.unwritableTopics)
             #expect(!metrics.contains(nil))
             // A node's metric cannot know of a deletion that only other nodes have received.
@@ -56,7 +56,8 @@ import Testing
             }
             story.noteWitnesses()
             let blame = story.blame
-            let wrong = blame.settledMistakes(in: model) + (isPlanned && wasSound ? blame.alarms(in: model, since: start) : [])
+            let wrong =
+                blame.settledMistakes(in: model) + (isPlanned && wasSound ? blame.alarms(in: model, since: start) : [])
             guard wrong.isEmpty else {
                 Issue.record("seed \(seed): \(wrong.joined(separator: " | ")) in \(story.text)")
                 return

@@ -61,7 +61,9 @@ private struct Operator {
     /// The repairs that have created a topic.
     var ways: Set<String> = []
 
-    var statusAdvice: [String] { Verdict(cluster.model()).problems.filter { $0.level != .notice }.map(\.advice) }
+    var statusAdvice: [String] {
+        Verdict(cluster.model()).attribution.lines.filter { $0.level != .notice }.map(\.advice)
+    }
 
     var doctorAdvice: [String] {
         cluster.topicsInUse.flatMap { cluster.examine($0, through: cluster.nodes).steps }

@@ -18,8 +18,13 @@ struct StoryBlame {
 
     /// What `status` blames although it is sound. This must hold at every moment.
     func mistakes(in model: ClusterModel) -> [String] {
-        let statements = model.findings.map(\.statement) + model.differences.map { DifferenceGroup([$0]).statement }
-        return statements.compactMap(mistake)
+        let found = Verdict(model).attribution
+        let own =
+            found.findings.filter { $0.explainedBy == nil }.map(\.statement)
+            + found.differences.filter { $0.explainedBy == nil }.map { DifferenceGroup([$0]).statement }
+        // A line for several brokers names none of them, so only the parts of such a cause are checked.
+        let advised = found.causes.compactMap(\.remedy).filter { $0.values[.count] == nil }
+        return (own + advised).compactMap(mistake) + found.causes.compactMap(mistake)
     }
 
     /// What must hold once the nodes have had time to notice a step.
@@ -51,9 +56,24 @@ struct StoryBlame {
 
     // MARK: The screens
 
+    private func mistake(_ cause: ClusterCause) -> String? {
+        let sound = cause.parts.filter { part in
+            let name = part.drop { $0 != " " }.dropFirst()
+            // The advice of these two states names the network too.
+            let others =
+                cause.state == .unreachable
+                ? ["operator \(name)"]
+                : cause.state == .outOfSight ? cluster.nodes.map { "link \(name) \($0.host.name)" } : []
+            return !([part] + others).contains(where: damage.has)
+        }
+        return sound.isEmpty
+            ? nil
+            : "status: \(cause.state) blames \(sound): \(cause.line.headline), \(cause.line.effects.map(\.headline))"
+    }
+
     private func mistake(_ statement: Statement) -> String? {
         guard let blamed = parts(blamedBy: statement) else { return "status: unknown problem \(statement.problem)" }
-        let doubted = nodes(in: statement).filter { _ in statement.values[.unlisted] != nil }
+        let doubted = nodes(in: statement).filter { _ in statement.advice.contains("namesrvAddr") }
         let isFair =
             blamed.allSatisfy { $0.contains(where: damage.has) }
             && (doubted.isEmpty || doubted.contains(where: mayDoubtList))
@@ -75,22 +95,25 @@ struct StoryBlame {
         func gossip(_ node: String) -> String { "peers " + [subject, node].sorted().joined(separator: " ") }
         switch statement.problem {
         case .topicOutage, .lostTopics, .masterless, .masterLost, .masterSilent, .stoppedMaster, .actingMaster,
-            .silentBroker, .excludedBroker, .lostBroker, .brokerSilent, .unregistered:
+            .silentBroker, .excludedBroker, .lostBroker, .brokerSilent, .unregistered, .stoppedBroker:
             return [["broker \(broker)"]]
         case .unreachableTopics, .autoDrained: return [["broker \(broker)", "port \(broker)"]]
         case .silentPort: return [["port \(broker)"]]
         case .unregisteredTopics, .droppedTopics: return [["store \(broker)"]]
         case .orderedOutage: return [["broker \(broker)", "port \(broker)", "store \(broker)"]]
         case .orderedTopic:
-            return (statement.values[.brokers] ?? "").split(separator: ", ").map { ["broker \($0):0", "store \($0):0"] }
+            return (statement.values[.brokers] ?? "").split(separator: ", ").map {
+                ["broker \($0):0", "store \($0):0"]
+            }
         case .brokerlessTopics: return cluster.masters.map { ["broker \($0.label)"] }
         case .contested, .duplicateID: return [["name \(broker)"]]
         case .noHeartbeats: return nodes.map { ["link \(broker) \($0.host.name)"] }
-        case .cutOffTopics, .allBrokersCut, .noBrokers, .isolated: return nodes.map(links)
+        case .cutOffTopics, .allBrokersCut, .noBrokers: return nodes.map(links)
+        case .isolated, .partition: return [cluster.nodes.map { gossip($0.host.name) }]
         case .noLink: return nodes.map { [gossip($0.host.name)] }
-        case .nodeDown: return [silence(of: subject)]
+        case .nodeDown, .nodeUnseen: return [silence(of: subject)]
         case .mostNodesDown, .allNodesDown: return nodes.map { silence(of: $0.host.name) }
-        case .masterOutOfReach: return [cluster.nodes.flatMap { silence(of: $0.host.name) }]
+        case .masterOutOfReach, .brokerOutOfSight: return [cluster.nodes.flatMap { silence(of: $0.host.name) }]
         case .unmappedBroker: return [["view \(subject)"]]
         // Their advice is to wait, to look closer, or to complete an operator's own change.
         case .notReady, .awaitsMasters, .justStarted, .copiedBrokers, .routesDiffer, .missingTopic, .unprobedBroker,
@@ -140,6 +163,9 @@ struct StoryBlame {
                 cut.address == node && groups.allSatisfy { damage.has("link \($0):0 \(cut.host.name)") }
                     && (!mayBeUnlisted || mayDoubtList(cut))
             }
+        case .pending: true
+        case .outOfSight: cluster.nodes.contains { damage.has("node \($0.host.name)") }
+        case .copiedNames(let groups): groups.allSatisfy { damage.has("name \($0):0") }
         case .stores(let groups, _): groups.allSatisfy { master($0)?.topics.contains(topic) == false }
         case .deletion: !cluster.masters.contains { $0.topics.contains(topic) && !isBroken($0.identity.name) }
         case .name: false

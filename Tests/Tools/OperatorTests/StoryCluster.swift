@@ -216,7 +216,8 @@ final class StoryCluster {
         let answers = nodes.map {
             NodeAnswer<TopicState>($0.host.name, call(TopicState.request(topic), at: $0.address))
         }
-        return TopicCause.all(answers, nearest: nearest) { "\($0)" }
+        let diagnosis = nearest == nil ? nil : Diagnosis(model().nodes.map(\.reading))
+        return TopicCause.all(answers, nearest: nearest, diagnosis: diagnosis) { "\($0)" }
     }
 
     /// The column WRITABLE of `topics` and of the console.

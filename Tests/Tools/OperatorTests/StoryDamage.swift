@@ -13,7 +13,9 @@ final class StoryDamage {
 
     init(_ cluster: StoryCluster) { self.cluster = cluster }
 
-    static func link(_ broker: StoryBroker, _ node: SimulatedNode) -> String { "link \(broker.label) \(node.host.name)" }
+    static func link(_ broker: StoryBroker, _ node: SimulatedNode) -> String {
+        "link \(broker.label) \(node.host.name)"
+    }
 
     /// Records what is broken now.
     func note() {
@@ -21,7 +23,7 @@ final class StoryDamage {
         for broker in cluster.groups.joined() {
             if !broker.isUp || broker.host.pause != nil { parts.insert("broker \(broker.label)") }
             if broker.isPortClosed { parts.insert("port \(broker.label)") }
-            if broker.isReadOnly || !broker.topics.isSuperset(of: cluster.topicsInUse.filter(broker.mayNeed)) {
+            if broker.isReadOnly || !broker.topics.isSuperset(of: StoryCluster.topics(of: broker)) {
                 parts.insert("store \(broker.label)")
             }
         }
@@ -39,6 +41,4 @@ final class StoryDamage {
 
 extension StoryBroker {
     var label: String { "\(identity.name):\(identity.brokerID)" }
-
-    fileprivate func mayNeed(_ topic: String) -> Bool { StoryCluster.topics(of: self).contains(topic) }
 }

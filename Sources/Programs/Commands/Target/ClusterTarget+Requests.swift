@@ -58,7 +58,17 @@ extension ClusterTarget {
         let lacking = zip(asked, states).filter { $1.content?.hasRoute == false }.prefix(1).map(\.0)
         let lists = try answers([RemotingCommand(request: RequestCode.getAllTopicListFromNameServer)], at: lacking)
         let topics = lists.first?[0].decoded(TopicList.self)?.topicList ?? []
-        return TopicCause.all(states, view: view, nearest: nearestName(to: topic, among: topics), time: localTime)
+        let isInDoubt = states.compactMap(\.content).contains { !$0.hasRoute || !$0.suspectedGroups.isEmpty }
+        return TopicCause.all(
+            states, view: view, nearest: nearestName(to: topic, among: topics),
+            diagnosis: isInDoubt ? try diagnosis() : nil, time: localTime)
+    }
+
+    /// It has the nodes under the names of this target.
+    private func diagnosis() throws -> Diagnosis {
+        var readings = try readings()
+        for index in readings.indices { readings[index].name = nodes[index].name }
+        return Diagnosis(readings)
     }
 
     private func answers(of nodes: [Membership.Node], _ requests: (Membership.Node) -> [RemotingCommand]) throws

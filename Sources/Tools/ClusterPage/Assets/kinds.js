@@ -3,7 +3,7 @@
 // The server words these in English. In Chinese they are built from the catalogue's templates and the line's parameters. A line
 // of another release stays English if its template or a parameter is missing.
 
-import { language, listed } from "./language.js";
+import { language, listed, t } from "./language.js";
 import catalogue from "./problems.zh-CN.js";
 
 /// A list parameter: "a, b", or "a, b, +5" if names are left out.
@@ -33,3 +33,7 @@ export const problem = (line) => {
 };
 
 export const difference = problem;
+
+/// A cause can have the advice of one of its effects, its `remedy`. An undecided one has no entry in the catalogue, and no advice.
+export const cause = (line) => line.state === "undecided" ? { headline: t("problems.undecided"), advice: undefined }
+  : { headline: problem(line).headline, advice: problem({ ...line, ...line.remedy }).advice };

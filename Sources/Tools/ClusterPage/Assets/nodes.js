@@ -23,7 +23,7 @@ export const isReady = (node) => ["ready", undefined].includes(node.state);
 
 /// The CSS class, the sign and the state of a node.
 const appearance = (node) => {
-  if (!node.up) return ["down", "✕", "down"];
+  if (!node.up) return ["down", "✕", node.refusing ? "refusing" : "down"];
   if (node.differs.length) return ["differs", "▲", isReady(node) ? "differs" : node.state];
   return isReady(node) ? ["good", "✓", node.state ?? "up"] : ["odd", "●", node.state];
 };

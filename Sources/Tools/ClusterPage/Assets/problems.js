@@ -1,4 +1,4 @@
-// The cards of the overview: one for each cause of a problem or of a difference between nodes.
+// The cards of the overview: one for each cause with its effects, and one for each problem or difference that has no cause.
 
 import * as kinds from "./kinds.js";
 import { short, t } from "./language.js";
@@ -12,17 +12,22 @@ const resolvedLimit = 5;
 const signs = { critical: "✕", warning: "▲", notice: "●", healed: "✓" };
 
 /// What the server sent last. It repeats a list only when the list has changed.
-const state = { findings: [], problemGroups: [], problemGroupCount: 0, differenceGroups: [], differenceGroupCount: 0 };
+const state = {
+  findings: [], causes: [], problemGroups: [], problemGroupCount: 0, differenceGroups: [], differenceGroupCount: 0,
+};
 let resolved = [];
 
 const makeCard = () => make("li", {},
-  make("p", { class: "what" }, make("span"), make("span", { class: "since" })), make("p", { class: "advice" }), makeMembers());
+  make("p", { class: "what" }, make("span"), make("span", { class: "since" })), make("ul", { class: "effects" }),
+  make("p", { class: "advice" }), makeMembers());
 
 const showCard = (element, card) => {
-  const [title, advice, members] = element.children;
+  const [title, effects, advice, members] = element.children;
   mark(element, "class", card.look);
   say(title.firstChild, card.look ? `${signs[card.look]} ${card.headline}` : card.headline);
   say(title.lastChild, card.time ?? "");
+  keep(effects, [...(card.effects ?? []).keys()], (index) => index, () => make("li"),
+    (item, index) => say(item, t("problems.effect", { effect: kinds.problem(card.effects[index]).headline })));
   say(advice, card.advice ? `→ ${card.advice}` : "");
   showMembers(members, card);
 };
@@ -33,7 +38,7 @@ const showCards = (id, cards, hidden, key) => {
   // A card keeps its element, and so its open list, while its members change.
   const seen = new Map();
   const keyOf = (card) => {
-    const cause = JSON.stringify([card.look, card.cause ?? card.kind, card.there]);
+    const cause = JSON.stringify([card.look, card.state ?? card.cause ?? card.kind, card.there]);
     seen.set(cause, (seen.get(cause) ?? 0) + 1);
     return `${cause} ${seen.get(cause)}`;
   };
@@ -63,15 +68,20 @@ export const take = (round) => {
   // A full state can come from a restarted server, which has another clock.
   resolved = round.whole ? [] : [...round.differenceGroups ? findResolved(before, round) : [], ...resolved]
     .filter((line) => round.t - line.at < resolvedLife && !hasReturned(line)).slice(0, resolvedLimit);
-  const problems = state.problemGroups.map((line) => ({ ...line, ...kinds.problem(line), look: line.level, time: duration(line) }));
-  const differences = state.differenceGroups.map((line) => ({ ...line, ...kinds.difference(line), look: line.level, time: duration(line) }));
+  const causes = state.causes.map((line, index) =>
+    ({ ...line, ...kinds.cause(line), isProblem: state.problemGroups.some(({ explainedBy }) => explainedBy === index) }));
+  const cardsOf = (lines, isProblem) => [
+    ...causes.filter((cause) => cause.isProblem === isProblem),
+    ...lines.filter((line) => line.explainedBy === undefined).map((line) => ({ ...line, ...kinds.problem(line) })),
+  ].map((card) => ({ ...card, look: card.level, time: duration(card) })).sort((one, other) => one.rank - other.rank);
+  const [problems, differences] = [cardsOf(state.problemGroups, true), cardsOf(state.differenceGroups, false)];
   // The list with the most harmful card comes first, and notices never stand above a difference.
   const [serious, notices] = [false, true].map((isNotice) => problems.filter((card) => (card.level === "notice") === isNotice));
   const isDifferenceFirst = differences.length > 0 && serious.every((card) => differences[0].rank < card.rank);
   const isSplit = differences.length > 0 && !isDifferenceFirst;
-  showCards("findings", isSplit ? serious : [...serious, ...notices], state.problemGroupCount - problems.length, "problems.moreFindings");
+  showCards("findings", isSplit ? serious : [...serious, ...notices], state.problemGroupCount - state.problemGroups.length, "problems.moreFindings");
   showCards("differences", [...differences, ...isSplit ? notices : [], ...resolved.map(resolvedCard)],
-    state.differenceGroupCount - differences.length, "problems.moreDifferences");
+    state.differenceGroupCount - state.differenceGroups.length, "problems.moreDifferences");
   const [first, second] = (isDifferenceFirst ? ["differences", "findings"] : ["findings", "differences"]).map((id) => find(id));
   if (first.nextElementSibling !== second) first.after(second);
   find("problems").hidden = !(problems.length + differences.length + resolved.length);
@@ -80,6 +90,6 @@ export const take = (round) => {
 
 /// The headline of a card in the reader's language. The only cause without a card is that the nodes' digests differ.
 export const translate = (headline) => {
-  const [problem, difference] = [state.problemGroups, state.differenceGroups].map((lines) => lines.find((line) => line.headline === headline));
-  return problem ? kinds.problem(problem).headline : difference ? kinds.difference(difference).headline : t("verdict.differ");
+  const line = [...state.causes, ...state.problemGroups, ...state.differenceGroups].find((one) => one.headline === headline);
+  return line ? kinds.problem(line).headline : t("verdict.differ");
 };

@@ -50,15 +50,16 @@ struct ClusterAccount: Sendable {
         (self.wallTime, fresh) = (wallTime, notes)
         for (index, reading) in readings.enumerated() { update(index, reading, at: reading.answeredAt ?? now) }
         reportsReturns = true
+        let diagnosis = Diagnosis(readings)
         fresh += differences.update(
-            ClusterComparison.brokerDifferences(readings), up: readings.filter(\.isUp).map(\.name), now: now,
+            ClusterComparison.brokerDifferences(readings, diagnosis), up: readings.filter(\.isUp).map(\.name), now: now,
             wallTime: wallTime, isReceived: Self.receipt(readings))
         model.differences = differences.standing
         let disagreements = ClusterModel.disagreements(readings)
         disagreeing = disagreeing.filter { disagreements.contains($0.key) }
         for pair in disagreements where disagreeing[pair] == nil { disagreeing[pair] = now }
         model.disagreements = Set(disagreeing.filter { now - $0.value >= Self.disagreementPatience }.keys)
-        model.findings = ClusterJudgement(model).findings
+        model.findings = ClusterJudgement(model, diagnosis).findings
         model.add(fresh)
         defer { fresh = [] }
         return fresh

@@ -8,7 +8,7 @@
 //              ├─▶ drain marks and views                                       (RoutingFindings)
 //              └─▶ what the nodes' gossip reports, with since                  (GossipFindings)
 //   routes of all topics, one topic at a time ──▶ TopicComparison
-//   all of them ──▶ merged by kind and subject
+//   all of them ──▶ merged by kind and subject, and blamed on a part     (DifferenceBlame)
 
 import Basics
 import NodeReport
@@ -24,10 +24,12 @@ public enum ClusterComparison {
     public static func differences(
         _ readings: [NodeReading], topics: TopicComparison? = nil
     ) -> [ClusterDifference] {
+        let diagnosis = Diagnosis(readings)
         let direct =
-            unreachable(readings) + links(readings) + replicas(readings) + keyValues(readings) + routing(readings)
+            unreachable(readings, diagnosis) + links(readings) + replicas(readings, diagnosis) + keyValues(readings)
+            + routing(readings)
             + (topics?.differences(readings) ?? [])
-        return merged(direct, with: reported(readings), readings).map { difference in
+        return merged(direct, with: reported(readings), readings, diagnosis).map { difference in
             // The nodes advise to run `hearsay diff`. If their report is still here, it has found no details.
             guard difference.isReportedByNodes, difference.broker == nil else { return difference }
             var difference = difference
@@ -45,10 +47,13 @@ public enum ClusterComparison {
 
     /// The differences that the nodes' status shows, without a request for each topic: for screens that ask often.
     public static func brokerDifferences(_ readings: [NodeReading]) -> [ClusterDifference] {
+        brokerDifferences(readings, Diagnosis(readings))
+    }
+
+    static func brokerDifferences(_ readings: [NodeReading], _ diagnosis: Diagnosis) -> [ClusterDifference] {
         merged(
-            links(readings) + replicas(readings) + routing(readings) + RouteComparison(readings).differences,
-            with: reported(readings),
-            readings)
+            links(readings) + replicas(readings, diagnosis) + routing(readings) + RouteComparison(readings).differences,
+            with: reported(readings), readings, diagnosis)
     }
 
     /// Those of `later` that were there in `earlier` too: what changes from one reading to the next is under way.
@@ -67,85 +72,78 @@ public enum ClusterComparison {
         }
     }
 
-    private static func unreachable(_ readings: [NodeReading]) -> [ClusterDifference] {
+    private static func unreachable(_ readings: [NodeReading], _ diagnosis: Diagnosis) -> [ClusterDifference] {
         readings.compactMap { node in
-            guard let error = node.error else { return nil }
-            return ClusterDifference(
-                .unreachable, node.name, here: readings.filter(\.isUp).map(\.name), there: [node.name],
-                Statement(node.failure, node.place, [.detail: error, .address: "\(node.address)"]))
+            guard let broken = diagnosis.nodes.brokenPart(node), var statement = broken.statement else { return nil }
+            statement.values[.subject] = node.place
+            var difference = ClusterDifference(
+                .unreachable, node.name, here: readings.filter(\.isUp).map(\.name), there: [node.name], statement)
+            difference.blamed = broken
+            return difference
         }
     }
 
     // MARK: Replicas
 
-    private static func replicas(_ readings: [NodeReading]) -> [ClusterDifference] {
+    private static func replicas(_ readings: [NodeReading], _ diagnosis: Diagnosis) -> [ClusterDifference] {
         let tables = readings.map(\.replicas)
         var differences: [ClusterDifference] = []
         for key in Set(tables.flatMap(\.keys)).sorted() {
             let views = zip(readings, tables).compactMap { reading, table in
                 reading.isUp ? ReplicaView(node: reading, replica: table[key]) : nil
             }
-            differences += missing(key, views)
-            differences += late(key, views)
-            differences += contested(key, views) ?? moved(key, views)
+            let broker = diagnosis.broker(key)
+            differences += missing(broker, views) + late(broker, views)
+            differences += contested(broker, views) ?? moved(key, views)
         }
         return differences + clusterNames(readings)
     }
 
-    private static func missing(_ key: ReplicaKey, _ views: [ReplicaView]) -> [ClusterDifference] {
-        let there = views.filter { $0.sight.isNotFirstHand }
+    private static func missing(_ broker: BrokerDiagnosis, _ views: [ReplicaView]) -> [ClusterDifference] {
+        let (key, there) = (broker.key, views.filter { $0.sight.isNotFirstHand })
         let here = views.filter { !$0.sight.isNotFirstHand }
         guard !there.isEmpty, !here.isEmpty else { return [] }
-        let words = ReplicaWords(key: key, here: here, there: there)
-        let isCopied =
-            words.missingCause == .justStarted
-            && there.allSatisfy { $0.sight.isServed == true && $0.node.hasJustStarted }
+        let names = there.map(\.node.name)
+        let (words, cause) = (ReplicaWords(key: key, here: here, there: there), broker.cause(at: names))
+        let isCopied = cause == .justStarted && there.allSatisfy { $0.sight.isServed == true && $0.node.hasJustStarted }
+        let isCut = names.contains { broker.links[$0] == .cut }
         return [
             ClusterDifference(
-                kind: .missing, subject: "\(key)", broker: key.name, here: here.map(\.node.name),
-                there: there.map(\.node.name),
-                sinceMillis: words.missingSince, text: words.missingText, advice: words.missingAdvice,
-                cause: words.missingCause,
-                statement: isCopied
-                    ? Statement(.copiedBrokers, "\(key)", [.nodes: there.map(\.node.name).listed]) : nil,
-                mayBeUnlisted: words.mayBeUnlisted
-            )
+                kind: .missing, subject: "\(key)", broker: key.name, here: here.map(\.node.name), there: names,
+                sinceMillis: words.missingSince, text: words.missingText,
+                advice: words.missingAdvice(cause, isCut: isCut),
+                cause: cause, statement: isCopied ? Statement(.copiedBrokers, "\(key)", [.nodes: names.listed]) : nil,
+                mayBeUnlisted: words.mayBeUnlisted)
         ]
     }
 
-    private static func late(_ key: ReplicaKey, _ views: [ReplicaView]) -> [ClusterDifference] {
-        let heard = views.filter { $0.sight.firstHand != nil }
-        guard let freshest = heard.compactMap({ $0.sight.firstHand?.age }).min() else { return [] }
-        func isLate(_ view: ReplicaView) -> Bool {
-            guard let (age, timeout) = view.sight.firstHand else { return false }
-            // Another node must have a clearly newer heartbeat. Otherwise the broker is silent, and not the link.
-            return view.isLate && age - freshest > timeout / 16 * 3
+    /// The nodes that still have a broker whose link to them is cut.
+    private static func late(_ broker: BrokerDiagnosis, _ views: [ReplicaView]) -> [ClusterDifference] {
+        let having = views.filter { !$0.sight.isNotFirstHand }
+        let there = having.filter { broker.links[$0.node.name] == .cut }
+        let here = having.filter { broker.links[$0.node.name] != .cut }
+        guard !there.isEmpty, !here.isEmpty else { return [] }
+        let (key, words) = (broker.key, ReplicaWords(key: broker.key, here: here, there: there))
+        var difference = ClusterDifference(
+            .late, "\(key)", broker: key.name, here: here.map(\.node.name), there: there.map(\.node.name),
+            Statement(.noHeartbeats, "\(key)"))
+        (difference.cause, difference.statement) = (.noHeartbeats, nil)
+        // Otherwise a node's entry is that of another broker with the same name and id.
+        if there.allSatisfy(\.isLate) {
+            (difference.text, difference.advice) = (words.lateText, words.lateAdvice)
+            difference.sinceMillis = there.compactMap { $0.sight.firstHand?.age }.max()
         }
-        let there = heard.filter(isLate)
-        guard !there.isEmpty else { return [] }
-        let here = heard.filter { !isLate($0) }
-        let words = ReplicaWords(key: key, here: here, there: there)
-        return [
-            ClusterDifference(
-                kind: .late, subject: "\(key)", broker: key.name, here: here.map(\.node.name),
-                there: there.map(\.node.name),
-                sinceMillis: there.compactMap { $0.sight.firstHand?.age }.max(), text: words.lateText,
-                advice: words.lateAdvice, cause: .noHeartbeats)
-        ]
+        return [difference]
     }
 
-    /// Several brokers that register under one name and id, as nodes tell it that hear them in turns; nil when none does.
-    private static func contested(_ key: ReplicaKey, _ views: [ReplicaView]) -> [ClusterDifference]? {
-        let told = views.compactMap { view in view.node.contest(over: key).map { (view.node.name, $0) } }
-        guard !told.isEmpty else { return nil }
-        let addresses = Set(told.flatMap(\.1.addresses)).sorted()
+    /// Several brokers that register under one name and id; nil if there is only one.
+    private static func contested(_ broker: BrokerDiagnosis, _ views: [ReplicaView]) -> [ClusterDifference]? {
+        guard broker.state == .contested, let statement = broker.brokenPart?.statement else { return nil }
+        let told = views.compactMap { view in view.node.contest(over: broker.key).map { (view.node.name, $0) } }
         return [
             ClusterDifference(
-                .duplicateID, "\(key)", broker: key.name, there: told.map(\.0), since: told.map(\.1.sinceMillis).max(),
-                isReported: true,
-                Statement(
-                    key.id == 0 ? .contested : .contestedSlave, "\(key)",
-                    [.number: "\(addresses.count)", .addresses: addresses.listed]))
+                .duplicateID, "\(broker.key)", broker: broker.key.name, there: told.map(\.0),
+                since: told.map(\.1.sinceMillis).max(), isReported: true, statement)
         ]
     }
 
@@ -200,7 +198,8 @@ public enum ClusterComparison {
 
     /// One row per kind and subject, nodes in the order of the cluster.
     private static func merged(
-        _ direct: [ClusterDifference], with reported: [ClusterDifference], _ readings: [NodeReading]
+        _ direct: [ClusterDifference], with reported: [ClusterDifference], _ readings: [NodeReading],
+        _ diagnosis: Diagnosis
     ) -> [ClusterDifference] {
         var rows: [ClusterDifference.Key: ClusterDifference] = [:]
         for difference in direct {
@@ -222,24 +221,24 @@ public enum ClusterComparison {
             row.isReportedByNodes = true
             rows[difference.key] = row
         }
-        // A group that takes no sends because of another difference is not a second problem.
+        // The row of a broker or of a drain mark already says why the group takes no sends.
         let troubled = Set(rows.values.filter { $0.cause != nil }.map(\.broker))
         rows = rows.filter { _, row in
             guard let obstacle = row.obstacle, let broker = row.broker, !row.isReportedByNodes else { return true }
             if obstacle != .drained { return obstacle == .readOnly || !troubled.contains(broker) }
             return rows[.init(kind: .keyValue, subject: "\(DrainMark.namespace)/\(broker)")] == nil
         }
-        // No link is to blame for a master that answers no node.
+        // The routes agree about a master that some nodes lack and all others have excluded.
+        let excluding = { (group: String) in readings.filter { $0.obstacle(of: group) == .excluded }.map(\.name) }
         rows = rows.filter { _, row in
-            guard row.cause == .noHeartbeats, let broker = row.broker, row.subject == "\(broker):0" else { return true }
-            return !row.here.allSatisfy { name in readings.first { $0.name == name }?.obstacle(of: broker) == .excluded
-            }
-                || row.here.isEmpty
+            guard row.cause != nil, let group = row.broker, row.subject == "\(group):0"
+            else { return true }
+            return diagnosis.master(of: group).hasWitness || !Set(row.here).isSubset(of: excluding(group))
         }
         let order = readings.map(\.name)
         func place(_ name: String) -> (Int, String) { (order.firstIndex(of: name) ?? order.count, name) }
         return MissedElection.explain(rows.values.sorted { $0.key < $1.key }, readings).map { row in
-            var row = row
+            var row = diagnosis.blaming(row)
             if row.cause == .noHeartbeats, let broker = row.broker, row.subject == "\(broker):0",
                 readings.count(where: { row.there.contains($0.name) && $0.obstacle(of: broker) == .cutOff })
                     == row.there.count

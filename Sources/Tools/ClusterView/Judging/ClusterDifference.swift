@@ -104,9 +104,13 @@ public struct ClusterDifference: Hashable, Sendable, Encodable {
     var obstacle: SendObstacle?
     /// Whether the nodes that lack the broker have no record of it, so that its `namesrvAddr` may lack them.
     var mayBeUnlisted = false
+    var blamed: BrokenPart?
+    /// The index of its cause in `causes`; nil if it has none.
+    package var explainedBy: Int?
 
     private enum CodingKeys: CodingKey {
-        case kind, subject, broker, here, there, sinceMillis, text, advice, topics, isReportedByNodes, cause
+        case kind, subject, broker, here, there, sinceMillis, text, advice, topics, isReportedByNodes, cause,
+            explainedBy
     }
 
     /// Whether it is about the nodes' configuration or gossip connection, and therefore also a finding.
@@ -201,10 +205,12 @@ public struct DifferenceReport: Sendable, Encodable {
     /// True if something that was to be compared was not, as `notes` explains; otherwise nil.
     public var incomplete: Bool?
 
-    /// `differences`, one line per cause.
-    public var differenceGroups: [DifferenceGroup] { DifferenceGroup.all(differences) }
-    /// `findings`, one line per cause.
-    public var problemGroups: [ProblemGroup] { ProblemGroup.all(findings) }
+    /// `differences`, with those that are alike in one line.
+    public var differenceGroups: [DifferenceGroup] { attribution.differenceGroups }
+    /// `findings`, likewise.
+    public var problemGroups: [ProblemGroup] { attribution.problemGroups }
+
+    var attribution: Attribution { Attribution(findings, differences, showsMisfits: true) }
 
     /// Whether no node answered, so that nothing is known.
     public var isBlind: Bool { nodes.allSatisfy { $0.error != nil } }
@@ -222,19 +228,21 @@ public struct DifferenceReport: Sendable, Encodable {
 extension DifferenceReport {
     private enum CodingKeys: CodingKey {
         case nodes, comparedBrokers, comparedTopics, differences, differenceGroups, findings, problemGroups, notes
-        case unknownTopics, incomplete
+        case unknownTopics, incomplete, causes
     }
 
     /// Writes the stored properties and the groups.
     public func encode(to encoder: any Encoder) throws {
         var members = encoder.container(keyedBy: CodingKeys.self)
+        let attribution = attribution
+        try members.encode(attribution.causes, forKey: .causes)
         try members.encode(nodes, forKey: .nodes)
         try members.encode(comparedBrokers, forKey: .comparedBrokers)
         try members.encode(comparedTopics, forKey: .comparedTopics)
-        try members.encode(differences, forKey: .differences)
-        try members.encode(differenceGroups, forKey: .differenceGroups)
-        try members.encode(findings, forKey: .findings)
-        try members.encode(problemGroups, forKey: .problemGroups)
+        try members.encode(attribution.differences, forKey: .differences)
+        try members.encode(attribution.differenceGroups, forKey: .differenceGroups)
+        try members.encode(attribution.findings, forKey: .findings)
+        try members.encode(attribution.problemGroups, forKey: .problemGroups)
         try members.encode(notes, forKey: .notes)
         try members.encode(unknownTopics, forKey: .unknownTopics)
         try members.encodeIfPresent(incomplete, forKey: .incomplete)

@@ -22,6 +22,10 @@ public struct ClusterFinding: Hashable, Sendable, Encodable {
     /// ordered topic lacks, the two nodes without a gossip connection, or the topics that clients cannot use. Otherwise nil.
     public var members: [String]?
 
+    /// The index of its cause in `causes`; nil if it has none.
+    package var explainedBy: Int?
+
+    var blamed: BrokenPart?
     /// How many more topics there are than `members` names.
     var unnamedMembers = 0
     var statement: Statement
@@ -32,14 +36,15 @@ public struct ClusterFinding: Hashable, Sendable, Encodable {
     var isDifference: Bool { [.mostNodesDown, .nodeDown, .nodeHung, .nodeMisfit].contains(kind) }
 
     private enum CodingKeys: CodingKey {
-        case kind, level, severity, subject, sinceMillis, text, advice, cluster, members
+        case kind, level, severity, subject, sinceMillis, text, advice, cluster, members, explainedBy
     }
 
     /// - Parameter noun: `view` or `topic`, which `subject` has before the name.
     init(
         _ statement: Statement, noun: String? = nil, since: Int64? = nil, cluster: String? = nil,
-        members: [String]? = nil
+        members: [String]? = nil, blaming blamed: BrokenPart? = nil
     ) {
+        self.blamed = blamed
         (kind, level, severity) = (statement.problem.kind, statement.problem.level, statement.problem.level.severity)
         (self.statement, self.cluster, self.members) = (statement, cluster, members)
         subject = [noun, statement.values[.subject]].compactMap { $0 }.joined(separator: " ")

@@ -1,7 +1,5 @@
-// What is wrong with a cluster, decided once: `hearsay status` and `diff`, the page and the live screen show the same list.
-//
-//   nodes that do not answer, that do not fit together, that cannot write     (what they say, and what differs)
-//   groups that nobody can write to, brokers that nobody hears, that are gone (all nodes' tables together)
+// Lists what is wrong with a cluster: `hearsay status` and `diff`, the page and the live screen show the same findings.
+// `Diagnosis` decides which part each of them is blamed on.
 
 import Basics
 import NodeReport
@@ -12,26 +10,27 @@ import TerminalText
 /// What follows from all that is known of a cluster. A pure function of the model.
 struct ClusterJudgement {
     private let model: ClusterModel
-    private let readings: [NodeReading]
+    let readings: [NodeReading]
+    let diagnosis: Diagnosis
 
-    init(_ model: ClusterModel) {
-        self.model = model
-        readings = model.nodes.map(\.reading)
+    /// - Parameter diagnosis: that of the model's readings, if the caller has it already.
+    init(_ model: ClusterModel, _ diagnosis: Diagnosis? = nil) {
+        let readings = model.nodes.map(\.reading)
+        (self.model, self.readings, self.diagnosis) = (model, readings, diagnosis ?? Diagnosis(readings))
     }
 
     /// The gravest first, then by subject.
     var findings: [ClusterFinding] {
-        let (rows, majority) = (model.brokersByID, unreachableMajority)
+        let rows = model.brokersByID
         // A misfit is the reason why a node has no peer.
         let lists = oldLists + (misfits.isEmpty ? Self.loneNodes(readings) : [])
-        let nodes = readings.flatMap(node) + misfits + unseenPeers + lists + Self.reported(readings)
-        let topics =
-            Self.outages(readings, rows, model.differences) + Self.droppedTopics(readings)
-            + RouteComparison(readings).findings(model.differences)
-        let groups = brokers(rows, mayBePartitioned: !majority.isEmpty) + Self.routing(readings)
+        let nodes =
+            unreachableMajority + readings.flatMap(node) + misfits + unseenPeers + lists + Self.reported(readings)
+        let topics = outages(rows) + droppedTopics + differingRoutes(model.differences)
+        let groups = brokers(rows) + replacedMasters(rows) + unprobed(rows) + routing
         // A topic that has lost its route is more than a name that clients ask for in vain.
         let lost = Set(topics.flatMap { $0.members ?? [] })
-        return (majority + nodes + topics + groups).filter {
+        return (nodes + topics + groups).filter {
             $0.kind != .missingTopic || $0.level != .notice || !lost.contains($0.statement.values[.subject] ?? "")
         }.sorted {
             ($0.rank, $0.subject, $0.cluster ?? "") < ($1.rank, $1.subject, $1.cluster ?? "")
@@ -61,9 +60,8 @@ struct ClusterJudgement {
 
     private func node(_ reading: NodeReading) -> [ClusterFinding] {
         let (name, address) = (reading.name, reading.address)
-        if reading.isHung { return [ClusterFinding(Statement(.nodeHung, name, [.host: address.host]))] }
-        if let error = reading.error {
-            return [ClusterFinding(Statement(reading.failure, name, [.detail: error, .address: "\(address)"]))]
+        if let broken = diagnosis.nodes.brokenPart(reading), let statement = broken.statement {
+            return [ClusterFinding(statement, blaming: broken)]
         }
         return (reading.status?.warnings ?? []).compactMap { warning in
             // `misfits` gives the reason why a node is shut out.
@@ -75,8 +73,20 @@ struct ClusterJudgement {
             }
             statement.values[.subject] = name
             statement.values[.address] = "\(address)"
-            return ClusterFinding(statement)
+            if problem == .noBrokers { return lackOfBrokers(at: name, statement) }
+            return ClusterFinding(statement, blaming: isIsolated ? diagnosis.isolation(of: name) ?? .undecided : nil)
         }
+    }
+
+    private func lackOfBrokers(at node: String, _ reported: Statement) -> ClusterFinding {
+        let blamed = diagnosis.brokenPart(from: "", to: [node])
+        guard let cut = diagnosis.cutBrokers[node] else { return ClusterFinding(reported, blaming: blamed) }
+        let missed = model.differences.filter { $0.cause == .noHeartbeats && $0.there.contains(node) }
+        var statement = reported
+        (statement.problem, statement.values[.number]) = (.allBrokersCut, "\(cut.count)")
+        if !missed.isEmpty, missed.allSatisfy(\.mayBeUnlisted) { statement.values[.unlisted] = "true" }
+        return ClusterFinding(
+            statement, since: missed.compactMap(\.sinceMillis).max(), members: cut.map(\.description), blaming: blamed)
     }
 
     /// Peers that were not asked, and to which an asked node has no connection. They may well be running.
@@ -92,7 +102,7 @@ struct ClusterJudgement {
             let names = peers.map { $0.label }
             return ClusterFinding(
                 Statement(.unseenPeer, reading.name, [.nodes: names.listed]),
-                since: peers.compactMap(\.downMillis).max())
+                since: peers.compactMap(\.downMillis).max(), blaming: diagnosis.isolation(of: reading.name))
         }
     }
 
@@ -126,7 +136,8 @@ struct ClusterJudgement {
         return grouped(odd) { $0.statement?.problem == .duplicateNode ? $0.statement : nil }.compactMap(\.first).map {
             let statement = $0.statement ?? Statement(.nodeMisfit, $0.subject, [.detail: $0.text])
             var finding = ClusterFinding(
-                statement, since: $0.sinceMillis, members: $0.kind == .link ? $0.here + $0.there : nil)
+                statement, since: $0.sinceMillis, members: $0.kind == .link ? $0.here + $0.there : nil,
+                blaming: $0.blamed)
             (finding.subject, finding.advice) = ($0.subject, $0.advice)
             if $0.statement == nil { finding.text = "\($0.subject), as its peers report: \($0.text)" }
             return finding
@@ -135,140 +146,53 @@ struct ClusterJudgement {
 
     // MARK: Brokers
 
-    private struct Group: Hashable {
-        var cluster: String
-        var name: String
-    }
-
-    private func brokers(_ rows: [ClusterModel.BrokerRow], mayBePartitioned: Bool) -> [ClusterFinding] {
-        let groups = Dictionary(grouping: rows) { Group(cluster: $0.cluster, name: $0.name) }
-        let found =
-            groups.compactMap { masterless($0.key, $0.value, mayBePartitioned) } + rows.compactMap(silent) + lost(rows)
-            + ports(rows)
-        // A broker is running if a node that was not asked receives its heartbeats.
-        let asked = readings.names
-        let running = Set(
-            model.differences.filter { $0.cause == .noHeartbeats && !asked.isSuperset(of: $0.here) }.map(\.subject))
-        // Nodes that have missed an election still have the group's former entries.
-        var former: Set<String> = []
-        for election in model.differences where election.problem == .missedElection {
-            for row in rows where row.name == election.broker {
-                let isCurrent = zip(readings, row.sights).contains {
-                    $0.isUp && $1 != .missing && !election.there.contains($0.name)
-                }
-                if !isCurrent { former.insert("\(row.name):\(row.id)") }
+    /// The brokers that do not work, and the groups that have only slaves.
+    private func brokers(_ rows: [ClusterModel.BrokerRow]) -> [ClusterFinding] {
+        diagnosis.brokers.values.flatMap { broker in
+            let failure = broker.failure.map {
+                ClusterFinding($0.statement, since: $0.sinceMillis, cluster: $0.cluster, blaming: broker.brokenPart)
             }
-        }
-        return found.filter {
-            !running.contains($0.kind == .masterless ? "\($0.subject):0" : $0.subject) && !former.contains($0.subject)
+            let vacancy = broker.vacancy.map { problem in
+                ClusterFinding(
+                    Statement(problem, broker.key.name), since: departure(of: broker.key),
+                    cluster: rows.first { $0.name == broker.key.name && $0.id != 0 }?.cluster,
+                    blaming: broker.brokenPart)
+            }
+            return [failure, vacancy].compactMap { $0 }
         }
     }
 
-    private func masterless(_ group: Group, _ rows: [ClusterModel.BrokerRow], _ mayBePartitioned: Bool)
-        -> ClusterFinding?
-    {
-        let served = rows.filter { $0.sights.contains { $0.isServed == true } }
-        guard !served.isEmpty, !served.contains(where: { $0.id == 0 }) else { return nil }
-        let reports = readings.flatMap { ($0.status?.masterless ?? []).filter { $0.name == group.name } }
-        let reasons = reports.map(\.why)
-        if reasons.contains(.readOnly) { return nil }
-        let isActing =
-            reasons.contains(.acting) || readings.contains { $0.groups?[group.name]?.enableActingMaster == true }
-        if isActing {
-            return ClusterFinding(
-                Statement(.actingMaster, group.name), since: masterGone(group), cluster: group.cluster)
-        }
-        let since = masterGone(group)
-        if since == nil, served.allSatisfy(isNew) { return nil }
-        // A node that has restarted since the master crashed does not know that.
-        let master = ReplicaKey(name: group.name, id: 0)
-        let hasCrashed = rows.contains { $0.id == 0 } || readings.contains { $0.lost(master) != nil }
-        let isPlanned = reports.contains { $0.isPlanned == true } && (!hasCrashed || hasUnregistered(master))
-        let problem: Problem = isPlanned ? .stoppedMaster : mayBePartitioned ? .masterOutOfReach : .masterless
-        return ClusterFinding(Statement(problem, group.name), since: since, cluster: group.cluster)
-    }
-
-    /// A node that has received the unregistration knows better than those that have not.
-    private func hasUnregistered(_ key: ReplicaKey) -> Bool {
-        readings.contains { $0.lastEvent(of: key, ReplicaWords.departures)?.event.kind == .unregistered }
-    }
-
-    /// How long ago the group's master left; nil when no node remembers one.
-    private func masterGone(_ group: Group) -> Int64? {
-        let key = ReplicaKey(name: group.name, id: 0)
-        return readings.compactMap { reading in
+    /// How long ago the broker left the routes; nil when no node remembers it.
+    private func departure(of key: ReplicaKey) -> Int64? {
+        readings.compactMap { reading in
             reading.lost(key)?.duration
                 ?? reading.lastEvent(of: key, ReplicaWords.departures.union([.putAside]))?.ago
         }.min()
     }
 
-    /// Whether every node that tells when it heard the broker first did so a moment ago: its master may be on its way.
-    private func isNew(_ row: ClusterModel.BrokerRow) -> Bool {
-        let key = ReplicaKey(name: row.name, id: row.id)
-        return zip(readings, row.sights).allSatisfy { reading, sight in
-            guard sight.isServed == true else { return true }
-            guard let status = reading.status else { return false }
-            return status.uptimeMillis < Waits.settlingMillis
-                || (reading.lastEvent(of: key, [.registered]).map { $0.ago < Waits.settlingMillis } ?? false)
-        }
-    }
-
-    private func silent(_ row: ClusterModel.BrokerRow) -> ClusterFinding? {
-        let isHeard = row.sights.contains { sight in
-            switch sight {
-            case .heard(let age, let timeout): age <= Lateness.certain(timeout: timeout)
-            // Kept because a peer hears it, which need not be among those asked.
-            case .listed, .protected, .learned: true
-            case .aside, .missing, .unknown: false
-            }
-        }
-        let ages = row.sights.compactMap { $0.firstHand?.age }
-        guard !isHeard, let age = ages.min() else { return nil }
-        let isAside = row.sights.contains { $0.isServed == false && $0 != .missing }
-        return ClusterFinding(
-            Statement(
-                isAside ? .excludedBroker : .silentBroker, "\(row.name):\(row.id)", [.host: "\(host(of: row.address))"]),
-            since: age, cluster: row.cluster)
-    }
-
-    /// The brokers whose ports answer none of the nodes that probe them.
-    private func ports(_ rows: [ClusterModel.BrokerRow]) -> [ClusterFinding] {
+    /// The brokers whose ports have never answered any node that probes them.
+    private func unprobed(_ rows: [ClusterModel.BrokerRow]) -> [ClusterFinding] {
         let probed = readings.flatMap { $0.status?.brokers ?? [] }.filter { $0.isProbingEnabled }
         let reports = Dictionary(grouping: probed) { [$0.name, "\($0.id)", $0.address] }
         return rows.compactMap { row in
-            guard let all = reports[[row.name, "\(row.id)", row.address]],
-                all.allSatisfy({ $0.unprobed == true || $0.portSilentMillis != nil })
+            guard let all = reports[[row.name, "\(row.id)", row.address]], all.allSatisfy({ $0.unprobed == true })
             else { return nil }
-            let since = all.compactMap(\.portSilentMillis).min()
-            let statement = Statement(
-                since == nil ? .unprobedBroker : .silentPort, "\(row.name):\(row.id)",
-                [.host: "\(host(of: row.address))"])
-            return ClusterFinding(statement, since: since, cluster: row.cluster)
+            return ClusterFinding(Statement(.unprobedBroker, "\(row.name):\(row.id)"), cluster: row.cluster)
         }
     }
 
-    private func lost(_ rows: [ClusterModel.BrokerRow]) -> [ClusterFinding] {
-        var lost: [ReplicaKey: NodeStatus.Lost] = [:]
-        for one in readings.flatMap({ $0.status?.lost ?? [] }) {
+    /// The former masters that have not returned under any id since an election. The state of their id is their successor's.
+    private func replacedMasters(_ rows: [ClusterModel.BrokerRow]) -> [ClusterFinding] {
+        var oldest: [ReplicaKey: NodeStatus.Lost] = [:]
+        for one in readings.flatMap({ $0.status?.lost ?? [] }) where one.isReplaced == true {
             let key = ReplicaKey(name: one.name, id: one.id)
-            if lost[key].map({ $0.isReplaced == one.isReplaced ? $0.duration < one.duration : one.isReplaced == true })
-                ?? true
-            {
-                lost[key] = one
-            }
+            let hasReturned = rows.contains { $0.name == one.name && $0.address == one.address }
+            if !hasReturned, one.duration >= oldest[key]?.duration ?? 0 { oldest[key] = one }
         }
-        if lost.isEmpty { return [] }
-        let taken = Set(rows.map { ReplicaKey(name: $0.name, id: $0.id) })
-        return lost.compactMap { key, one in
-            if taken.contains(key), one.isReplaced != true { return nil }
-            // It runs under another id.
-            if rows.contains(where: { $0.name == one.name && $0.address == one.address }) { return nil }
-            if hasUnregistered(key) { return nil }
-            return ClusterFinding(
-                Statement(
-                    one.isReplaced == true ? .replacedMaster : .lostBroker, "\(key)",
-                    [.host: "\(host(of: one.address))", .address: one.address]), since: one.duration,
-                cluster: one.cluster)
+        return oldest.map { key, one in
+            let statement = Statement(
+                .replacedMaster, "\(key)", [.host: "\(host(of: one.address))", .address: one.address])
+            return ClusterFinding(statement, since: one.duration, cluster: one.cluster)
         }
     }
 }

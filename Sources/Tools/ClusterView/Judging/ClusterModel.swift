@@ -165,7 +165,8 @@ public struct ClusterModel: Sendable {
     public init(cluster: String, readings: [NodeReading], after earlier: ClusterModel? = nil) {
         self.cluster = cluster
         nodes = readings.map { Node(reading: $0) }
-        differences = ClusterComparison.brokerDifferences(readings)
+        let diagnosis = Diagnosis(readings)
+        differences = ClusterComparison.brokerDifferences(readings, diagnosis)
         disagreements = Self.disagreements(readings)
         if let earlier {
             let lasting = ClusterComparison.lasting(earlier.differences, differences)
@@ -175,7 +176,7 @@ public struct ClusterModel: Sendable {
             differences = (lasting + reported).sorted { $0.key < $1.key }
             disagreements.formIntersection(earlier.disagreements)
         }
-        findings = ClusterJudgement(self).findings
+        findings = ClusterJudgement(self, diagnosis).findings
     }
 
     /// The nodes that have just started and serve brokers that have not registered with them yet. Their digests differ from their

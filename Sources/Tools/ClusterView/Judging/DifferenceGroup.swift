@@ -24,12 +24,16 @@ public struct DifferenceGroup: Hashable, Sendable, Encodable {
     /// The line's entry in the catalogue, with its parameters.
     package var statement: Statement
     package var level: Problem.Level
+    /// The index of its cause in `causes`; nil if it has none.
+    package var explainedBy: Int?
+    /// That of the first difference. The others have the same cause.
+    var blamed: BrokenPart?
 
     /// Lines with a lower rank come first.
     package var rank: Int { statement.problem.rank(at: level) }
 
     private enum CodingKeys: CodingKey {
-        case kind, level, cause, subject, here, there, sinceMillis, headline, advice, members
+        case kind, level, cause, subject, here, there, sinceMillis, headline, advice, members, explainedBy
     }
 
     /// Up to so many differences in topics or key-values keep their own lines, because each has its own command to fix it.
@@ -39,6 +43,7 @@ public struct DifferenceGroup: Hashable, Sendable, Encodable {
         var kind: ClusterDifference.Kind?
         var problem: Problem?
         var there: [String] = []
+        var cause: BrokenPart.CauseKey?
     }
 
     /// Groups differences by cause and affected nodes. Those that harm clients most come first.
@@ -46,19 +51,17 @@ public struct DifferenceGroup: Hashable, Sendable, Encodable {
         partition(differences).map(DifferenceGroup.init).sorted { $0.statement.problem < $1.statement.problem }
     }
 
-    /// Whether the problem is a node that is isolated or has no brokers, and so receives none of these heartbeats.
-    func explains(_ problem: ProblemGroup) -> Bool {
-        (problem.kind == .noBrokers || problem.statement.problem == .isolated) && cause == .noHeartbeats
-            && there == [problem.subject ?? ""]
-    }
-
     /// The differences of each line.
     static func partition(_ differences: [ClusterDifference]) -> [[ClusterDifference]] {
         let groups = grouped(differences) { difference -> Key? in
-            if difference.cause != nil { return Key(problem: difference.problem, there: difference.there) }
-            if difference.kind == .link { return Key(kind: .link) }
+            let cause = difference.blamed?.causeKey
+            if difference.cause != nil {
+                return Key(problem: difference.problem, there: difference.there, cause: cause)
+            }
+            if difference.kind == .link { return Key(kind: .link, cause: cause) }
             let isAboutData = difference.broker != nil || difference.kind == .keyValue
-            return isAboutData ? Key(kind: difference.kind, problem: difference.problem, there: difference.there) : nil
+            return isAboutData
+                ? Key(kind: difference.kind, problem: difference.problem, there: difference.there, cause: cause) : nil
         }
         return groups.flatMap { group in
             group[0].cause != nil || group[0].kind == .link || group.count > separateLimit
@@ -70,7 +73,7 @@ public struct DifferenceGroup: Hashable, Sendable, Encodable {
         let first = differences[0]
         let isSingle = differences.count == 1
         kind = differences.map(\.kind).min() ?? first.kind
-        (cause, level) = (first.cause, first.problem.level)
+        (cause, level, blamed) = (first.cause, first.problem.level, first.blamed)
         subject = isSingle ? first.subject : nil
         here = distinct(differences.flatMap(\.here))
         there = distinct(differences.flatMap(\.there))

@@ -1,6 +1,6 @@
 import ProblemCatalogue
 
-/// Findings that have one cause, as one line: "20 broker groups have no master".
+/// Findings of one kind, as one line: "20 broker groups have no master".
 public struct ProblemGroup: Hashable, Sendable, Encodable {
     /// The kind of the findings.
     package var kind: Problem
@@ -21,55 +21,39 @@ public struct ProblemGroup: Hashable, Sendable, Encodable {
     public var members: [String]
     /// The headline's entry in the catalogue, with its parameters.
     package var statement: Statement
+    /// The index of its cause in `causes`; nil if it has none.
+    package var explainedBy: Int?
+    /// That of the first finding. The others have the same cause.
+    var blamed: BrokenPart?
 
     private enum CodingKeys: CodingKey {
-        case kind, level, severity, subject, cluster, sinceMillis, headline, advice, members
+        case kind, level, severity, subject, cluster, sinceMillis, headline, advice, members, explainedBy
     }
 
     /// Lines with a lower rank come first.
     package var rank: Int { statement.problem.rank(at: level) }
 
-    /// Groups findings and keeps their order.
-    ///
-    /// Findings about brokers and topics are grouped by their advice. A master that is silent or lost is reported in the line of its
-    /// masterless group only, and the connections that an isolated node lacks in the line of that node only.
-    public static func all(_ findings: [ClusterFinding]) -> [ProblemGroup] {
-        let masters = Set(findings.filter { $0.kind == .masterless }.map { "\($0.subject):0" })
-        func isCause(_ finding: ClusterFinding) -> Bool {
-            [.silentBroker, .lostBroker].contains(finding.kind) && masters.contains(finding.subject)
-        }
-        let causes = findings.filter(isCause)
-        let isolated = Set(findings.filter { $0.problem == .isolated }.map(\.subject))
-        func isConsequence(_ finding: ClusterFinding) -> Bool {
-            [.noLink, .unseenPeer].contains(finding.problem)
-                && !isolated.isDisjoint(with: finding.members ?? [finding.subject])
-        }
-        let groups = grouped(findings.filter { !isCause($0) && !isConsequence($0) }) {
-            let nodes = $0.problem == .cutOffTopics ? $0.statement.values[.nodes] : nil
-            return $0.problem.several == nil ? nil : [$0.problem.family.rawValue, $0.level.rawValue, nodes]
-        }
-        return groups.map { group in
-            var line = ProblemGroup(group)
-            if line.statement.problem == .masterless, group.count == 1,
-                let cause = causes.first(where: { $0.subject == "\(group[0].subject):0" })
-            {
-                line.refine(to: cause.kind == .lostBroker ? .masterLost : .masterSilent)
-            }
-            return line
-        }
+    private struct Key: Hashable {
+        var family: Problem
+        var level: Problem.Level
+        var nodes: String?
+        var cause: BrokenPart.CauseKey?
     }
 
-    /// Changes the headline to that of a more specific problem.
-    mutating func refine(to problem: Problem, number: Int? = nil) {
-        statement.problem = problem
-        statement.values[.number] = number.map { "\($0)" }
-        headline = statement.sentence
+    /// Groups the findings about brokers and topics that have the same advice and the same cause, and keeps their order.
+    public static func all(_ findings: [ClusterFinding]) -> [ProblemGroup] {
+        grouped(findings) { finding -> Key? in
+            if finding.problem.several == nil { return nil }
+            let nodes = finding.problem == .cutOffTopics ? finding.statement.values[.nodes] : nil
+            return Key(
+                family: finding.problem.family, level: finding.level, nodes: nodes, cause: finding.blamed?.causeKey)
+        }.map(ProblemGroup.init)
     }
 
     private init(_ findings: [ClusterFinding]) {
         let first = findings[0]
         (kind, level, severity, statement) = (first.kind, first.level, first.severity, first.statement)
-        (headline, advice) = (first.text, first.advice)
+        (headline, advice, blamed) = (first.text, first.advice, first.blamed)
         sinceMillis = findings.compactMap(\.sinceMillis).max()
         guard findings.count > 1 else {
             (subject, cluster, members) = (first.subject, first.cluster, first.members ?? [first.subject])

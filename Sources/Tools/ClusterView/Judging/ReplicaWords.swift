@@ -44,16 +44,6 @@ struct ReplicaWords {
         return told.max()
     }
 
-    var missingCause: ClusterDifference.Cause {
-        if let freshest, freshest.view.isLate { return .brokerSilent }
-        switch departure?.event.kind {
-        case .refused, .conflict: return .refused
-        case .unregistered: return .unregistered
-        case nil where (lacking.status?.uptimeMillis ?? .max) < Waits.settlingMillis: return .justStarted
-        default: return .noHeartbeats
-        }
-    }
-
     var missingText: String {
         let listed = "\(enumeration(here.map(\.node.name))) \(here.count == 1 ? "lists" : "list") it"
         return "\(enumeration(there.map(\.node.name))) \(absence), but \(latestHeartbeat ?? listed)"
@@ -86,26 +76,25 @@ struct ReplicaWords {
         return many ? "do not list \(key)" : "does not list \(key)"
     }
 
-    var missingAdvice: String {
-        if let freshest, freshest.view.isLate {
-            let rest = DurationText.short(freshest.timeout - freshest.age)
-            return "check that it is running on \(host): no node receives its heartbeats, "
-                + "and \(freshest.view.node.name) removes it in \(rest)"
-        }
-        switch departure?.event.kind {
-        case .refused, .conflict:
-            return "look for the reason in the log of \(lacking.place) and of the broker on \(host)"
+    /// - Parameter isCut: whether the link is known to be cut, and not only suspected.
+    func missingAdvice(_ cause: ClusterDifference.Cause, isCut: Bool) -> String {
+        switch cause {
+        case .brokerSilent:
+            let removal = freshest.map {
+                ", and \($0.view.node.name) removes it in \(DurationText.short($0.timeout - $0.age))"
+            }
+            return "check that it is running on \(host): no node receives its heartbeats\(removal ?? "")"
+        case .refused: return "look for the reason in the log of \(lacking.place) and of the broker on \(host)"
         case .unregistered:
             return "if it was stopped on purpose, \(enumeration(here.map(\.node.name))) "
                 + "\(here.count == 1 ? "removes" : "remove") it after its timeout; "
                 + "otherwise it returns with its next heartbeat"
-        case .connectionClosed:
-            return "wait for its next heartbeat (30 s), which brings it back; if not, \(checkNetwork)"
-        default: break
-        }
-        if departure == nil, let status = lacking.status, status.uptimeMillis < Waits.settlingMillis {
+        case .justStarted:
             return "wait for its next registration (30 s): \(lacking.name) started only "
-                + "\(DurationText.short(status.uptimeMillis)) ago; if it does not register, \(checkNetwork)"
+                + "\(DurationText.short(lacking.status?.uptimeMillis ?? 0)) ago; if it does not register, \(checkNetwork)"
+        case .noHeartbeats where !isCut:
+            return "wait for its next heartbeat (30 s), which brings it back; if not, \(checkNetwork)"
+        case .noHeartbeats: break
         }
         guard mayBeUnlisted else { return checkNetwork }
         return checkNetwork + ", and that its namesrvAddr lists "
@@ -127,16 +116,16 @@ struct ReplicaWords {
     }
 
     var lateAdvice: String {
-        let fates = there.map { view -> String in
+        let fates = there.compactMap { view -> String? in
             switch view.sight {
             case .protected: return "\(view.node.name) keeps it as long as a peer receives its heartbeats"
             case .heard(let age, let timeout):
                 return age > timeout
                     ? "\(view.node.name) removes it at its next scan"
                     : "\(view.node.name) removes it in \(DurationText.short(timeout - age))"
-            default: return ""
+            default: return nil
             }
         }
-        return "\(checkNetwork); \(enumeration(fates))"
+        return fates.isEmpty ? checkNetwork : "\(checkNetwork); \(enumeration(fates))"
     }
 }

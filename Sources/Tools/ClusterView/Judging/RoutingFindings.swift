@@ -6,18 +6,18 @@ import ProblemCatalogue
 import TerminalText
 
 extension ClusterJudgement {
-    static func routing(_ readings: [NodeReading]) -> [ClusterFinding] {
+    var routing: [ClusterFinding] {
         let (nodes, statuses) = (readings.filter { $0.status != nil }, readings.compactMap(\.status))
         let drained = findings(.drained, at: nodes) { $0.status?.drained?.map(\.name) }
         let silent = findings(.autoDrained, at: nodes) {
             $0.obstacles.filter { $0.obstacle == .autoDrained }.map(\.broker)
         }
-        return drained + silent + findings(.wiped, at: nodes) { $0.status?.wiped } + views(statuses)
-            + viewOutages(statuses) + brokenOrders(readings) + missingTopics(statuses)
+        return drained + silent + findings(.wiped, at: nodes) { $0.status?.wiped } + Self.views(statuses)
+            + Self.viewOutages(statuses) + brokenOrders + Self.missingTopics(statuses)
     }
 
     /// One finding for each broker group that a node lists. It names the nodes that do, unless all do.
-    private static func findings(_ problem: Problem, at nodes: [NodeReading], groups: (NodeReading) -> [String]?)
+    private func findings(_ problem: Problem, at nodes: [NodeReading], groups: (NodeReading) -> [String]?)
         -> [ClusterFinding]
     {
         let lists = nodes.map { Set(groups($0) ?? []) }
@@ -27,7 +27,8 @@ extension ClusterJudgement {
             var statement = Statement(problem, name, [.argument: shellArguments([name], options: [])])
             if some.count < nodes.count { statement.values[.nodes] = some.listed }
             if !marks.allSatisfy(\.isForced) { statement.values[.unforced] = "true" }
-            return ClusterFinding(statement, since: marks.compactMap(\.sinceMillis).max())
+            let blamed = problem == .autoDrained ? diagnosis.brokenPart(from: name, to: some) ?? .undecided : nil
+            return ClusterFinding(statement, since: marks.compactMap(\.sinceMillis).max(), blaming: blamed)
         }
     }
 
@@ -67,12 +68,18 @@ extension ClusterJudgement {
     }
 
     /// A node that is still warming up lacks brokers anyway, so its report does not count.
-    private static func brokenOrders(_ readings: [NodeReading]) -> [ClusterFinding] {
-        let orders = readings.filter { $0.gossip?.state != .warming }.flatMap { $0.status?.brokenOrders ?? [] }
-        return Dictionary(grouping: orders, by: \.topic).map { topic, orders in
-            let missing = Set(orders.flatMap(\.missing)).sorted()
+    private var brokenOrders: [ClusterFinding] {
+        let orders = readings.filter { $0.gossip?.state != .warming }.flatMap { reading in
+            (reading.status?.brokenOrders ?? []).map { (node: reading.name, order: $0) }
+        }
+        return Dictionary(grouping: orders, by: \.order.topic).map { topic, orders in
+            let missing = Set(orders.flatMap(\.order.missing)).sorted()
             var finding = ClusterFinding(
                 Statement(.orderedTopic, topic, [.brokers: missing.listed]), noun: "topic", members: missing)
+            let paths = missing.map { group in
+                diagnosis.brokenPart(from: group, to: orders.filter { $0.order.missing.contains(group) }.map(\.node))
+            }
+            finding.blamed = paths.compactMap { $0 }.first
             // Nodes of earlier releases do not report this as an outage.
             let earlier = readings.compactMap(\.status).filter { $0.topics?.deleted == nil }
             if earlier.contains(where: { $0.topics?.inUse.contains(TopicReport.key(topic.utf8)) != false }) {

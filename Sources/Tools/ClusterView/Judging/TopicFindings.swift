@@ -5,14 +5,36 @@ import TerminalText
 // What `status` says about the topics that clients cannot write, and about the problems that nodes word themselves.
 
 extension ClusterJudgement {
-    /// One finding for each broker group. It names the nodes if others still reach the master.
-    static func outages(_ readings: [NodeReading], _ rows: [ClusterModel.BrokerRow], _ differences: [ClusterDifference])
-        -> [ClusterFinding]
-    {
+    /// What one node reports about one group, and the part that the diagnosis blames for it.
+    private struct Report {
+        var node: String
+        var outage: TopicReport.Outage
+        var blamed: BrokenPart?
+        /// Whether the node only fails to probe a master that runs, so that its routes still work.
+        var isHarmless = false
+
+        struct Key: Hashable {
+            var broker: String
+            var cause: BrokenPart.CauseKey?
+            var isHarmless: Bool
+        }
+
+        var key: Key { Key(broker: outage.broker, cause: blamed?.causeKey, isHarmless: isHarmless) }
+    }
+
+    private func report(_ outage: TopicReport.Outage, from node: String) -> Report {
+        Report(
+            node: node, outage: outage, blamed: diagnosis.brokenPart(from: outage.broker, to: [node]),
+            isHarmless: outage.problem.problem == .unreachableTopics
+                && diagnosis.master(of: outage.broker).state == .running)
+    }
+
+    /// One finding for each broker group and cause, and one for each topic whose deletion some nodes have missed.
+    func outages(_ rows: [ClusterModel.BrokerRow]) -> [ClusterFinding] {
         // A deletion is an order, whichever node has received it.
         let deleted = Dictionary(
             readings.flatMap { $0.status?.topics?.deleted ?? [:] }.map { ($0, $1) }, uniquingKeysWith: min)
-        var reports: [(node: String, outage: TopicReport.Outage)] = []
+        var reports: [Report] = []
         var missed: [String: [String]] = [:]
         for reading in readings {
             for var outage in reading.status?.topics?.outages ?? [] {
@@ -20,7 +42,7 @@ extension ClusterJudgement {
                 for topic in ordered { missed[topic, default: []].append(reading.name) }
                 outage.topics.removeAll(where: ordered.contains)
                 outage.count -= ordered.count
-                if outage.count > 0 { reports.append((reading.name, outage)) }
+                if outage.count > 0 { reports.append(report(outage, from: reading.name)) }
             }
         }
         let deletions = missed.map { topic, nodes in
@@ -31,80 +53,71 @@ extension ClusterJudgement {
             finding.level = .warning
             return finding
         }
-        return deletions
-            + Dictionary(grouping: reports, by: \.outage.broker).map { broker, reports in
-                let topics = Set(reports.flatMap(\.outage.topics)).sorted()
-                let count = reports.map(\.outage.count).reduce(topics.count, max)
-                let isServed = rows.contains {
-                    $0.name == broker && $0.id == 0 && $0.sights.contains { $0.isServed == true }
-                }
-                // A node that receives the master's registrations knows better than one that lacks the master.
-                let reported = reports.compactMap(\.outage.problem.problem)
-                let isUnregistered = reported.contains(.unregisteredTopics) && !reported.contains(.unreachableTopics)
-                var problem = isUnregistered ? .unregisteredTopics : reported.min() ?? .topicOutage
-                // Deletion is no advice for a topic that other nodes may still serve.
-                let isGone =
-                    problem == .unregisteredTopics && !broker.isEmpty
-                    || !rows.contains { $0.name == broker || broker.isEmpty }
-                let nodes = reports.map(\.node)
-                let mayBeCut = broker.isEmpty || ![.unreachableTopics, .unregisteredTopics].contains(problem)
-                if mayBeCut, isCut(broker, from: nodes, readings, rows, differences) {
-                    problem = .cutOffTopics
-                } else if broker.isEmpty {
-                    problem = .brokerlessTopics
-                }
-                let namesNodes = isServed || [.unregisteredTopics, .cutOffTopics, .brokerlessTopics].contains(problem)
-                let unrouted = isGone ? reports.compactMap(\.outage.unrouted).filter(topics.contains).min() : nil
-                let repair = StoreRepair([broker], topics: count == topics.count ? topics : [], spreads: false)
-                let statement = Statement(
-                    problem, broker,
-                    [
-                        .number: "\(count)", .topics: topics.listed(of: count), .nodes: namesNodes ? nodes.listed : nil,
-                        .unlisted: problem == .cutOffTopics && broker.isEmpty ? "true" : nil,
-                        .argument: unrouted.map { shellArguments([$0], options: []) },
-                        .commands: problem == .unregisteredTopics ? repair.commands : nil,
-                    ])
-                var finding = ClusterFinding(
-                    statement, since: reports.compactMap(\.outage.sinceMillis).max(), members: topics)
-                finding.unnamedMembers = count - topics.count
-                return finding
-            }
+        return deletions + grouped(reports, by: \.key).map { outage($0, rows) }
     }
 
-    /// Whether none of these nodes receives the heartbeats of the group's master on time, and another node does.
-    ///
-    /// - Parameter group: empty for any group.
-    private static func isCut(
-        _ group: String, from nodes: [String], _ readings: [NodeReading], _ rows: [ClusterModel.BrokerRow],
-        _ differences: [ClusterDifference]
-    ) -> Bool {
-        let masters = rows.filter { $0.id == 0 && ($0.name == group || group.isEmpty) }
-        let receiving = readings.indices.filter { node in
-            masters.contains { row in
-                if case .heard = row.sights[node] { !row.isLate(at: node) } else { row.sights[node] == .listed }
-            }
-        }.map { readings[$0].name }
-        // Gossip also reports the nodes that were not asked.
-        let reported = differences.filter { $0.cause == .noHeartbeats && $0.subject == "\(group):0" }.flatMap(\.here)
-        let others = receiving + reported.filter { !readings.names.contains($0) }
-        return !others.isEmpty && !others.contains(where: nodes.contains)
+    private func outage(_ reports: [Report], _ rows: [ClusterModel.BrokerRow]) -> ClusterFinding {
+        let (first, broker) = (reports[0], reports[0].outage.broker)
+        var problem =
+            broker.isEmpty ? .brokerlessTopics : reports.compactMap(\.outage.problem.problem).min() ?? .topicOutage
+        if first.blamed?.state.isCutOff == true, !first.isHarmless { problem = .cutOffTopics }
+        let topics = Set(reports.flatMap(\.outage.topics)).sorted()
+        let count = reports.map(\.outage.count).reduce(topics.count, max)
+        let group = rows.filter { $0.name == broker || broker.isEmpty }
+        let namesNodes =
+            group.contains { $0.id == 0 && $0.sights.contains { $0.isServed == true } }
+            || [.unregisteredTopics, .cutOffTopics, .brokerlessTopics].contains(problem)
+        // Deletion is no advice for a topic that other nodes may still serve.
+        let isGone = problem == .unregisteredTopics || group.isEmpty
+        let unrouted = isGone ? reports.compactMap(\.outage.unrouted).filter(topics.contains).min() : nil
+        let repair = StoreRepair([broker], topics: count == topics.count ? topics : [], spreads: false)
+        let statement = Statement(
+            problem, broker,
+            [
+                .number: "\(count)", .topics: topics.listed(of: count),
+                .nodes: namesNodes ? reports.map(\.node).listed : nil,
+                .argument: unrouted.map { shellArguments([$0], options: []) },
+                .commands: problem == .unregisteredTopics ? repair.commands : nil,
+            ])
+        var finding = ClusterFinding(
+            statement, since: reports.compactMap(\.outage.sinceMillis).max(), members: topics, blaming: first.blamed)
+        finding.unnamedMembers = count - topics.count
+        if first.isHarmless { finding.level = .warning }
+        if first.blamed == nil, !broker.isEmpty {
+            finding.blamed =
+                [.unregisteredTopics, .orderedOutage].contains(problem) ? .store(of: broker, statement) : .undecided
+        }
+        return finding
     }
 
     /// One finding for each master to which routes lead topics that it no longer has. Other findings report a master that has failed.
-    static func droppedTopics(_ readings: [NodeReading]) -> [ClusterFinding] {
-        let reports = readings.flatMap { $0.status?.topics?.partialOutages ?? [] }.filter {
-            $0.problem.problem == .droppedTopics
+    var droppedTopics: [ClusterFinding] {
+        let reports = readings.flatMap { reading in
+            (reading.status?.topics?.partialOutages ?? []).filter { $0.problem.problem == .droppedTopics }
+                .map { report($0, from: reading.name) }
         }
-        return grouped(reports, by: \.broker).map { reports in
-            let topics = Set(reports.flatMap(\.topics)).sorted()
-            let count = reports.map(\.count).reduce(topics.count, max)
-            var repair = StoreRepair([reports[0].broker], topics: count == topics.count ? topics : [], spreads: true)
-            repair.cluster = cluster(of: reports[0].broker, readings)
+        return grouped(reports, by: \.key).map { reports in
+            let (broker, outages) = (reports[0].outage.broker, reports.map(\.outage))
+            let topics = Set(outages.flatMap(\.topics)).sorted()
+            let count = outages.map(\.count).reduce(topics.count, max)
+            var repair = StoreRepair([broker], topics: count == topics.count ? topics : [], spreads: true)
+            repair.cluster = Self.cluster(of: broker, readings)
             let statement = Statement(
-                .droppedTopics, reports[0].broker,
+                .droppedTopics, broker,
                 [.number: "\(count)", .topics: topics.listed(of: count), .commands: repair.commands])
-            var finding = ClusterFinding(statement, since: reports.compactMap(\.sinceMillis).max(), members: topics)
+            var finding = ClusterFinding(
+                statement, since: outages.compactMap(\.sinceMillis).max(), members: topics,
+                blaming: reports[0].blamed ?? .store(of: broker, statement))
             finding.unnamedMembers = count - topics.count
+            return finding
+        }
+    }
+
+    /// The groups for which consumers get different queues from different nodes.
+    func differingRoutes(_ differences: [ClusterDifference]) -> [ClusterFinding] {
+        RouteComparison(readings).findings(differences).map { finding in
+            var finding = finding
+            finding.blamed = differences.first { $0.broker == finding.subject && $0.blamed != nil }?.blamed
             return finding
         }
     }

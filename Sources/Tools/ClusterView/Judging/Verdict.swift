@@ -3,11 +3,9 @@ import TerminalText
 
 /// What is wrong with a cluster, and how badly. `hearsay status`, its live screen and the console only display it.
 package struct Verdict: Sendable {
-    /// What is wrong, one line per cause, the most severe first.
-    package private(set) var problems: [ProblemGroup]
-    /// What the nodes differ in, likewise. Differences that `problems` reports are left out.
-    package let differences: [DifferenceGroup]
-    /// The headlines that are more than notices, in the order of their harm to clients.
+    /// The causes and their symptoms.
+    package let attribution: Attribution
+    /// One headline for each cause or other line that is more than a notice, in the order of their harm to clients.
     package private(set) var causes: [String]
     /// That of the worst line; nil if there is none.
     package let level: Problem.Level?
@@ -16,19 +14,10 @@ package struct Verdict: Sendable {
     private let summary: String
 
     package init(_ model: ClusterModel) {
-        let (found, all) = (
-            ProblemGroup.all(model.findings), DifferenceGroup.all(model.differences.filter { !$0.isMisfit })
-        )
-        (problems, differences) = (found, all.filter { !found.contains(where: $0.explains) })
-        for (index, problem) in found.enumerated() where problem.kind == .noBrokers {
-            guard let cause = all.first(where: { $0.explains(problem) }) else { continue }
-            problems[index].statement.values[.unlisted] = cause.statement.values[.unlisted]
-            problems[index].refine(to: .allBrokersCut, number: cause.members.count)
-            problems[index].advice = problems[index].statement.advice
-            (problems[index].members, problems[index].sinceMillis) = (cause.members, cause.sinceMillis)
-        }
+        attribution = Attribution(model.findings, model.differences, showsMisfits: false)
         let lines =
-            problems.map { ($0.level, $0.rank, $0.headline) } + differences.map { ($0.level, $0.rank, $0.headline) }
+            attribution.causes.map { ($0.line.level, $0.line.rank, $0.summary) }
+            + attribution.unexplained.map { ($0.level, $0.rank, $0.headline) }
         causes = lines.filter { $0.0 != .notice }.sorted { $0.1 < $1.1 }.map(\.2)
         if causes.isEmpty, !model.isHealthy { causes = ["the nodes report different tables; run hearsay diff"] }
         causes += model.unknownNodes.map { "the state of \($0) is unknown" }
@@ -45,8 +34,7 @@ package struct Verdict: Sendable {
     package func sentence(within width: Int = .max) -> String {
         if isBlind { return "NOT OK: no node answers" }
         guard var cause = causes.first else { return summary }
-        let hidesCritical = level == .critical && problems.first?.statement.problem == .mostNodesDown
-        let more = causes.count > 1 ? " (and \(causes.count - 1) more\(hidesCritical ? ", also critical" : ""))" : ""
+        let more = causes.count > 1 ? " (and \(causes.count - 1) more)" : ""
         let room = max(20, width - "NOT OK: ".count - more.count)
         if cause.count > room, let colon = cause.firstRange(of: ": "), cause[..<colon.lowerBound].contains(" ") {
             cause = String(cause[..<colon.lowerBound])

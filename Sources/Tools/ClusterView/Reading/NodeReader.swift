@@ -147,6 +147,7 @@ extension NodeReading {
 
     private mutating func fail(_ cause: RemotingCallError, hasAccepted: Bool) {
         (error, isHung) = (cause.description, cause == .timeout && hasAccepted)
+        if case .closed(.system(let error)) = cause { isPortClosed = error.name == "ECONNREFUSED" }
         switch cause {
         case .closed(.secure),
             .closed(.endOfStream) where hasAccepted, .closed(.system) where hasAccepted:

@@ -33,6 +33,8 @@ public struct NodeReading: Sendable {
     public var error: String?
     /// Whether it took the connection and then did not answer in time.
     public var isHung = false
+    /// Whether its host has refused the connection, so that nothing listens at its port.
+    var isPortClosed = false
     /// How `error` is reported if the node is not hung: `nodeDown`, or one of its cases.
     var failure = Problem.nodeDown
     /// Program and version, as far as known.
@@ -69,6 +71,12 @@ public struct NodeReading: Sendable {
 
     /// Whether it answered.
     public var isUp: Bool { error == nil }
+
+    /// Whether it runs, and has rejected the requests or closed the connection.
+    package var isRefusing: Bool { !isHung && failure != .nodeDown }
+
+    /// The word in a table of nodes for one that has not answered.
+    var failureWord: String { isHung ? "hung" : isRefusing ? "refusing" : "down" }
 
     /// Whether brokers may not have registered yet.
     var hasJustStarted: Bool { (status?.uptimeMillis ?? .max) < Waits.settlingMillis }

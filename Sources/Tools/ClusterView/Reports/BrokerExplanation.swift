@@ -63,6 +63,8 @@ public struct BrokerExplanation: Sendable, Encodable {
     public var broker: String
     /// All replicas that some node lists or remembers, by id.
     public var replicas: [Replica]
+    /// Those of `hearsay status` that are about these replicas or their links; nil if there are none.
+    package var causes: [ClusterCause]?
     /// Why nothing is known: every node that does not answer.
     public var errors: [String: String]
 
@@ -95,6 +97,11 @@ public struct BrokerExplanation: Sendable, Encodable {
                 name: group, id: id, cluster: first?.cluster, address: first?.address,
                 nodes: zip(readings, tables).map { Self.opinion(of: $0, key, $1[key]) })
         }
+        let keys = replicas.map { ReplicaKey(name: $0.name, id: $0.id) }
+        let found = Verdict(ClusterModel(cluster: "", readings: readings)).attribution.causes.filter {
+            keys.contains(where: $0.concerns)
+        }
+        causes = found.isEmpty ? nil : found
     }
 
     /// The topic that every broker of RocketMQ registers under its own name: its route shows what clients are told.
@@ -142,7 +149,7 @@ public struct BrokerExplanation: Sendable, Encodable {
             opinion.why =
                 hearing(of: key, replica?.address, at: node, age, timeout) + held + (peers.isEmpty ? "" : "; \(peers)")
             if let absence = told?.absence, absence.spared {
-                opinion.why += "; \(absence.account), but most hosts are silent: check the network first"
+                opinion.why += "; \(absence.account), but it is not excluded because most hosts are silent"
             }
         case .protected(let age, let timeout, let held):
             opinion.source = "protected"
@@ -273,6 +280,7 @@ extension BrokerExplanation {
             }
             lines += table.lines
         }
+        lines += GroupText(palette: palette, width: .max).sections((causes ?? []).map(\.line))
         return lines.map(printable)
     }
 }

@@ -97,11 +97,13 @@ public struct ClusterStatus: Sendable, Encodable {
     /// Whether every node answers and none differs.
     public var isHealthy: Bool
 
+    /// The broken parts, the gravest first, each with its effects.
+    package var causes: [ClusterCause]
     /// What is wrong, the gravest first.
     public var findings: [ClusterFinding]
-    /// The findings, one line per cause.
+    /// The findings, with those that are alike in one line.
     public var problemGroups: [ProblemGroup]
-    /// What the nodes differ in, one line per cause.
+    /// What the nodes differ in, likewise.
     public var differenceGroups: [DifferenceGroup]
     /// The level of the worst line, or `ok`.
     private var level = ""
@@ -123,7 +125,8 @@ public struct ClusterStatus: Sendable, Encodable {
     let model: ClusterModel
 
     private enum CodingKeys: CodingKey {
-        case cluster, nodes, brokers, isHealthy, findings, problemGroups, differenceGroups, level, verdict, leftOut
+        case cluster, nodes, brokers, isHealthy, causes, findings, problemGroups, differenceGroups, level, verdict,
+            leftOut
     }
 
     /// Puts together what the nodes say.
@@ -141,8 +144,8 @@ public struct ClusterStatus: Sendable, Encodable {
                 cluster: row.cluster, name: row.name, id: row.id, address: row.address,
                 nodes: Dictionary(sights, uniquingKeysWith: { first, _ in first }))
         }
-        (isHealthy, findings) = (model.isHealthy, model.findings)
-        (problemGroups, differenceGroups) = (judged.problems, judged.differences)
+        (isHealthy, causes, findings) = (model.isHealthy, judged.attribution.causes, judged.attribution.findings)
+        (problemGroups, differenceGroups) = (judged.attribution.problemGroups, judged.attribution.differenceGroups)
         (level, verdict) = (judged.level?.rawValue ?? "ok", judged.sentence())
         leftOut = model.leftOut.isEmpty ? nil : model.leftOut
     }

@@ -1,4 +1,5 @@
 import NodeReport
+import ProblemCatalogue
 import Remoting
 import TerminalText
 
@@ -11,6 +12,13 @@ extension TopicState {
     /// Whether an obstacle is a master that cannot take the sends, so that the route may still show writable queues.
     var hasFailingSends: Bool {
         obstacleKinds?.contains { [.excluded, .masterFailed, .unregistered].contains($0.obstacle) } == true
+    }
+
+    /// The groups whose master the node lacks, cannot reach, or sees without the topic.
+    package var suspectedGroups: [String] {
+        let kinds: [SendObstacle?] = [.noMaster, .excluded, .masterFailed, .autoDrained, .unregistered]
+        let last = [.brokerLeft, .dropped].contains(state) ? broker.map { [$0] } : nil
+        return (last ?? []) + (obstacleKinds ?? []).filter { kinds.contains($0.obstacle) }.map(\.broker)
     }
 
     /// Adds the member `cause`, from which the console builds its sentence. It names at most ten obstacles.
@@ -54,15 +62,19 @@ public struct TopicCause: Encodable, Hashable, Sendable {
     /// - Parameters:
     ///   - view: the one that the request has named.
     ///   - nearest: a topic with a similar name.
+    ///   - diagnosis: corrects what one node alone cannot know.
     ///   - time: writes milliseconds since 1970 for people.
     package static func all(
-        _ answers: [NodeAnswer<TopicState>], view: String? = nil, nearest: String?, time: (Int64) -> String
+        _ answers: [NodeAnswer<TopicState>], view: String? = nil, nearest: String?, diagnosis: Diagnosis? = nil,
+        time: (Int64) -> String
     ) -> [TopicCause] {
         let routing = answers.filter { $0.content?.hasRoute == true }.map(\.node)
         // A node that lacks its brokers cannot tell whether the name is wrong.
-        let hasOtherCause = answers.compactMap(\.content).contains {
-            [.deleted, .dropped, .brokerLeft, .notReady].contains($0.state) || $0.hasLostBrokers == true
-        }
+        let hasOtherCause =
+            diagnosis?.cutBrokers.isEmpty == false
+            || answers.compactMap(\.content).contains {
+                [.deleted, .dropped, .brokerLeft, .notReady].contains($0.state) || $0.hasLostBrokers == true
+            }
         return answers.compactMap { answer in
             guard let state = answer.content else { return nil }
             if let view, state.view == nil, state.state == .writable {
@@ -76,10 +88,26 @@ public struct TopicCause: Encodable, Hashable, Sendable {
             } else if !state.hasRoute, !hasOtherCause, let nearest {
                 text += "; did you mean '\(nearest)'?"
             }
+            if let diagnosis { text += corrections(of: state, at: answer.node, diagnosis).map { "; \($0)" }.joined() }
             return TopicCause(
                 node: answer.node, cause: state.state, text: text, notWritableIn: state.notWritableIn,
                 obstacles: state.obstacleKinds == [] ? nil : state.obstacleKinds)
         }
+    }
+
+    /// A node reports what it sees of a master. These clauses name the cause if that is not the master.
+    private static func corrections(of state: TopicState, at node: String, _ diagnosis: Diagnosis) -> [String] {
+        let groups = state.suspectedGroups + (state.hasLostBrokers == true ? [""] : [])
+        let clauses = groups.compactMap { group -> String? in
+            guard let broken = diagnosis.brokenPart(from: group, to: [node]) else { return nil }
+            guard let statement = broken.statement else {
+                return diagnosis.state(ofMasterOf: group) == .running
+                    ? "another node receives the heartbeats of \(group):0" : nil
+            }
+            let isElsewhere = broken.state.isCutOff || [.contested, .refused, .outOfSight].contains(broken.state)
+            return isElsewhere ? "cause: \(statement.sentence)" : nil
+        }
+        return shortened(distinct(clauses))
     }
 
     package static func text(of state: TopicState, time: (Int64) -> String) -> String {

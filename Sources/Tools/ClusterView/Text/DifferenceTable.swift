@@ -22,25 +22,29 @@ public struct DifferenceTable: Sendable {
 
     /// The lines, without line feeds.
     public func lines(_ report: DifferenceReport) -> [String] {
-        let rows = listsAll ? report.differences : DifferenceGroup.partition(report.differences).map(Self.row)
+        let attribution = report.attribution
+        let differences = attribution.differences
+        let rows =
+            listsAll ? differences : DifferenceGroup.partition(differences).map { Self.row($0, attribution.causes) }
         var lines = [summary(report, rows: rows.count)]
         if !rows.isEmpty { lines += [""] + table(rows) }
-        let causes = report.differenceGroups
-        let problems = report.problemGroups.filter { problem in !causes.contains { $0.explains(problem) } }
-        lines += GroupText(palette: Palette(isOn: colour), width: width ?? .max).sections(problems, [])
+        // A row already says everything about a difference that has no cause, or is its own cause and has no effects.
+        let below = attribution.lines.filter { !$0.isDifference || !$0.effects.isEmpty }
+        lines += GroupText(palette: Palette(isOn: colour), width: width ?? .max).sections(below)
         if !report.notes.isEmpty { lines += [""] + report.notes.map { "note: \($0)" } }
         return lines.map(printable)
     }
 
     /// One row for differences that have the same cause.
-    private static func row(_ differences: [ClusterDifference]) -> ClusterDifference {
+    private static func row(_ differences: [ClusterDifference], _ causes: [ClusterCause]) -> ClusterDifference {
         guard differences.count > 1 else { return differences[0] }
         let group = DifferenceGroup(differences)
         let noun = group.cause != nil ? "broker" : group.kind == .link ? "pair" : "item"
+        let advice = differences[0].explainedBy.map { causes[$0].line.advice } ?? group.advice
         return ClusterDifference(
             kind: group.kind, subject: counted(group.members.count, noun), here: group.here, there: group.there,
             sinceMillis: group.sinceMillis, text: group.headline,
-            advice: "\(group.advice). Affected: \(group.members.joined(separator: ", "))")
+            advice: "\(advice.isEmpty ? "" : "\(advice). ")Affected: \(group.members.joined(separator: ", "))")
     }
 
     private func summary(_ report: DifferenceReport, rows: Int) -> String {
@@ -100,6 +104,7 @@ public struct DifferenceTable: Sendable {
 
     /// `What differs. What to do.`
     private func sentences(_ text: String, _ advice: String) -> String {
+        if advice.isEmpty { return text }
         let word = advice.prefix { $0 != " " }
         // Names and commands keep their spelling.
         let isPlain = word.allSatisfy(\.isLetter) && word != "mqadmin" && word != "hearsay"

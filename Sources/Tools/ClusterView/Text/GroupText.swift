@@ -1,23 +1,14 @@
 import ProblemCatalogue
 import TerminalText
 
-/// Writes grouped problems and differences for a terminal: the headline, the list behind it, and what to do.
+/// Writes causes and other lines for a terminal: the headline, the list behind it, the effects, and what to do.
 struct GroupText {
     var palette: Palette
     var width: Int
     /// The number of groups shown in each section; the rest is counted.
     var limit = Int.max
-    /// Whether the list and the advice are shown.
+    /// Whether the list, the effects and the advice are shown.
     var hasDetails = true
-
-    private struct Item {
-        var level: Problem.Level
-        var rank: Int
-        var headline: String
-        var sinceMillis: Int64?
-        var members: [String]
-        var advice: String
-    }
 
     func line(_ verdict: Verdict) -> String {
         let colour: Palette.Colour = verdict.causes.isEmpty ? .green : verdict.level == .critical ? .red : .yellow
@@ -31,44 +22,36 @@ struct GroupText {
     }
 
     /// The sections that are not empty, each after a blank line.
-    func sections(_ problems: [ProblemGroup], _ differences: [DifferenceGroup]) -> [String] {
-        let found = problems.map {
-            // Other headlines with a subject name their members.
-            let isList =
-                $0.statement.values[.count] != nil || $0.kind == .noBrokers && $0.members.count > 1
-                || $0.statement.values[.topics] != nil && $0.members.count > 3
-            let members = $0.statement.problem == .noLink ? $0.members.map { "(\($0))" } : $0.members
-            return Item(
-                level: $0.level, rank: $0.rank, headline: $0.headline, sinceMillis: $0.sinceMillis,
-                members: isList ? members : [], advice: $0.advice)
-        }
-        let differing = differences.map {
-            Item(
-                level: $0.level, rank: $0.rank, headline: $0.headline, sinceMillis: $0.sinceMillis,
-                members: $0.subject == nil ? $0.members : [], advice: $0.advice)
-        }
+    func sections(_ lines: [ReportLine]) -> [String] {
         let sections = [
-            ("CRITICAL", found.filter { $0.level == .critical }, "hearsay status"),
-            ("WARNINGS", found.filter { $0.level == .warning }, "hearsay status"),
-            ("DIVERGENCE", differing.filter { $0.level != .notice }, "hearsay diff"),
-            ("NOTICES", (found + differing).filter { $0.level == .notice }, "hearsay status"),
+            ("CRITICAL", lines.filter { !$0.isDifference && $0.level == .critical }, "hearsay status"),
+            ("WARNINGS", lines.filter { !$0.isDifference && $0.level == .warning }, "hearsay status"),
+            ("DIVERGENCE", lines.filter { $0.isDifference && $0.level != .notice }, "hearsay diff"),
+            ("NOTICES", lines.filter { $0.level == .notice }, "hearsay status"),
         ]
         return sections.filter { !$0.1.isEmpty }.sorted { $0.1[0].rank < $1.1[0].rank }.flatMap(section)
     }
 
-    private func section(_ title: String, _ items: [Item], more: String) -> [String] {
+    private func section(_ title: String, _ items: [ReportLine], more: String) -> [String] {
         let colour: Palette.Colour = items.contains { $0.level == .critical } ? .red : .yellow
         var lines = ["", palette.paint(title, colour)]
         for item in items.prefix(limit) {
-            let since = item.sinceMillis.map { " (for \(DurationText.short($0)))" } ?? ""
-            lines += wrapped("  \(item.headline)\(since)", to: width, indent: 4)
-            guard hasDetails else { continue }
-            if !item.members.isEmpty {
-                lines += wrapped("    affected: \(enumeration(shortened(item.members)))", to: width, indent: 6)
-            }
-            lines += wrapped("    to do: \(item.advice)", to: width, indent: 6)
+            lines += wrapped("  \(headline(item))", to: width, indent: 4)
+            if hasDetails { lines += details(item).flatMap { wrapped("    \($0)", to: width, indent: 6) } }
         }
         if items.count > limit { lines.append("  and \(items.count - limit) more: \(more)") }
         return lines
+    }
+
+    private func headline(_ line: ReportLine) -> String {
+        line.headline + (line.sinceMillis.map { " (for \(DurationText.short($0)))" } ?? "")
+    }
+
+    private func details(_ line: ReportLine) -> [String] {
+        func list(_ line: ReportLine) -> [String] {
+            line.unnamed.isEmpty ? [] : ["affected: \(enumeration(shortened(line.unnamed)))"]
+        }
+        return list(line) + line.effects.flatMap { ["effect: \(headline($0))"] + list($0) }
+            + (line.advice.isEmpty ? [] : ["to do: \(line.advice)"])
     }
 }

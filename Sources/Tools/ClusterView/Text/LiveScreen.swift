@@ -82,9 +82,9 @@ public struct LiveScreen: Sendable {
         let order = broken + model.nodes.indices.filter { model.nodes[$0].reading.isUp }
         for node in order.prefix(limit).sorted().map({ model.nodes[$0] }) {
             guard node.reading.isUp else {
-                let word = node.reading.isHung ? "hung" : "down"
                 table.add([
-                    node.name, node.address.description, palette.paint("\(word): \(node.error ?? "")", .red),
+                    node.name, node.address.description,
+                    palette.paint("\(node.reading.failureWord): \(node.error ?? "")", .red),
                 ])
                 continue
             }
@@ -118,7 +118,7 @@ public struct LiveScreen: Sendable {
 
     private func alarms(_ verdict: Verdict, limit: Int, hasAdvice: Bool, isWrapped: Bool = true) -> [String] {
         let text = GroupText(palette: palette, width: isWrapped ? width : .max, limit: limit, hasDetails: hasAdvice)
-        let lines = text.sections(verdict.problems, verdict.differences).filter { !$0.isEmpty }
+        let lines = text.sections(verdict.attribution.lines).filter { !$0.isEmpty }
         return lines.isEmpty ? ["DIVERGENCE  " + palette.paint("none", .green)] : lines
     }
 

@@ -22,7 +22,7 @@ extension ClusterStatus {
             lines += [""] + BrokerTable(palette: palette, width: width, splitsColumns: true).lines(model)
         }
         let text = GroupText(palette: palette, width: width)
-        lines += text.sections(problemGroups, differenceGroups)
+        lines += text.sections(judged.attribution.lines)
         lines += [""] + text.gossip(model) + [text.line(judged)]
         return lines.map(printable)
     }
@@ -56,8 +56,8 @@ extension ClusterStatus {
             .left("NODE"), .left("ADDRESS"), .left("SOFTWARE"), .left("GOSSIP"), .left("STATE"), .right("UP"),
             .right("BROKERS"), .right("TOPICS"), .left("AGREEMENT"),
         ])
-        for node in nodes {
-            let state = node.isUp ? node.state?.rawValue ?? "up" : node.isHung ? "hung" : "down"
+        for (node, polled) in zip(nodes, model.nodes) {
+            let state = node.isUp ? node.state?.rawValue ?? "up" : polled.reading.failureWord
             let colour: Palette.Colour = !node.isUp ? .red : node.state ?? .ready == .ready ? .green : .yellow
             let numbers = [
                 node.uptimeMillis.map(DurationText.short), node.brokers.map { "\($0)" }, node.topics.map { "\($0)" },

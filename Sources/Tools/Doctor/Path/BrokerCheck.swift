@@ -1,4 +1,5 @@
 import Basics
+import ClusterView
 import Remoting
 import RouteClient
 import TerminalText
@@ -20,7 +21,9 @@ struct BrokerCheck {
 
     /// Nodes report the same problems, so the first one with a failure stands for all.
     private var withNodeProblems: Verdict {
-        let reports = path.servers.compactMap { $0.problems?.value?.verdicts(on: broker, topics: topics) }.filter {
+        let reports = path.servers.compactMap {
+            $0.problems?.value?.verdicts(on: broker, topics: topics, path.diagnosis)
+        }.filter {
             !$0.isEmpty
         }
         let problems = reports.first { $0.contains { $0.result == .failed } } ?? reports.first ?? []
@@ -128,9 +131,12 @@ struct BrokerCheck {
         // A slave gets a new topic some seconds after its master.
         let missing = answers.missingTopics.intersection(path.used[broker] ?? [])
         if broker.id == 0, !missing.isEmpty {
+            let text = "the broker at this address does not have \(listed(missing))"
+            // The nodes' report of the copied name has the fix.
+            if path.diagnosis?.state(ofMasterOf: broker.name) == .contested { return .failed(text, fix: nil) }
             let repair = path.repair(of: missing, at: [broker.name])
             return .failed(
-                "the broker at this address does not have \(listed(missing))",
+                text,
                 fix: answers.name == broker.name ? repair : "if it is another broker, \(correctAddress). Or, \(repair)")
         }
         let verdict = takesSends ? verdictOnDisk.lacking(answers.denial?.text) : .ok("it answers")

@@ -25,15 +25,18 @@ struct Departures {
     }
 
     /// One failure for each group that is in no route of the topic, unless it is drained.
-    static func verdicts(on topic: String, at servers: [ServerFacts]) -> [Verdict] {
+    static func verdicts(on topic: String, at servers: [ServerFacts], _ diagnosis: Diagnosis?) -> [Verdict] {
         let reports = servers.compactMap { $0.departures[topic] }
         let routed = servers.flatMap { $0.routes[topic]?.queueDatas ?? [] }.map(\.brokerName)
         let known = Set(reports.flatMap(\.known))
         let names = known.union(reports.flatMap(\.possible)).subtracting(routed).sorted()
         return names.filter { name in !servers.contains { $0.hasDrained(name) } }.map {
-            Verdict.failed(
+            let isOutOfSight = diagnosis?.state(ofMasterOf: $0) == .outOfSight
+            return Verdict.failed(
                 "the master of \(clipped($0)) has left the routes, so any messages that wait there cannot be read",
-                fix: "check that master's host, process and network; hearsay events shows when it left"
+                fix: isOutOfSight
+                    ? Suspect.outOfSight([$0]).fix
+                    : "check that master's host, process and network; hearsay events shows when it left"
             ).remarking(known.contains($0) ? [] : ["it is not known whether it had this topic"])
         }
     }

@@ -5,6 +5,7 @@ import ProblemCatalogue
 
 /// The critical problems that one Hearsay node reports, in the words of `hearsay status`.
 struct NodeProblems {
+    let reading: NodeReading
     private let status: NodeStatus
     private let port: UInt16
     private let model: ClusterModel
@@ -14,6 +15,7 @@ struct NodeProblems {
     init(_ status: NodeStatus, at address: Address) {
         var reading = NodeReading(name: "\(address)", address: address)
         reading.status = status
+        self.reading = reading
         closedGroups = reading.obstacles.filter { $0.obstacle != .masterFailed }.map(\.broker)
         (self.status, port, model) = (status, address.port, ClusterModel(cluster: "", readings: [reading]))
     }
@@ -29,14 +31,18 @@ struct NodeProblems {
 
     /// An outage is no failure here. It may concern only the node's probes, and other steps test this client.
     ///
-    /// - Parameter topics: the client's. Unless it is empty, outages of other topics are left out.
-    func verdicts(on broker: ListedBroker, topics: [String]) -> [Verdict] {
+    /// - Parameters:
+    ///   - topics: the client's. Unless it is empty, outages of other topics are left out.
+    ///   - diagnosis: that of all nodes. An outage is left out if it shows that the node is cut off from the master.
+    func verdicts(on broker: ListedBroker, topics: [String], _ diagnosis: Diagnosis?) -> [Verdict] {
         let role = "A slave also needs brokerRole=SLAVE, or it registers with id 0 whatever its brokerId"
         let contests = model.differences.filter {
             $0.kind == .duplicateID && broker.id == 0 && $0.subject == broker.label
         }
+        let isCutOff = diagnosis?.brokenPart(from: broker.name, to: [reading.name])?.state.isCutOff == true
         let findings = model.findings.filter {
-            $0.kind != .topicOutage || topics.isEmpty || $0.members?.contains(where: topics.contains) == true
+            $0.kind != .topicOutage
+                || !isCutOff && (topics.isEmpty || $0.members?.contains(where: topics.contains) == true)
         }
         return contests.map { .failed($0.text, fix: "\($0.advice). \(role)") }
             + findings.filter { $0.level == .critical && concerns($0, broker) }.map {
@@ -54,5 +60,16 @@ struct NodeProblems {
         guard view.port == port || views.count == 1 && own != broker.address else { return false }
         return finding.members?.contains(broker.name)
             ?? view.clashes.contains { $0.split { " ,".contains($0) }.contains(broker.label[...]) }
+    }
+}
+
+extension [ServerFacts] {
+    /// Of the Hearsay nodes, and of the addresses that time out and so may hide one. Nil if no Hearsay node has answered.
+    var diagnosis: Diagnosis? {
+        let nodes = compactMap { $0.problems?.value?.reading }
+        let silent = filter { $0.state == .fails(.silent) }.map {
+            NodeReading(name: "\($0.address)", address: $0.address, error: PortFailure.silent.text)
+        }
+        return nodes.isEmpty ? nil : Diagnosis(nodes + silent)
     }
 }

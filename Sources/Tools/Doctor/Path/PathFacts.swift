@@ -1,4 +1,5 @@
 import Basics
+import ClusterView
 import Remoting
 
 /// A master or a slave, as the NameServers list it.
@@ -21,6 +22,8 @@ struct ListedBroker: Hashable, Comparable {
 /// What the NameServers and the brokers of a client have answered.
 struct PathFacts {
     var servers: [ServerFacts]
+    /// What the Hearsay nodes among the servers know together; nil if there is none.
+    var diagnosis: Diagnosis?
     /// By topic, as far as `TypeSurvey` has read them.
     var configs: [String: TopicConfig] = [:]
     /// The brokers that the client would use, each with the topics that it should have.
@@ -93,7 +96,7 @@ struct PathFacts {
         (part.disks, part.losses, part.unready, part.isSending) = (disks, losses, unready, isSending)
         if question.group == nil { part.sends = sends.filter { part.used[$0.key] != nil } }
         for broker in part.used.keys { part.brokers[broker.address] = brokers[broker.address]?.about(question.topics) }
-        part.configs = configs
+        (part.configs, part.diagnosis) = (configs, diagnosis)
         return part
     }
 

@@ -29,7 +29,9 @@ struct RouteCheck {
                 .topic, topic + (sides.count == 1 ? "" : " at \(enumeration(members.map { "\($0.address)" }))"), verdict
             )
         }
-        if isForReading { steps += Departures.verdicts(on: topic, at: servers).map { Step(.topic, topic, $0) } }
+        if isForReading {
+            steps += Departures.verdicts(on: topic, at: servers, path.diagnosis).map { Step(.topic, topic, $0) }
+        }
         guard let verdict = (isForReading ? missingBrokers : nil) ?? difference else { return steps }
         return steps + [Step(.topic, topic, verdict)]
     }
@@ -72,7 +74,9 @@ struct RouteCheck {
             + shellArguments([topic], options: options + (path.nameServers.map { ["-n", $0] } ?? []))
     }
 
-    private func stores(_ groups: [String]) -> Suspect { .stores(groups, repair: path.repair(of: [topic], at: groups)) }
+    private func stores(_ groups: [String]) -> Suspect {
+        path.copiedNames(among: groups) ?? .stores(groups, repair: path.repair(of: [topic], at: groups))
+    }
 
     private var missingBrokers: Verdict? {
         let all = Set(servers.flatMap { $0.routes[topic]?.queueDatas ?? [] }.filter(\.isReadable).map(\.brokerName))
@@ -238,7 +242,7 @@ struct RouteCheck {
         if let broker = known?.broker {
             let isDropped = servers.contains { $0.reasons[topic]?.state == .dropped }
             return .failed(
-                text, blaming: isDropped ? stores([broker]) : .masters([broker]))
+                text, blaming: isDropped ? stores([broker]) : suspect(forMastersOf: [broker], at: server))
         }
         let hint = nearestName(to: topic, among: server.topics.sorted()).map { "; did you mean '\($0)'?" } ?? ""
         return .failed(text + hint, blaming: .name(creation: creation))

@@ -1,3 +1,4 @@
+import ClusterView
 import NodeReport
 import Remoting
 import TerminalText
@@ -27,7 +28,9 @@ enum ServerCheck {
         case .answers where server.hasLostAllBrokers:
             .failed(
                 "this node has lost all brokers, and refuses lookups so that running clients keep their routes",
-                fix: "check that the brokers run, and check the network between them and this node")
+                fix: path.diagnosis?.brokenPart(from: "", to: ["\(server.address)"])?.state.isCutOff == true
+                    ? "check the network between the brokers and this node; they run, so change no broker's role"
+                    : "check that the brokers run, and check the network between them and this node")
         case .answers:
             (coversAllGroups || server.hasNoBroker ? verdict(onGroupsOf: server, path) : .ok("it answers"))
                 .remarking(server.problems?.reason.map { ["it does not report its problems: \($0)"] } ?? [])

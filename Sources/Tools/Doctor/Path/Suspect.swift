@@ -8,6 +8,12 @@ enum Suspect: Hashable {
     case masters([String])
     /// These groups' masters run, and do not reach this NameServer.
     case link([String], to: Address, mayBeUnlisted: Bool)
+    /// These groups' masters run, and their registrations may be on their way to this NameServer.
+    case pending([String], at: Address)
+    /// These groups' masters reach no NameServer that answers, and may reach one that does not.
+    case outOfSight([String])
+    /// Several masters register under each of these names.
+    case copiedNames([String])
     /// These groups' masters run without the topic.
     case stores([String], repair: String)
     /// An operator has deleted the topic.
@@ -23,6 +29,12 @@ enum Suspect: Hashable {
             "check the network from \(listed(groups)) to NameServer \(server)"
                 + (mayBeUnlisted ? ", and that the brokers' namesrvAddr lists it" : "")
                 + "; the master runs, so change no broker's role"
+        case .pending(let groups, let server):
+            "wait for the next registration of \(listed(groups)) (30 s); if it does not arrive, check the network to NameServer \(server), and that the brokers' namesrvAddr lists it"
+        case .outOfSight(let groups):
+            "check the network first: the master of \(listed(groups)) may run beside a NameServer that does not answer, so change no broker's role"
+        case .copiedNames(let groups):
+            "several masters register as \(listed(groups)); give each its own brokerName in its broker.conf, then restart it"
         case .stores(_, let repair): repair
         case .deletion(let creation):
             "stop its clients, or if it is still needed, this prints the plan to create it again: \(creation)"
@@ -67,12 +79,32 @@ extension PathFacts {
         return usable.isEmpty ? nil : usable.map { "\($0.address)" }.joined(separator: ";")
     }
 
-    /// Why a NameServer lacks the masters of these groups: their links if all of them answer at an address that another one lists.
+    /// Why a NameServer lacks the masters of these groups.
+    ///
+    /// A master runs if the diagnosis says so, or if it answers at an address that another NameServer lists. The latter is all
+    /// that is known about Apache's NameServers.
     func suspect(forMastersOf groups: [String], missingAt server: ServerFacts, hasHadThem: Bool) -> Suspect {
+        if let copied = copiedNames(among: groups) { return copied }
         let down = groups.filter { name in
-            !used.keys.contains { $0.name == name && $0.id == 0 && isRunning($0, besides: server) }
+            diagnosis?.state(ofMasterOf: name).isAlive != true
+                && !used.keys.contains { $0.name == name && $0.id == 0 && isRunning($0, besides: server) }
         }
-        return down.isEmpty ? .link(groups, to: server.address, mayBeUnlisted: !hasHadThem) : .masters(down)
+        guard down.isEmpty else {
+            let failed = down.filter { diagnosis?.state(ofMasterOf: $0) != .outOfSight }
+            return failed.isEmpty ? .outOfSight(down) : .masters(failed)
+        }
+        let cut = groups.filter { name in
+            guard let diagnosis, diagnosis.state(ofMasterOf: name) == .running else { return true }
+            return ![.awaited, .undecided].contains(diagnosis.brokenPart(from: name, to: ["\(server.address)"])?.state)
+        }
+        return cut.isEmpty
+            ? .pending(groups, at: server.address) : .link(cut, to: server.address, mayBeUnlisted: !hasHadThem)
+    }
+
+    /// Nil unless several masters register under one of these names. That explains all else that is wrong with the group.
+    func copiedNames(among groups: [String]) -> Suspect? {
+        let copied = groups.filter { diagnosis?.state(ofMasterOf: $0) == .contested }
+        return copied.isEmpty ? nil : .copiedNames(copied)
     }
 
     private func isRunning(_ master: ListedBroker, besides server: ServerFacts) -> Bool {

@@ -1,0 +1,254 @@
+import FoundationEssentials
+import ProblemCatalogue
+import RemotingTransport
+import Testing
+
+@testable import ClusterView
+@testable import NodeReport
+
+/// One fault gives one cause, and the lists of earlier releases keep their entries.
+@Suite struct DiagnosisTests {
+    private static let fine = broker("a", 0, age: 400), slave = broker("a", 1, age: 400)
+    private static let late = broker("a", 0, age: 80_000)
+
+    private static func node(
+        _ number: Int, _ brokers: [NodeStatus.Broker], uptime: Int64 = 3_600_000, events: [NodeEvent] = [],
+        gossip json: String? = nil, outage: Problem? = nil, _ change: (inout NodeStatus) -> Void = { _ in }
+    ) -> NodeReading {
+        var reading = ours(number, brokers, uptime: uptime, events: events, gossip: json)
+        guard var status = reading.status else { return reading }
+        let outages = outage.map { [TopicReport.Outage($0, broker: "a", topics: ["T"], count: 1, sinceMillis: 5)] }
+        status.topics = TopicReport(inUse: [], inUseCount: 0, outages: outages, deleted: [:], digests: [])
+        change(&status)
+        reading.status = status
+        return reading
+    }
+
+    private static func lost(silence: Int64?) -> (inout NodeStatus) -> Void {
+        {
+            $0.lost = [
+                .init(cluster: "C", name: "a", id: 0, address: fine.address, sinceMillis: 7_000, silenceMillis: silence)
+            ]
+        }
+    }
+
+    private static func peers(_ connected: [Int: Bool], more: String = "") -> String {
+        let peers = connected.sorted { $0.key < $1.key }.map {
+            #"{"name":"ns-\#($0)","connected":\#($1),"\#($1 ? "lastExchangeMillis" : "downMillis")":\#($1 ? 300 : 60_000)}"#
+        }
+        return #"{"mode":"protect","peers":[\#(peers.joined(separator: ","))]\#(more)}"#
+    }
+
+    private static func evidence(age: Int) -> String {
+        #","brokers":[{"name":"a","id":0,"address":"\#(fine.address)","source":"late","evidence":[{"peer":"ns-2","ageMillis":\#(age)}]}]"#
+    }
+
+    private static func with<Value>(_ value: Value, _ change: (inout Value) -> Void) -> Value {
+        var value = value
+        change(&value)
+        return value
+    }
+
+    private static let copy = broker("a", 0, age: 100, cluster: "Other", address: "copy:1")
+    private static func contest(_ status: inout NodeStatus) {
+        status.contested = [.init(name: "a", id: 0, sinceMillis: 9, addresses: [fine.address, copy.address])]
+    }
+
+    /// The readings, and each cause as `level state parts <- kinds of its effects`.
+    private static let cases: [(String, [NodeReading], [String])] = [
+        ("all is well", [node(1, [fine]), node(2, [fine]), apache(3, [("a", 0, fine.address, "C")])], []),
+        (
+            "one witness outweighs a node's probes",
+            [node(1, [late], outage: .unreachableTopics), node(2, [fine])],
+            ["warning cut link a:0 ns-1 <- topicOutage"]
+        ),
+        (
+            "the node has not missed a heartbeat yet",
+            [node(1, [with(fine) { $0.connected = false }], outage: .unreachableTopics), node(2, [fine])],
+            ["notice undecided  <- topicOutage"]
+        ),
+        (
+            "a node without peers and heartbeats",
+            [
+                node(1, [], gossip: peers([2: false, 3: false]), outage: .lostTopics, lost(silence: 120_000)),
+                node(2, [fine], gossip: peers([1: false, 3: true])),
+                node(3, [fine], gossip: peers([1: false, 2: true])),
+            ], ["critical isolated link a:0 ns-1, peers ns-1 ns-2, peers ns-1 ns-3 <- topicOutage, missing, nodeMisfit"]
+        ),
+        (
+            "a crash", [node(1, [slave], outage: .topicOutage, lost(silence: nil)), node(2, [slave]), silent(3)],
+            ["critical gone broker a:0 <- topicOutage", "warning unreachable node ns-3 <- "]
+        ),
+        (
+            "a silence while a node is unreachable",
+            [node(1, [slave], outage: .topicOutage, lost(silence: 120_000)), node(2, [slave]), silent(3)],
+            ["critical outOfSight broker a:0 <- topicOutage, masterless", "warning unreachable node ns-3 <- "]
+        ),
+        (
+            "a silence while a node is down",
+            [node(1, [late]), node(2, [late]), with(silent(3)) { $0.isPortClosed = true }],
+            ["warning silent broker a:0 <- ", "warning down node ns-3 <- "]
+        ),
+        (
+            "a node that only the operator cannot reach",
+            [node(1, [fine], gossip: peers([2: true])), node(3, [fine]), silent(2)],
+            ["warning unseenFromHere operator ns-2 <- "]
+        ),
+        (
+            "a copied name explains the group's other symptoms",
+            [node(1, [fine, slave, copy], outage: .unregisteredTopics, contest)],
+            ["critical contested name a:0 <- topicOutage"]
+        ),
+        (
+            "a cut link to one of two masters", [node(1, [fine, copy], contest), node(2, [copy])],
+            ["critical contested name a:0 <- content", "warning cut link a:0 ns-2 <- "]
+        ),
+        ("a lost store", [node(1, [fine], outage: .unregisteredTopics)], ["critical lacksTopics store a:0 <- "]),
+        (
+            "a shutdown that one node has missed",
+            [node(1, [], events: [event(1, "unregistered", "a", ago: 900)]), node(2, [broker("a", 0, age: 9_000)])],
+            ["warning stopped broker a:0 <- missing"]
+        ),
+        ("a node has just started", [node(1, [fine]), node(2, [], uptime: 9_000)], ["warning awaited  <- "]),
+        (
+            "light heartbeats do not register a broker",
+            [
+                node(1, [broker("a", 0, age: 400, registrationAge: 25_000, timeout: 10_000)]),
+                node(2, [], uptime: 20_000),
+            ],
+            ["warning awaited  <- "]
+        ),
+        // A broker may register once a minute.
+        (
+            "a new broker is late",
+            [
+                node(
+                    1, [with(late) { ($0.ageMillis, $0.lateAfterMillis) = (50_000, 37_500) }],
+                    events: [event(1, "registered", "a", ago: 50_000)])
+            ],
+            []
+        ),
+        (
+            "a known broker is late", [node(1, [with(late) { ($0.ageMillis, $0.lateAfterMillis) = (50_000, 37_500) }])],
+            ["warning silent broker a:0 <- "]
+        ),
+        // One node is asked.
+        (
+            "its peer receives the broker",
+            [node(1, [late], gossip: peers([2: true], more: evidence(age: 900)), outage: .unreachableTopics)],
+            ["warning cut link a:0 ns-1 <- topicOutage"]
+        ),
+        (
+            "its peer does not", [node(1, [late], gossip: peers([2: true], more: evidence(age: 80_000)))],
+            ["warning silent broker a:0 <- "]
+        ),
+        ("it has lost its peer", [node(1, [late], gossip: peers([2: false]))], ["warning outOfSight broker a:0 <- "]),
+        (
+            "it does not gossip", [node(1, [late], gossip: #"{"mode":"off","nodeList":["h:1","h:2"]}"#)],
+            ["warning outOfSight broker a:0 <- "]
+        ),
+        // Apache's NameServer lists a dead broker until its timeout.
+        ("its list proves nothing yet", [node(1, [late]), apache(2, [("a", 0, fine.address, "C")])], []),
+        (
+            "its list outlasts the timeout",
+            [node(1, [], lost(silence: 130_000)), apache(2, [("a", 0, fine.address, "C")])],
+            ["warning cut link a:0 ns-1 <- "]
+        ),
+        (
+            "a node has missed an election",
+            [
+                node(1, [broker("a", 0, age: 400, address: "h:2")]),
+                node(2, [late, broker("a", 1, age: 80_000, address: "h:2")]),
+            ],
+            ["critical cut link a:0 ns-2 <- duplicateID"]
+        ),
+        (
+            "a slave acts as master",
+            [
+                node(1, [slave]) {
+                    lost(silence: nil)(&$0)
+                    $0.masterless = [.init(cluster: "C", name: "a", why: "acting")]
+                }
+            ],
+            ["warning gone broker a:0 <- actingMaster"]
+        ),
+    ]
+
+    @Test(arguments: cases.indices) func causes(_ index: Int) {
+        let (name, readings, expected) = Self.cases[index]
+        for readings in [readings, readings.reversed()] {
+            let found = ClusterStatus(cluster: "", readings).causes.map {
+                "\($0.line.level) \($0.state) \($0.parts.joined(separator: ", ")) <- "
+                    + $0.line.effects.map(\.kind).joined(separator: ", ")
+            }
+            #expect(found == expected, "\(name)")
+        }
+    }
+
+    /// Scripts look for `topicOutage` and the other kinds in these lists.
+    @Test func theListsOfEarlierReleasesKeepTheirMembers() throws {
+        let readings = [
+            Self.node(1, [Self.slave, broker("b", 0, age: 400)], outage: .topicOutage, Self.lost(silence: nil)),
+            Self.node(2, [Self.slave, broker("b", 0, age: 80_000)]) {
+                $0.warnings = [.init(reason: "storage", text: "full")]
+            },
+        ]
+        let json = try JSONEncoder().encode(ClusterStatus(cluster: "", readings))
+        let lists = try JSONDecoder().decode([String: Value].self, from: json).mapValues(\.objects)
+        func rows(_ list: String) -> [String] {
+            (lists[list] ?? []).map { entry in
+                ["kind", "level", "subject", "explainedBy"].map { entry[$0]?.text ?? "-" }.joined(separator: " ")
+            }
+        }
+        func members(_ list: String) -> Set<String> { Set((lists[list] ?? []).flatMap(\.keys)) }
+        let problems = [
+            "topicOutage critical a 0", "masterless warning a 0", "lostBroker warning a:0 0", "storage warning ns-2 -",
+        ]
+        #expect(rows("findings") == problems && rows("problemGroups") == problems)
+        #expect(rows("differenceGroups") == ["late warning b:0 1"])
+        let common: Set = ["kind", "level", "subject", "sinceMillis", "advice", "members", "explainedBy"]
+        #expect(members("findings") == common.union(["severity", "text", "cluster"]))
+        #expect(members("problemGroups") == common.union(["severity", "headline", "cluster"]))
+        #expect(members("differenceGroups") == common.union(["cause", "here", "there", "headline"]))
+        #expect(members("causes") == ["state", "parts", "level", "headline", "advice", "sinceMillis", "effects"])
+        #expect(lists["findings"]?[0]["advice"]?.text == lists["causes"]?[0]["advice"]?.text)
+    }
+
+    @Test func aCutOffNodeThatStillRoutesToTheMasterIsNotCritical() {
+        let status = ClusterStatus(
+            cluster: "", [Self.node(1, [Self.late], outage: .unreachableTopics), Self.node(2, [Self.fine])])
+        #expect(status.exitStatus(failingOn: .critical) == 0 && status.strictExitStatus == 1)
+        #expect(status.findings.allSatisfy { $0.advice.hasPrefix("check the network") })
+    }
+
+    @Test func theAdviceForExcludedBrokersHasNoEmptyClause() {
+        let excluded = Self.with(Self.late) { $0.aside = "machineSilent" }
+        let found = ClusterComparison.differences([
+            Self.node(1, [Self.fine]), Self.node(2, [excluded]), Self.node(3, [excluded]),
+        ])
+        #expect(
+            found.map(\.advice) == ["check the network from 127.0.0.1 to ns-2 (10.0.1.2:9876) and ns-3 (10.0.1.3:9876)"]
+        )
+    }
+
+    @Test func routeNamesTheCauseThatANodeCannotSee() throws {
+        let json = #"{"topic":"T","state":"brokerLeft","broker":"a","uptimeMillis":1}"#
+        var answer = NodeAnswer<TopicState>("ns-1", .failure(.timeout))
+        answer.content = try JSONDecoder().decode(TopicState.self, from: Data(json.utf8))
+        let diagnosis = Diagnosis([Self.node(1, [], Self.lost(silence: 120_000)), Self.node(2, [Self.fine])])
+        #expect(
+            TopicCause.all([answer], nearest: nil, diagnosis: diagnosis) { _ in "" }.map(\.text)
+                == ["its last broker, a, left; cause: ns-1 receives no heartbeats from a:0"])
+    }
+}
+
+/// A JSON value, as far as it is a text, an integer or a list of objects.
+private struct Value: Decodable {
+    var text: String?
+    var objects: [[String: Value]]
+
+    init(from decoder: any Decoder) {
+        text = (try? String(from: decoder)) ?? (try? Int(from: decoder))?.description
+        objects = (try? [[String: Value]](from: decoder)) ?? []
+    }
+}
