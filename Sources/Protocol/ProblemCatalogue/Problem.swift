@@ -22,7 +22,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
     case otherTimings, certificate, storage, forbiddenStore, unsavedKeyValues, unsavedHistory, oldNodeList, clock
     case noPeers, versionOnly
     // Notices.
-    case actingMaster, stoppedMaster, stoppedBroker, copiedBrokers, unprobedBroker, drained, wiped, unreadQueues, missingTopic
+    case actingMaster, stoppedMaster, stoppedBroker, copiedBrokers, unprobedBroker, drained, wiped, unreadQueues,
+        missingTopic
 
     var entry: Entry {
         switch self {
@@ -197,7 +198,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "有响应的节点都收不到 {subject} 的心跳，但其他节点可能收得到"),
                 advice: Text(
                     "check the network first, because brokers may run on the other side of a partition. Change no broker's role and delete nothing until hearsay status --all-nodes reaches every node, or you have seen that the broker is down",
-                    "请先检查网络，Broker 可能仍在网络分区的另一侧运行。在 hearsay status --all-nodes 能访问所有节点或确认 Broker 已下线之前，请勿切换其角色，也不要删除任何内容。"),
+                    "请先检查网络，Broker 可能仍在网络分区的另一侧运行。在 hearsay status --all-nodes 能访问所有节点或确认 Broker 已下线之前，请勿切换其角色，也不要删除任何内容。"
+                ),
                 several: Text(
                     "{count} brokers reach none of the nodes that answered, but may reach another node",
                     "有响应的节点都收不到 {count} 个 Broker 的心跳，但其他节点可能收得到"))
