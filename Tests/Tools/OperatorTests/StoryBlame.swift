@@ -114,7 +114,7 @@ struct StoryBlame {
         case .nodeDown, .nodeUnseen: return [silence(of: subject)]
         case .mostNodesDown, .allNodesDown: return nodes.map { silence(of: $0.host.name) }
         case .masterOutOfReach, .brokerOutOfSight: return [cluster.nodes.flatMap { silence(of: $0.host.name) }]
-        case .unmappedBroker: return [["view \(subject)"]]
+        case .unmappedBroker, .viewOutage: return [["view \(subject)"]]
         // Their advice is to wait, to look closer, or to complete an operator's own change.
         case .notReady, .awaitsMasters, .justStarted, .copiedBrokers, .routesDiffer, .missingTopic, .unprobedBroker,
             .drained, .wiped, .topic, .content, .permission, .keyValue, .drainDiffers, .versionOnly:
