@@ -19,7 +19,7 @@ import Testing
     }
 
     private func measured(_ row: String) throws -> [Loss] {
-        let json = try #require(text(of: Repository.path("bench/results/peers/failed-sends/9f20255.json")))
+        let json = try #require(text(of: Repository.path("bench/results/peers/failed-sends.json")))
         let decoder = JSONDecoder()
         decoder.keyDecodingStrategy = .convertFromSnakeCase
         return try decoder.decode([MeasuredFault].self, from: Data(json.utf8)).flatMap { $0.producers[row] ?? [] }
