@@ -1,4 +1,4 @@
-// docs/lab/libraries.md, as written: another package depends on this one by a git URL, and its programs work. And what Package.swift
+// docs/libraries.md, as written: another package depends on this one by a git URL, and its programs work. And what Package.swift
 // refuses.
 
 import Foundation
@@ -46,7 +46,7 @@ import Testing
     }
 
     @Test(.needs(.git)) func theProgramsOfThePageWork() throws {
-        let page = try #require(text(of: Repository.path("docs/lab/libraries.md")))
+        let page = try #require(text(of: Repository.path("docs/libraries.md")))
         let code = page.matches(of: /```swift\n([\s\S]+?)```/).map { $0.1 }
         try #require(code.count == 3)
         let repository = directory.file("hearsay")
