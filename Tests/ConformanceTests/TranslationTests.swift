@@ -39,10 +39,14 @@ import Testing
     @Test func theTableOfTheREADMEIsFromTheComparison() throws {
         let readme = try #require(text(of: Repository.path("README.md")))
         let table = try #require(readme.split(separator: "\n\n").first { $0.hasPrefix("| | Hearsay ") })
+        #expect(Page(String(table)).figures.count > 10)
         let measured = Set(try Page(file: "docs/comparison.md").figures.map(Page.rounded))
-        let shown = Page(String(table)).figures.map(Page.rounded)
-        #expect(shown.count > 10)
-        #expect(shown.filter { !measured.contains($0) } == [])
+        let simulated = Set(try Page(file: "docs/lab/experiment-results.md").figures.map(Page.rounded))
+        for row in table.split(separator: "\n") {
+            let source = row.contains("[simulated]") ? simulated : measured
+            let shown = Page(String(row)).figures.map(Page.rounded)
+            #expect(shown.filter { !source.contains($0) } == [], "\(row)")
+        }
     }
 
     @Test(arguments: [

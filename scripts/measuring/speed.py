@@ -17,15 +17,6 @@ WORKLOADS = {
     "lookup, depth 1": "route -c 32 -t 100 -b 2 -n look-",
     "lookup, depth 16": "route -c 32 -d 16 -t 100 -b 2 -n look-",
 }
-# Raw files record a commit. These commits are releases.
-RELEASES = {
-    "cb0c3ba": "0.7.0",
-}
-
-
-def release(commit: str) -> str:
-    """The number of the release, or the commit itself if it is not in RELEASES."""
-    return RELEASES.get(commit[:7], f"`{commit}`")
 
 
 class Speed:
@@ -73,11 +64,11 @@ class Speed:
         raw = self.raw
         rounds = len(next(iter(self.turns.values()))[PLAIN])
         parts = [
-            f"Hearsay {release(raw['commit'])} on {raw['cores']} cores of {raw['machine']}.",
+            f"Hearsay {raw['release']} (`{raw['commit']}`) on {raw['cores']} cores of {raw['machine']}.",
             "The servers had one core, and the load another." if raw["pinned"] else "Servers and load shared them.",
             f"Rounds: {rounds} of {raw['seconds']:g} s.",
             f"JVM: `{raw['heap']}`, warmed up for {raw['warm_up_s']:g} s with each workload." if raw["heap"] else "",
-            f"Load average at the start: {raw['load_average']}." if "load_average" in raw else "",
+            f"Other processes used {raw['busy_cores']} cores at the start.",
             f"Wrong responses: {self.wrong() or 'none'}.",
         ]
         return pages.paragraph(" ".join(filter(None, parts)))
