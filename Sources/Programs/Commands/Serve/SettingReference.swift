@@ -156,9 +156,10 @@ struct SettingReference {
             """),
         "gossip.gateUnknownTopics": .init(
             """
-            Whether unknown topics get an error that makes clients keep their routes. Not set: while the node lacks brokers that it knows of, \
-            and in `protect` and `replicate` after its last brokers have timed out. \
-            `true`: in `protect` and `replicate` also at the first start and while isolated. `false`: never
+            Whether a node that may lack brokers answers "name server not ready" instead of "no such topic", so that clients \
+            keep their routes. If unset, it does so while it waits for brokers that it knows of. In `protect` and `replicate`, \
+            it also does so after its last broker has timed out. In these two modes, `true` adds the node's first start and \
+            the time while it is isolated. `false` turns this off
             """, default: "not set"),
         "probes.enabled": .init("Whether nodes connect to brokers to probe them", flag: "--no-probes"),
         "probes.advertisedNetworks": .init(
