@@ -1,16 +1,21 @@
 #!/usr/bin/env python3
-"""Puts README.md, and every file that it leads to, into a package, so that links work there as they do in the repository.
+"""Copies README.md, and the documents that it links to, into a package, so that their links work there too.
 
-  documents.py ROOT SHARE    into SHARE/doc/hearsay, under the same names; what is in SHARE/hearsay is linked to instead
-  documents.py SHARE         looks for links that lead nowhere; names them, and ends with status 1
+  documents.py ROOT SHARE    copies into SHARE/doc/hearsay; files of SHARE/hearsay become symbolic links
+  documents.py SHARE         prints the broken links, and exits with 1 if there are any
+
+Source code, scripts and their data stay out of the package. A link to such a file becomes text that names its path.
 """
 
 import os
 import re
 import shutil
 import sys
+from collections.abc import Iterator
+from pathlib import Path
 
 LINK = re.compile(r"\]\(([^)#\s]+)[^)]*\)|src(?:set)?=\"([^\"]+)\"")
+LINK_WITH_TEXT = re.compile(r"\[([^\[\]]*)\]\(([^)#\s:]+)(?:#[^)]*)?\)")
 # What a package has for programs, too: its place in the repository, and in SHARE/hearsay.
 SHARED = {
     "cluster.yaml": "demonstration.yaml",
@@ -20,9 +25,40 @@ SHARED = {
     "deploy/kubernetes": "kubernetes",
     "deploy/monitoring": "monitoring",
 }
+# Besides Markdown pages, a package has only linked files from these places.
+SHIPPED = ["LICENSE", "docs", "bench/results", *SHARED]
 
 
-def main(root, share):
+def is_within(path: str, place: str) -> bool:
+    return (path + "/").startswith(place + "/")
+
+
+def is_shipped(path: str) -> bool:
+    return path.endswith(".md") or any(is_within(path, place) for place in SHIPPED)
+
+
+def resolve(page: str, link: str) -> str:
+    """Returns the target of a page's link as a path from the root."""
+    return os.path.normpath(os.path.join(os.path.dirname(page), link))
+
+
+def links(page: str, text: str) -> list[str]:
+    """Returns the files and directories that a page links to."""
+    found = [one or other for one, other in LINK.findall(text)]
+    return [resolve(page, link) for link in found if ":" not in link]
+
+
+def packaged_text(page: str, text: str) -> str:
+    """Replaces the links to files that are not shipped."""
+
+    def replace(link: re.Match[str]) -> str:
+        target = resolve(page, link[2])
+        return link[0] if is_shipped(target) else f"{link[1]} (`{target}` in the repository)"
+
+    return LINK_WITH_TEXT.sub(replace, text)
+
+
+def install(root: str, share: str) -> None:
     documents = os.path.join(share, "doc", "hearsay")
     waiting, seen = ["README.md"], set()
     while waiting:
@@ -30,43 +66,37 @@ def main(root, share):
         if path in seen:
             continue
         seen.add(path)
-        if path.endswith(".md"):
-            waiting += links(root, path)
-        place = next((place for place in SHARED if (path + "/").startswith(place + "/")), None)
-        target = os.path.join(documents, place or path)
-        os.makedirs(os.path.dirname(target), exist_ok=True)
-        if place is None and os.path.isdir(os.path.join(root, path)):
-            shutil.copytree(os.path.join(root, path), target, copy_function=shutil.copyfile, dirs_exist_ok=True)
-        elif place is None:
-            shutil.copyfile(os.path.join(root, path), target)
-        elif not os.path.lexists(target):
-            shared = os.path.join(share, "hearsay", SHARED[place])
-            os.symlink(os.path.relpath(shared, os.path.dirname(target)), target)
+        place = next((place for place in SHARED if is_within(path, place)), None)
+        source, target = Path(root, path), Path(documents, place or path)
+        target.parent.mkdir(parents=True, exist_ok=True)
+        if place is not None:
+            if not target.is_symlink():
+                target.symlink_to(os.path.relpath(Path(share, "hearsay", SHARED[place]), target.parent))
+        elif source.is_dir():
+            waiting += [os.path.join(path, name) for name in os.listdir(source)]
+        elif path.endswith(".md"):
+            text = packaged_text(path, source.read_text(encoding="utf-8"))
+            target.write_text(text, encoding="utf-8")
+            waiting += links(path, text)
+        else:
+            shutil.copyfile(source, target)
 
 
-def links(root, path):
-    """The files and folders that a page leads to, from the root."""
-    with open(os.path.join(root, path), encoding="utf-8") as file:
-        found = [one or other for one, other in LINK.findall(file.read())]
-    return [os.path.normpath(os.path.join(os.path.dirname(path), one)) for one in found if ":" not in one]
-
-
-def lost(share):
-    """Every link of an installed page that leads nowhere."""
+def broken_links(share: str) -> Iterator[str]:
     documents = os.path.join(share, "doc", "hearsay")
-    for folder, _, names in os.walk(documents, followlinks=True):
-        for name in sorted(names):
-            path = os.path.relpath(os.path.join(folder, name), documents)
-            for target in links(documents, path) if name.endswith(".md") else []:
-                if not os.path.exists(os.path.join(documents, target)):
-                    yield "%s leads to %s, which is not there" % (path, target)
+    for directory, _, names in os.walk(documents, followlinks=True):
+        for name in sorted(name for name in names if name.endswith(".md")):
+            page = os.path.relpath(os.path.join(directory, name), documents)
+            for target in links(page, Path(documents, page).read_text(encoding="utf-8")):
+                if not Path(documents, target).exists():
+                    yield f"{page} leads to {target}, which is not there"
 
 
 if __name__ == "__main__":
     if len(sys.argv) == 3:
-        main(*sys.argv[1:])
+        install(*sys.argv[1:])
     elif len(sys.argv) == 2:
-        faults = list(lost(sys.argv[1]))
+        faults = list(broken_links(sys.argv[1]))
         print("\n".join(faults) or "all links work")
         sys.exit(1 if faults else 0)
     else:
