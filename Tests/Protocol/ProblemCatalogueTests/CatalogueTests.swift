@@ -121,7 +121,7 @@ import Testing
             // The ordinary message lacks "at NODE only", and a reader searches for that message.
             let forms = texts(problem).map { $0.english.replacing("[ at {nodes*} only]", with: "") }
             let cells = forms.map {
-                Template.fill($0, values).replacing(/`.*?`|--\w+/) { $0.0.first == "`" ? "\($0.0)" : "`\($0.0)`" }
+                Template.fill($0, values).replacing(/`.*?`|--[\w\-]+/) { $0.0.first == "`" ? "\($0.0)" : "`\($0.0)`" }
             }
             let rest = "\(problem.level) | \(problem.alert.map { "`\($0)`" } ?? "") | \(cells[1])"
             if let row = rows.firstIndex(where: { $0.rest == rest }) {
@@ -135,9 +135,11 @@ import Testing
         let head = """
             \(symptoms)<!-- Generated from the module ProblemCatalogue: HEARSAY_REWRITE=1 scripts/test --filter ProblemCatalogueTests -->
 
-            The most harmful problems come first. Each has a [level](monitoring.md#levels). The [alert](metrics.md#alerts) fires if the problem lasts; an alert that covers
-            several problems has the level of the mildest. If your own list of nodes differs from that of every node, that is only a notice.
-            Words in capitals stand for names and numbers; NAME is the node, broker, topic or view that the problem is about.
+            The most harmful problems come first. Words in capitals stand for names and numbers. NAME is the node, broker, topic or view that the problem is about.
+
+            - The [level](monitoring.md#levels) is the one that `status` shows. One exception: if the list of nodes that you give to a command differs from the lists of all nodes, that is only a notice.
+            - The [alert](metrics.md#alerts) fires in Prometheus if the problem lasts. Several problems can share an alert, which then has the lowest of their levels.
+              So a critical problem may raise only a warning.
 
             | problem | level | alert | what to do |
             | --- | --- | --- | --- |
