@@ -44,6 +44,34 @@ import Testing
         }
     }
 
+    /// A change to the row of the table of trades as a command of sed, and what the script and the README then show.
+    @Test(arguments: [("s/→[0-9]+!/→765!/g", true, "| 765 |"), ("s/!//g", false, "shows no loss")])
+    func theSimulatedRowFollowsTheTableOfTrades(change: String, isLoss: Bool, expected: String) throws {
+        let checkout = try checkout()
+        let edit = "sed -i -E '/^. .minority-node/\(change)' docs/lab/experiment-results.md; "
+        let (ending, said) = try checkout.run(edit + script("comparison") + " && cat README.md")
+        #expect(ending == .exit(isLoss ? 0 : 1) && said.contains(expected), "\(said)")
+    }
+
+    /// A server that did not carry the site's load leaves the recorded site in place.
+    @Test(arguments: [("{}", true), ("{'Hearsay': {'kind': 'saturated', 'reason': 'saturated'}}", false)])
+    func aNewComparisonBringsItsSite(faults: String, isTaken: Bool) throws {
+        let checkout = try checkout([
+            "merge.py": """
+            import json
+            raw = json.load(open("\(Self.speed)"))
+            raw["sites"] = json.load(open("bench/results/peers/sites.json"))["sites"]
+            raw["site_faults"] = {site: \(faults) for site in raw["sites"]}
+            for servers in raw["sites"].values():
+                servers["Hearsay"][0]["residentBytes"] = 870 * 2**20
+            json.dump(raw, open("new.json", "w"))
+            """
+        ])
+        let merge = try OptionalTool.python.path() + " merge.py; "
+        let (ending, said) = try checkout.run(merge + script("comparison new.json") + " && cat README.md")
+        #expect(ending == .exit(0) && said.contains("| 870 MiB |") == isTaken, "\(said)")
+    }
+
     /// The cores that other processes use, what hearsay-bench does after it has written its file, and why nothing is recorded.
     @Test(arguments: [
         (0.1, "echo MISSED; exit 1", nil), (1.5, "echo reached", "other processes use 1.5 cores"),
@@ -63,10 +91,24 @@ import Testing
         let (ending, said) = try checkout.run(prepare + script("benchmarks --programs bin --measure scale"))
         #expect(ending == .exit(refusal == nil ? 0 : 1) && said.contains(refusal ?? "scale took"), "\(said)")
         let page = try #require(text(of: checkout.directory.file("bench/results/README.md")))
-        let rows =
-            "| x (ms) | 3.00 (1.00–4.00) | at most 2, **missed** |\n"
-            + "| p99 (ms) | 8.00 (1.00–9.00) | at most 2, **missed** |\n\nCommit `abcdefg`"
+        let rows = "| x (ms) | 3.00 (1.00–4.00) |\n| p99 (ms) | 8.00 (1.00–9.00) |\n\nCommit `abcdefg`"
         #expect(page.contains(rows) == (refusal == nil))
+    }
+
+    /// The step before `capacity` fails, because its result file has no measurements. Status 1 is an inconclusive capacity.
+    @Test(arguments: [0, 1]) func aConclusiveCapacityIsRecordedAfterAFailedStep(status: Int) throws {
+        let checkout = try checkout([
+            "bin/hearsay": "#!/bin/sh\necho hearsay 9.9.9\n",
+            "bin/hearsay-bench":
+                "#!/bin/sh\nfor last; do :; done\ncat figures >\"$last\"\ncat output\nexit \(status)\n",
+            "figures": #"{"figures": []}"#,
+            "output": "search 1 of 5\n\nhearsay handles 7 registrations a second.\n",
+        ])
+        let prepare = "chmod +x bin/*; echo 'def busy_cores(): return 0' >>scripts/measuring/host.py; "
+        let (ending, said) = try checkout.run(prepare + script("benchmarks --programs bin --measure sites capacity"))
+        #expect(ending == .exit(1) && said.contains("These steps failed: sites"), "\(said)")
+        let page = try #require(text(of: checkout.directory.file("docs/lab/benchmarks.md")))
+        #expect(page.contains("```text\nhearsay handles 7 registrations a second.\n```") == (status == 0))
     }
 
     @Test(arguments: [
@@ -78,6 +120,7 @@ import Testing
             "bin/hearsay-bench": "#!/bin/sh\nfor last; do :; done\ntee \"$last\" <result\n",
             "result": """
             {"measurements": [{"notes": ["\(note)"], "probes": {"listeningBrokers": 1000, "answeringBrokers": \(answering)},
+            "latencies": [1, 2, 3, 4, 5],
             "repetitions": [{"answered": 1, "seconds": 1, "cpuMicroseconds": 1, "residentBytes": 1}]}]}
             """,
         ])
@@ -87,7 +130,7 @@ import Testing
         let (ending, said) = try checkout.run(prepare + script("benchmarks --programs bin --measure sites"))
         #expect(ending == .exit(refusal == nil ? 0 : 1), "\(said)")
         #expect(said.contains(refusal ?? "| many brokers | 1,000 |"), "\(said)")
-        // The other table of the page keeps its own release.
+        // The other tables of the page keep their own release.
         let page = try #require(text(of: checkout.directory.file("docs/lab/benchmarks.md")))
         #expect(page.ranges(of: "Hearsay 9.9.9").count == (refusal == nil ? 1 : 0))
     }
