@@ -32,7 +32,7 @@ public struct BenchSection: Sendable {
     public var rows: [[Cell]] = []
     /// What was left out, which models were used.
     public var notes: [String] = []
-    /// The goals of bench/results/README.md that this measurement is about.
+    /// The goals that this measurement is about.
     public var goals: [Goal] = []
 
     /// An empty section.

@@ -7,7 +7,7 @@ import Testing
 /// What TCP does about a link that carries nothing for a while and then does again: everything comes, late and in order.
 @Suite struct SilenceTests {
     /// What Linux 6.18 did between two network namespaces whose packets were dropped: who did something how many seconds into the
-    /// silence, and how many seconds later it was noticed at the other end. `bench/experiments/tcp-silence.py` measures it.
+    /// silence, and how many seconds later it was noticed at the other end. `scripts/tcp-silence` measures it.
     struct Late: Sendable {
         enum Action { case write, close, writeWatched, connect }
         var action: Action

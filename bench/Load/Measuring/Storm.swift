@@ -111,7 +111,7 @@ public struct Storm {
 }
 
 extension Storm {
-    /// The goals (bench/results/README.md), for 300 brokers of 10,000 topics.
+    /// The goals, for 300 brokers of 10,000 topics.
     private static let slowestLookup = 10.0
     private static let bytesPerEntry = 42.0
 
