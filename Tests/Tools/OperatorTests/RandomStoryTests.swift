@@ -19,11 +19,13 @@ import Testing
 ///
 /// `HEARSAY_STORIES=1-500` selects other seeds. docs/monitoring.md lists what no node can know, and no story draws that.
 @Suite(.slow) struct RandomStoryTests {
-    private static var seeds: ClosedRange<UInt64> {
-        let ends = (ProcessInfo.processInfo.environment["HEARSAY_STORIES"] ?? "1-12").split(separator: "-").compactMap {
-            UInt64($0)
-        }
-        return (ends.min() ?? 1)...(ends.max() ?? 1)
+    /// Each of these has shown a fault that the first twelve do not.
+    private static let regressions: [UInt64] = [27, 33, 43, 58]
+
+    private static var seeds: [UInt64] {
+        guard let range = ProcessInfo.processInfo.environment["HEARSAY_STORIES"] else { return (1...12) + regressions }
+        let ends = range.split(separator: "-").compactMap { UInt64($0) }
+        return Array((ends.min() ?? 1)...(ends.max() ?? 1))
     }
 
     @Test(arguments: seeds) func theVerdictFollowsTheSends(seed: UInt64) {

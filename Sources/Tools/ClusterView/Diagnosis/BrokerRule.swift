@@ -45,6 +45,7 @@ struct BrokerRule {
         let latest = own.filter { $0.age <= newest + Self.simultaneous }.map(\.kind)
         if latest.contains(.unregistered) { return isDrained ? .drainedAndStopped : .stopped }
         if own.isEmpty, isStoppedAsPlanned { return .drainedAndStopped }
+        if own.contains(where: \.mayOnlyLackItsPort) { return .undecided }
         if latest.contains(.dropped), !latest.contains(.listed) { return .gone }
         let isOverdue =
             own.isEmpty
@@ -100,7 +101,7 @@ struct BrokerRule {
         } else if let (departure, ago) = node.lastEvent(of: key, ReplicaWords.departures) {
             if [.refused, .conflict].contains(departure.kind) { return .refused }
             if own == nil, departure.kind == .connectionClosed { silence = ago }
-        } else if own == nil {
+        } else if own == nil, !node.hasWaitedInVain {
             // A node ignores the light heartbeats of a broker that has not registered with it.
             let registration = min(
                 Waits.settlingMillis, (newest.entry?.registrationAgeMillis ?? Waits.settlingMillis) + slack)
@@ -110,4 +111,9 @@ struct BrokerRule {
         let isBack = witnesses.contains { $0.returned ?? .max > slack }
         return isBack && silence - newest.age > slack ? .cut : .undecided
     }
+}
+
+extension NodeReading {
+    /// Whether the node itself has stopped waiting for its first registration.
+    fileprivate var hasWaitedInVain: Bool { status?.warnings?.contains { $0.problem == .noBrokers } == true }
 }

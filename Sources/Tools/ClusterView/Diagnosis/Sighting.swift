@@ -46,6 +46,13 @@ struct Sighting: Sendable {
         return isLate && (knowsInterval && age - slack > lateAfter || age > Lateness.certain(timeout: timeout))
     }
 
+    /// Whether its connection is open, and its next heartbeat is not due. Then a closed port looks like a crash to a node that
+    /// has no connection, such as one that has just restarted.
+    var mayOnlyLackItsPort: Bool {
+        guard let entry, entry.connected != false, kind == .doubtful || kind == .excluded else { return false }
+        return age <= lateAfter - slack
+    }
+
     func isAt(_ other: String?) -> Bool { address == nil || other == nil || address == other }
 }
 

@@ -13,18 +13,22 @@ extension ClusterComparison {
     static func reported(_ readings: [NodeReading]) -> [ClusterDifference] {
         var findings: [ClusterDifference.Key: Finding] = [:]
         let talking = readings.filter { $0.isUp && $0.gossip?.isOn == true }
+        let unread = readings.filter { !$0.isUp }.names
         for reading in talking {
             for var divergence in reading.gossip?.divergences ?? [] where divergence.isReported {
-                var wasLost = false
+                var isNetworkFault = false
                 if divergence.side == .teller, let name = divergence.broker,
                     let lost = reading.lost(ReplicaKey(name: name, id: divergence.id ?? 0))
                 {
-                    (divergence.sinceMillis, wasLost) = (lost.duration, true)
+                    (divergence.sinceMillis, isNetworkFault) = (lost.duration, true)
                     divergence.advice = "check the network from \(host(of: lost.address)) to \(reading.name)"
+                } else if divergence.side == .peer, unread.contains(divergence.peer), let address = divergence.address {
+                    isNetworkFault = true
+                    divergence.advice = "check the network from \(host(of: address)) to \(divergence.peer)"
                 }
                 let key = ClusterDifference.Key(kind: divergence.commonKind, subject: divergence.subject)
                 findings[key, default: Finding(divergence)].add(divergence, from: reading.name)
-                if wasLost { findings[key]?.wasLost = true }
+                if isNetworkFault { findings[key]?.isNetworkFault = true }
             }
         }
         return findings.sorted { $0.key < $1.key }.map { key, finding in
@@ -34,7 +38,8 @@ extension ClusterComparison {
                 sinceMillis: finding.since,
                 text: finding.divergence.safeText, advice: finding.divergence.advice, isReportedByNodes: true,
                 cause: key.kind == .missing || key.kind == .late ? .noHeartbeats : nil,
-                statement: finding.divergence.statement, mayBeUnlisted: key.kind == .missing && !finding.wasLost)
+                statement: finding.divergence.statement,
+                mayBeUnlisted: key.kind == .missing && !finding.isNetworkFault)
         }
     }
 }
@@ -43,8 +48,8 @@ extension ClusterComparison {
 private struct Finding {
     var divergence: GossipReport.Divergence
     var since: Int64?
-    /// Whether a node that lacks the broker has had it.
-    var wasLost = false
+    /// Whether a node that lacks the broker has had it, or does not answer here either.
+    var isNetworkFault = false
     private var here: Set<String> = []
     private var there: Set<String> = []
     private var pairs: Set<[String]> = []
