@@ -86,8 +86,9 @@ extension NodeReading {
         // A node reports a broker as lost only until it returns, so that is later than any unregistration.
         for lost in status.lost ?? [] where lost.isReplaced != true {
             let key = ReplicaKey(name: lost.name, id: lost.id)
-            addRemoval(
-                key, lost.silenceMillis == nil ? .dropped : .expired, lost.cluster, lost.address, age: lost.duration)
+            // A learned broker had no connection that could close.
+            let hasClosed = lost.silenceMillis == nil && events[key]?.last?.kind != .learnedDropped
+            addRemoval(key, hasClosed ? .dropped : .expired, lost.cluster, lost.address, age: lost.duration)
         }
         for event in status.events.reversed() where event.kind == .unregistered {
             let key = ReplicaKey(name: event.broker ?? "", id: event.id ?? 0)

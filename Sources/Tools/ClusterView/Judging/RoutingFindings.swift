@@ -72,21 +72,28 @@ extension ClusterJudgement {
         let orders = readings.filter { $0.gossip?.state != .warming }.flatMap { reading in
             (reading.status?.brokenOrders ?? []).map { (node: reading.name, order: $0) }
         }
-        return Dictionary(grouping: orders, by: \.order.topic).map { topic, orders in
-            let missing = Set(orders.flatMap(\.order.missing)).sorted()
-            var finding = ClusterFinding(
-                Statement(.orderedTopic, topic, [.brokers: missing.listed]), noun: "topic", members: missing)
-            let paths = missing.map { group in
-                diagnosis.brokenPart(from: group, to: orders.filter { $0.order.missing.contains(group) }.map(\.node))
+        return Dictionary(grouping: orders, by: \.order.topic).flatMap { topic, orders in
+            let paths = Set(orders.flatMap(\.order.missing)).sorted().map { group in
+                let nodes = orders.filter { $0.order.missing.contains(group) }.map(\.node)
+                return (group: group, blamed: diagnosis.brokenPart(from: group, to: nodes))
             }
-            finding.blamed = paths.compactMap { $0 }.first
-            // Nodes of earlier releases do not report this as an outage.
-            let earlier = readings.compactMap(\.status).filter { $0.topics?.deleted == nil }
-            if earlier.contains(where: { $0.topics?.inUse.contains(TopicReport.key(topic.utf8)) != false }) {
-                finding.level = .critical
+            // Each cause gets a finding, because the advice to start a group must not include one that runs.
+            return grouped(paths) { [$0.blamed?.causeKey] }.map {
+                brokenOrder(of: topic, lacking: $0.map(\.group), blaming: $0[0].blamed)
             }
-            return finding
         }
+    }
+
+    private func brokenOrder(of topic: String, lacking groups: [String], blaming blamed: BrokenPart?) -> ClusterFinding
+    {
+        var finding = ClusterFinding(
+            Statement(.orderedTopic, topic, [.brokers: groups.listed]), noun: "topic", members: groups, blaming: blamed)
+        // Nodes of earlier releases do not report this as an outage.
+        let earlier = readings.compactMap(\.status).filter { $0.topics?.deleted == nil }
+        if earlier.contains(where: { $0.topics?.inUse.contains(TopicReport.key(topic.utf8)) != false }) {
+            finding.level = .critical
+        }
+        return finding
     }
 
     private static func missingTopics(_ statuses: [NodeStatus]) -> [ClusterFinding] {
