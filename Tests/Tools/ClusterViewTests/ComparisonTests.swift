@@ -124,7 +124,7 @@ struct Scene: Sendable, CustomTestStringConvertible {
             rows: ["missing a:0 ns-1|ns-2 -"],
             words: [
                 "ns-2 does not list a:0, but ns-1 lists it",
-                "check the network from 10.0.0.5 to ns-2 (10.0.1.2:9876), and that its namesrvAddr lists 10.0.1.2:9876",
+                "check the network from 10.0.0.5 to ns-2 (10.0.1.2:9876), and that the broker's namesrvAddr lists 10.0.1.2:9876",
             ]),
         Scene(
             name: "Apache's beside ours",

@@ -45,7 +45,7 @@ struct BrokerRule {
         let latest = own.filter { $0.age <= newest + Self.simultaneous }.map(\.kind)
         if latest.contains(.unregistered) { return isDrained ? .drainedAndStopped : .stopped }
         if own.isEmpty, isStoppedAsPlanned { return .drainedAndStopped }
-        if own.contains(where: \.mayOnlyLackItsPort) { return .undecided }
+        if own.contains(where: \.isRemoved), own.contains(where: \.mayOnlyLackItsPort) { return .undecided }
         if latest.contains(.dropped), !latest.contains(.listed) { return .gone }
         let isOverdue =
             own.isEmpty

@@ -97,7 +97,7 @@ struct ReplicaWords {
         case .noHeartbeats: break
         }
         guard mayBeUnlisted else { return checkNetwork }
-        return checkNetwork + ", and that its namesrvAddr lists "
+        return checkNetwork + ", and that the broker's namesrvAddr lists "
             + enumeration(there.map { $0.node.address.description })
     }
 
