@@ -159,6 +159,9 @@ import Testing
         ("unregistered a, keyValueChanged c, unregistered b", "a c b"),
         ("unregistered a, unregistered b, registered a, registered b", "ab ab"),
         ("expired a, connectionClosed c, expired b", "ab c"),
+        ("registered a, state c, registered b", "ab c"),
+        ("registered a, configured c, registered b", "ab c"),
+        ("expired a, peerUp c, expired b", "ab c"),
     ])
     func brokersThatLeaveInTurnShareNoLine(story: String, members: String) {
         let events = story.split(separator: ", ").enumerated().flatMap { second, step in

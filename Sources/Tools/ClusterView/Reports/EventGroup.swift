@@ -108,7 +108,9 @@ public struct EventGrouper: Sendable {
         for line in lines {
             let nodes = line.nodes.isEmpty ? [""] : line.nodes
             let pairs = nodes.map { [$0, line.subject ?? ""] }
-            for node in nodes where trends[node]?.trend != line.trend { trends[node] = (line.trend, result.count) }
+            if let trend = line.trend {
+                for node in nodes where trends[node]?.trend != trend { trends[node] = (trend, result.count) }
+            }
             let key = key(line)
             var place = result.count
             if let key, let index = open[key], line.wallMillis - result[index].wallMillis <= window,
@@ -136,8 +138,10 @@ extension EventGroup {
     /// Whether something leaves or fails, or returns. Unlike `Phase`, it does not ask whether that is planned.
     fileprivate enum Trend { case down, up, neither }
 
-    fileprivate var trend: Trend {
+    /// Nil for a node's routine reports about itself and its peers, which must not split a line of brokers.
+    fileprivate var trend: Trend? {
         switch kind {
+        case EventKind(rawValue: "state"), .configured, .peerUp: nil
         case .unregistered, .closing, .held, .learnedDropped, .problemClosed: .down
         case .reregistered, .learned: .up
         default: phase == .began ? .down : phase == .ended ? .up : .neither
