@@ -147,7 +147,9 @@ struct Liveness {
         let silentSince = observed.silentSince(step)
         let suspectAt = min(goneAt, silentSince + step.timeouts.suspect)
         let unreachableAt = min(goneAt, silentSince + step.timeouts.unreachable)
-        let portSilentAt = observed.portSilentSince(step) + step.timeouts.suspect
+        // A silent port counts towards an outage, which changes routes. So it must be one that this node probes.
+        let portSilentAt =
+            observed.port.isUsable ? observed.portSilentSince(step) + step.timeouts.suspect : .distantFuture
         silence =
             if step.isReached(suspectAt, wasReached: silence == .broker) {
                 .broker

@@ -59,8 +59,37 @@ import Testing
         #expect(bench.detector.failed == [])
         pass(seconds: 2)
         #expect(bench.detector.failed == [Bench.id] && bench.state == .alive)
+        let problems = bench.detector.portProblems(now: bench.now)
+        #expect(problems.silent == [Bench.id] && problems.unprobed == [])
         bench.wait(.seconds(3)) { bench.answer() }
         #expect(bench.detector.failed == [])
+    }
+
+    /// A peer gives no probe target for a port that does not answer it.
+    @Test(arguments: [false, true]) func aLearnedBrokerWithoutATargetDependsOnThePeers(isRemembered: Bool) {
+        // One silent host would be an outage.
+        let (bench, learned) = (Bench(.protect, outageShare: 10), BrokerID.learned(ReplicaToken(number: 0)))
+        func pass(seconds: Int, answersPeer: Bool) {
+            bench.wait(.seconds(seconds)) {
+                bench.heartbeat()
+                bench.answer()
+                let isConsulted = exchange(&bench.effects, with: []).contains(.consultPeers(learned, nil))
+                let answer = answersPeer && isConsulted ? bench.now : nil
+                bench.handle(.broker(learned, .peer(.sign(bench.now, portAnswer: answer))))
+            }
+        }
+        bench.handle(.added(learned, host: "10.0.0.9"))
+        bench.handle(.broker(learned, .target(nil)))
+        if isRemembered { bench.handle(.broker(learned, .portExpected)) }
+        pass(seconds: 33, answersPeer: false)
+        #expect(bench.detector.failed == [])
+        pass(seconds: 2, answersPeer: false)
+        #expect(bench.detector.failed == (isRemembered ? [learned] : []))
+        #expect(bench.detector.isOutage == false)
+        for seconds in [3, 100] {
+            pass(seconds: seconds, answersPeer: true)
+            #expect(bench.detector.failed == [])
+        }
     }
 
     @Test func aPauseOfTheNodeFailsNoPort() {
