@@ -49,6 +49,7 @@ package struct EventKind: ReportedName {
     package static let started = Self(rawValue: "started")
     package static let stopped = Self(rawValue: "stopped")
     package static let crashed = Self(rawValue: "crashed")
+    package static let state = Self(rawValue: "state")
     package static let configured = Self(rawValue: "configured")
     package static let problemBegan = Self(rawValue: "problemBegan")
     package static let problemEnded = Self(rawValue: "problemEnded")

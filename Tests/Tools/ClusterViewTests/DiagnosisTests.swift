@@ -54,6 +54,10 @@ import Testing
         status.contested = [.init(name: "a", id: 0, sinceMillis: 9, addresses: [fine.address, copy.address])]
     }
 
+    private static func order(_ status: inout NodeStatus) {
+        status.brokenOrders = [.init(topic: "T", missing: ["a"])]
+    }
+
     /// The readings, and each cause as `level state parts <- kinds of its effects`.
     private static let cases: [(String, [NodeReading], [String])] = [
         ("all is well", [node(1, [fine]), node(2, [fine]), apache(3, [("a", 0, fine.address, "C")])], []),
@@ -102,6 +106,33 @@ import Testing
         (
             "a cut link to one of two masters", [node(1, [fine, copy], contest), node(2, [copy])],
             ["critical contested name a:0 <- content", "warning cut link a:0 ns-2 <- "]
+        ),
+        (
+            "a copy has unregistered, and the name is in no route until the next registration",
+            [node(1, [fine], events: [with(event(1, "unregistered", "a", ago: 300)) { $0.address = "copy:1" }], order)],
+            ["notice undecided  <- orderedTopic"]
+        ),
+        (
+            "a copy has crashed",
+            [
+                node(1, [fine]) {
+                    order(&$0)
+                    $0.lost = [.init(cluster: "Other", name: "a", id: 0, address: "copy:1", sinceMillis: 300)]
+                }
+            ], ["notice undecided  <- orderedTopic"]
+        ),
+        (
+            "the master has registered since its copy left",
+            [
+                node(
+                    1, [fine], events: [with(event(1, "unregistered", "a", ago: 500)) { $0.address = "copy:1" }],
+                    outage: .unregisteredTopics)
+            ], ["critical lacksTopics store a:0 <- "]
+        ),
+        (
+            "a node of 0.8.0 calls a failed port unprobed after a restart",
+            [node(1, [with(fine) { $0.unprobed = true }], outage: .unreachableTopics)],
+            ["critical undecided  <- topicOutage"]
         ),
         ("a lost store", [node(1, [fine], outage: .unregisteredTopics)], ["critical lacksTopics store a:0 <- "]),
         (

@@ -20,7 +20,7 @@ import Testing
 /// `HEARSAY_STORIES=1-500` selects other seeds. docs/monitoring.md lists what no node can know, and no story draws that.
 @Suite(.slow) struct RandomStoryTests {
     /// Each of these has shown a fault that the first twelve do not.
-    private static let regressions: [UInt64] = [27, 33, 43, 58, 123, 173]
+    private static let regressions: [UInt64] = [27, 33, 43, 58, 123, 173, 192, 217, 276]
 
     private static var seeds: [UInt64] {
         guard let range = ProcessInfo.processInfo.environment["HEARSAY_STORIES"] else { return (1...12) + regressions }

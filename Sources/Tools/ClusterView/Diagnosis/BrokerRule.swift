@@ -37,7 +37,7 @@ struct BrokerRule {
     func state(siblings: @autoclosure () -> [Sighting], hasBlindSpot: Bool) -> PartState {
         if !contests.isEmpty { return .contested }
         if witnesses.contains(where: { !$0.isAt(witnesses[0].address) }) { return .undecided }
-        if !witnesses.isEmpty { return portSilence == nil ? .running : .portSilent }
+        if !witnesses.isEmpty { return portSilence != nil ? .portSilent : hasRivalJustLeft ? .undecided : .running }
         let siblings = siblings()
         let own = sightings.filter { one in !siblings.contains { $0.address != nil && $0.address == one.address } }
         if own.isEmpty, !sightings.isEmpty { return .reassigned }
@@ -56,8 +56,16 @@ struct BrokerRule {
     /// For how long its port has answered none of the witnesses that probe it; nil if it answers, or never has.
     var portSilence: Int64? {
         let probing = witnesses.compactMap(\.entry).filter(\.isProbingEnabled)
-        guard probing.allSatisfy({ $0.unprobed == true || $0.portSilentMillis != nil }) else { return nil }
-        return probing.compactMap(\.portSilentMillis).min()
+        // A node that has just begun to probe the port has no answer, and reports no silence yet.
+        let isAnswered = probing.contains { $0.probe != .noAnswer && $0.unprobed != true && $0.portSilentMillis == nil }
+        return isAnswered ? nil : probing.compactMap(\.portSilentMillis).min()
+    }
+
+    /// Whether another address with its name and id has left since its last registration. That may have taken the id out of the
+    /// routes until its next one.
+    private var hasRivalJustLeft: Bool {
+        let registration = witnesses.map { $0.entry?.registrationAgeMillis ?? $0.age }.reduce(Waits.settlingMillis, min)
+        return sightings.contains { $0.isRemoved && !$0.isAt(witnesses[0].address) && $0.age < registration }
     }
 
     private var isDrained: Bool { readings.contains { $0.status?.drain(of: key.name) != nil } }
@@ -101,7 +109,7 @@ struct BrokerRule {
         } else if let (departure, ago) = node.lastEvent(of: key, ReplicaWords.departures) {
             if [.refused, .conflict].contains(departure.kind) { return .refused }
             if own == nil, departure.kind == .connectionClosed { silence = ago }
-        } else if own == nil, !node.hasWaitedInVain {
+        } else if own == nil, !node.reportsNoBrokers {
             // A node ignores the light heartbeats of a broker that has not registered with it.
             let registration = min(
                 Waits.settlingMillis, (newest.entry?.registrationAgeMillis ?? Waits.settlingMillis) + slack)
@@ -115,5 +123,5 @@ struct BrokerRule {
 
 extension NodeReading {
     /// Whether the node itself has stopped waiting for its first registration.
-    fileprivate var hasWaitedInVain: Bool { status?.warnings?.contains { $0.problem == .noBrokers } == true }
+    fileprivate var reportsNoBrokers: Bool { status?.warnings?.contains { $0.problem == .noBrokers } == true }
 }

@@ -96,6 +96,20 @@ package struct Diagnosis: Sendable {
         return self.nodes.hasBlindSpot || brokers.values.contains { $0.state.isAlive } ? .undecided : nil
     }
 
+    /// For a node's own report that it has no broker. Its advice holds only if the nodes that it names were not read.
+    /// If they were, and no link is cut, their brokers have failed.
+    func lackOfBrokers(at node: String) -> BrokenPart? {
+        let isOutdated = answering.contains { $0.name != node } && !brokers.isEmpty
+        return brokenPart(from: "", to: [node]) ?? (isOutdated ? .undecided : nil)
+    }
+
+    /// Whether a node that lacks a broker may be missing from its namesrvAddr. A node that has had the broker is listed. If the
+    /// node does not answer here either, the network is the likelier cause.
+    func mayBeUnlisted(_ node: String, by key: ReplicaKey) -> Bool {
+        guard let reading = answering.first(where: { $0.name == node }) else { return nodes.byName[node] == nil }
+        return reading.lost(key) == nil && reading.lastEvent(of: key, ReplicaWords.departures) == nil
+    }
+
     /// The worst of a broker's links to these nodes; nil if they are sound, or have no state.
     func brokenLink(from key: ReplicaKey, to nodes: [String]) -> BrokenPart? {
         guard let broker = brokers[key] else { return nil }

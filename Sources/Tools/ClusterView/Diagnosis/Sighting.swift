@@ -102,7 +102,12 @@ extension NodeReading {
 
     private func entries(of status: NodeStatus, _ events: [ReplicaKey: [NodeEvent]]) -> [ReplicaKey: [Sighting]] {
         let failed = obstacles.filter { [.excluded, .masterFailed, .autoDrained].contains($0.obstacle) }
-        let unanswering = Dictionary(failed.map { ($0.broker, $0.obstacle) }) { first, _ in first }
+        var unanswering = Dictionary(failed.map { ($0.broker, $0.obstacle) }) { first, _ in first }
+        // After a restart, 0.8.0 calls a failed port unprobed. If a drain hides the obstacle, only the outage shows the failure.
+        for outage in status.topics?.outages ?? [] where outage.problem.problem == .unreachableTopics {
+            let isUnprobed = status.brokers.contains { $0.name == outage.broker && $0.id == 0 && $0.unprobed == true }
+            if isUnprobed, unanswering[outage.broker] == nil { unanswering[outage.broker] = .masterFailed }
+        }
         var all: [ReplicaKey: [Sighting]] = [:]
         for entry in status.brokers {
             let key = ReplicaKey(name: entry.name, id: entry.id)

@@ -29,7 +29,7 @@ public enum ClusterComparison {
             unreachable(readings, diagnosis) + links(readings) + replicas(readings, diagnosis) + keyValues(readings)
             + routing(readings)
             + (topics?.differences(readings) ?? [])
-        return merged(direct, with: reported(readings), readings, diagnosis).map { difference in
+        return merged(direct, with: reported(readings, diagnosis), readings, diagnosis).map { difference in
             // The nodes advise to run `hearsay diff`. If their report is still here, it has found no details.
             guard difference.isReportedByNodes, difference.broker == nil else { return difference }
             var difference = difference
@@ -53,7 +53,7 @@ public enum ClusterComparison {
     static func brokerDifferences(_ readings: [NodeReading], _ diagnosis: Diagnosis) -> [ClusterDifference] {
         merged(
             links(readings) + replicas(readings, diagnosis) + routing(readings) + RouteComparison(readings).differences,
-            with: reported(readings), readings, diagnosis)
+            with: reported(readings, diagnosis), readings, diagnosis)
     }
 
     /// Those of `later` that were there in `earlier` too: what changes from one reading to the next is under way.
@@ -93,13 +93,15 @@ public enum ClusterComparison {
                 reading.isUp ? ReplicaView(node: reading, replica: table[key]) : nil
             }
             let broker = diagnosis.broker(key)
-            differences += missing(broker, views) + late(broker, views)
+            differences += missing(broker, views, diagnosis) + late(broker, views)
             differences += contested(broker, views) ?? moved(key, views)
         }
         return differences + clusterNames(readings)
     }
 
-    private static func missing(_ broker: BrokerDiagnosis, _ views: [ReplicaView]) -> [ClusterDifference] {
+    private static func missing(_ broker: BrokerDiagnosis, _ views: [ReplicaView], _ diagnosis: Diagnosis)
+        -> [ClusterDifference]
+    {
         let (key, there) = (broker.key, views.filter { $0.sight.isNotFirstHand })
         let here = views.filter { !$0.sight.isNotFirstHand }
         guard !there.isEmpty, !here.isEmpty else { return [] }
@@ -107,13 +109,14 @@ public enum ClusterComparison {
         let (words, cause) = (ReplicaWords(key: key, here: here, there: there), broker.cause(at: names))
         let isCopied = cause == .justStarted && there.allSatisfy { $0.sight.isServed == true && $0.node.hasJustStarted }
         let isCut = names.contains { broker.links[$0] == .cut }
+        let mayBeUnlisted = diagnosis.mayBeUnlisted(names[0], by: key)
         return [
             ClusterDifference(
                 kind: .missing, subject: "\(key)", broker: key.name, here: here.map(\.node.name), there: names,
                 sinceMillis: words.missingSince, text: words.missingText,
-                advice: words.missingAdvice(cause, isCut: isCut),
+                advice: words.missingAdvice(cause, isCut: isCut, mayBeUnlisted: mayBeUnlisted),
                 cause: cause, statement: isCopied ? Statement(.copiedBrokers, "\(key)", [.nodes: names.listed]) : nil,
-                mayBeUnlisted: words.mayBeUnlisted)
+                mayBeUnlisted: mayBeUnlisted)
         ]
     }
 

@@ -79,12 +79,8 @@ struct ClusterJudgement {
     }
 
     private func lackOfBrokers(at node: String, _ reported: Statement) -> ClusterFinding {
-        let blamed = diagnosis.brokenPart(from: "", to: [node])
-        guard let cut = diagnosis.cutBrokers[node] else {
-            // The node's own advice holds only if the nodes that it names were not read. Otherwise their brokers have failed.
-            let isOutdated = readings.contains { $0.name != node && $0.isUp } && !diagnosis.brokers.isEmpty
-            return ClusterFinding(reported, blaming: blamed ?? (isOutdated ? .undecided : nil))
-        }
+        let blamed = diagnosis.lackOfBrokers(at: node)
+        guard let cut = diagnosis.cutBrokers[node] else { return ClusterFinding(reported, blaming: blamed) }
         let missed = model.differences.filter { $0.cause == .noHeartbeats && $0.there.contains(node) }
         var statement = reported
         (statement.problem, statement.values[.number]) = (.allBrokersCut, "\(cut.count)")

@@ -10,25 +10,23 @@ extension ClusterComparison {
     static let allPermissions = "write permissions"
 
     /// What nodes report of each other, one row per kind and subject.
-    static func reported(_ readings: [NodeReading]) -> [ClusterDifference] {
+    static func reported(_ readings: [NodeReading], _ diagnosis: Diagnosis) -> [ClusterDifference] {
         var findings: [ClusterDifference.Key: Finding] = [:]
         let talking = readings.filter { $0.isUp && $0.gossip?.isOn == true }
-        let unread = readings.filter { !$0.isUp }.names
         for reading in talking {
             for var divergence in reading.gossip?.divergences ?? [] where divergence.isReported {
-                var isNetworkFault = false
-                if divergence.side == .teller, let name = divergence.broker,
-                    let lost = reading.lost(ReplicaKey(name: name, id: divergence.id ?? 0))
-                {
-                    (divergence.sinceMillis, isNetworkFault) = (lost.duration, true)
-                    divergence.advice = "check the network from \(host(of: lost.address)) to \(reading.name)"
-                } else if divergence.side == .peer, unread.contains(divergence.peer), let address = divergence.address {
-                    isNetworkFault = true
-                    divergence.advice = "check the network from \(host(of: address)) to \(divergence.peer)"
+                let broker = ReplicaKey(name: divergence.broker ?? "", id: divergence.id ?? 0)
+                let lacking = divergence.side == .teller ? reading.name : divergence.peer
+                let mayBeUnlisted = divergence.side == .neither || diagnosis.mayBeUnlisted(lacking, by: broker)
+                if !mayBeUnlisted, let address = divergence.address {
+                    divergence.advice = "check the network from \(host(of: address)) to \(lacking)"
+                }
+                if divergence.side == .teller, let lost = reading.lost(broker) {
+                    divergence.sinceMillis = lost.duration
                 }
                 let key = ClusterDifference.Key(kind: divergence.commonKind, subject: divergence.subject)
                 findings[key, default: Finding(divergence)].add(divergence, from: reading.name)
-                if isNetworkFault { findings[key]?.isNetworkFault = true }
+                if !mayBeUnlisted { findings[key]?.mayBeUnlisted = false }
             }
         }
         return findings.sorted { $0.key < $1.key }.map { key, finding in
@@ -39,7 +37,7 @@ extension ClusterComparison {
                 text: finding.divergence.safeText, advice: finding.divergence.advice, isReportedByNodes: true,
                 cause: key.kind == .missing || key.kind == .late ? .noHeartbeats : nil,
                 statement: finding.divergence.statement,
-                mayBeUnlisted: key.kind == .missing && !finding.isNetworkFault)
+                mayBeUnlisted: key.kind == .missing && finding.mayBeUnlisted)
         }
     }
 }
@@ -48,8 +46,8 @@ extension ClusterComparison {
 private struct Finding {
     var divergence: GossipReport.Divergence
     var since: Int64?
-    /// Whether a node that lacks the broker has had it, or does not answer here either.
-    var isNetworkFault = false
+    /// Whether each node that lacks the broker may be missing from its namesrvAddr.
+    var mayBeUnlisted = true
     private var here: Set<String> = []
     private var there: Set<String> = []
     private var pairs: Set<[String]> = []

@@ -77,7 +77,7 @@ struct ReplicaWords {
     }
 
     /// - Parameter isCut: whether the link is known to be cut, and not only suspected.
-    func missingAdvice(_ cause: ClusterDifference.Cause, isCut: Bool) -> String {
+    func missingAdvice(_ cause: ClusterDifference.Cause, isCut: Bool, mayBeUnlisted: Bool) -> String {
         switch cause {
         case .brokerSilent:
             let removal = freshest.map {
@@ -100,9 +100,6 @@ struct ReplicaWords {
         return checkNetwork + ", and that the broker's namesrvAddr lists "
             + enumeration(there.map { $0.node.address.description })
     }
-
-    /// A node that has received the broker's heartbeats before is in its namesrvAddr.
-    var mayBeUnlisted: Bool { departure == nil && lacking.lost(key) == nil }
 
     private var checkNetwork: String { "check the network from \(host) to \(theirPlaces)" }
 

@@ -141,7 +141,7 @@ extension EventGroup {
     /// Nil for a node's routine reports about itself and its peers, which must not split a line of brokers.
     fileprivate var trend: Trend? {
         switch kind {
-        case EventKind(rawValue: "state"), .configured, .peerUp: nil
+        case .state, .configured, .peerUp: nil
         case .unregistered, .closing, .held, .learnedDropped, .problemClosed: .down
         case .reregistered, .learned: .up
         default: phase == .began ? .down : phase == .ended ? .up : .neither
