@@ -4,6 +4,7 @@ usage: unshare -rnmupf --kill-child python3 faulty_dns.py HEARSAY STORY, in an e
 """
 
 import json
+import os
 import re
 import socket
 import struct
@@ -65,6 +66,7 @@ def log(name: str) -> str:
 
 def start(name: str, words: str, **variables: str) -> "subprocess.Popen[bytes]":
     variables |= {"HOME": str(Path(name).absolute()), "HEARSAY_GOSSIP_KEY": "5a" * 32}
+    variables |= {key: os.environ[key] for key in ("ASAN_OPTIONS", "TSAN_OPTIONS") if key in os.environ}
     with Path(f"{name}.out").open("w") as output:
         return subprocess.Popen([HEARSAY, *words.split()], env=variables, stdout=output, stderr=output)
 

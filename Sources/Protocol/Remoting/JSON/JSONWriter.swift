@@ -12,7 +12,8 @@ public struct JSONWriter: ~Copyable {
     /// How strings, integer keys and wide numbers look.
     public let dialect: JSONDialect
     /// Valid as long as `ByteWriter.appendJSON` runs, which alone makes writers.
-    private let output: UnsafeMutablePointer<ByteWriter>
+    /// It never changes, but as a `let` it causes false reports in the thread sanitizer; see scripts/testing/tsan_inout.c.
+    private var output: UnsafeMutablePointer<ByteWriter>
     /// Where the text begins.
     private let start: Int
     private let isSpaced: Bool
