@@ -17,7 +17,8 @@ struct RouteCommand: ParsableCommand {
             each NameServer that answers differently; --all-nodes shows all answers in a table.
 
             Exits with 0 if there is a route. Exits with 1 if there is none, or with --all-nodes if the NameServers disagree. \
-            Exits with 2 for wrong usage, and with 3 if no NameServer answers.
+            Exits with 2 for wrong usage, and with 3 if no NameServer answers. Without --all-nodes, an error such as \
+            "not ready" counts as no answer.
 
               hearsay route Orders --namesrv 10.0.0.1:9876,10.0.0.2:9876
               hearsay route Orders --config cluster.yaml --all-nodes

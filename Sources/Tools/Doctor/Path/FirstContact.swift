@@ -47,7 +47,7 @@ package enum PortFailure: Error, Equatable {
     func fix(for server: String) -> String? {
         switch self {
         case .unknownHost: "correct the name, or the DNS of this host"
-        case .refused: "check that the \(server) runs and listens at this port"
+        case .refused: "check that the \(server) runs and listens at this port, and that no firewall rejects it"
         case .silent: "check that its host is up, and that firewalls let this host reach the port"
         case .hung:
             "check whether the \(server) is hung or overloaded, and that this is not a broker's replication port (10912)"
