@@ -8,7 +8,7 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
     case cutOffTopics, brokerlessTopics, viewOutage, routesDiffer
     case contested, sharedAddress, missedElection, duplicateID, addressClash, changedBrokerID
     // Warnings: brokers are missing, or do not reach a node.
-    case mostNodesDown, isolated, partition, brokerOutOfSight, droppedTopics
+    case unansweringMaster, mostNodesDown, isolated, partition, brokerOutOfSight, droppedTopics
     case masterless, masterLost, masterSilent, masterOutOfReach, silentBroker, silentAtNode
     case excludedBroker, silentPort, autoDrained, lostBroker, replacedMaster, noBrokers, allBrokersCut, noHeartbeats
     case refusedBroker, refusedClient, refused, missing, unmappedBroker, orderedTopic, contestedSlave, movedSlave
@@ -85,6 +85,18 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                 several: Text(
                     "[{number} ]topics cannot be written through {nodes*}[ ({topics*})]: only other nodes receive heartbeats from {count} masters",
                     "[{number} 个 ]Topic 无法通过 {nodes*} 写入[（{topics*}）]：只有其他节点能收到 {count} 个 Master 的心跳"))
+        case .unansweringMaster:
+            Entry(
+                kind: .topicOutage,
+                sentence: Text(
+                    "the master of {subject} runs but does not answer {nodes*}, which therefore {nodes|reports|report} an outage ({topics*})",
+                    "{subject} 的 Master 仍在运行，但对 {nodes*} 无响应，因此被报告为无法写入（{topics*}）"),
+                advice: Text(
+                    "check the network between {nodes*} and the brokers. The routes still work, although HearsayTopicsUnwritable fires",
+                    "请检查 {nodes*} 与 Broker 之间的网络。虽然会触发 HearsayTopicsUnwritable，路由仍然可用。"),
+                several: Text(
+                    "{count} masters run but do not answer {nodes*}, which therefore {nodes|reports|report} an outage[ ({topics*})]",
+                    "{count} 个 Master 仍在运行，但对 {nodes*} 无响应，因此被报告为无法写入[（{topics*}）]"))
         case .brokerlessTopics:
             Entry(
                 kind: .topicOutage, level: .critical, alert: "HearsayTopicsUnwritable",

@@ -270,11 +270,11 @@ struct RoundEncoder: Sendable {
                 // In thousandths: a table of numbers needs no fractions.
                 json.member("registrations", Int64((polled.registrationsPerSecond * 1000).rounded()))
                 json.member("lookups", Int64((polled.lookupsPerSecond * 1000).rounded()))
-                let obstacles = polled.reading.obstacles
+                let obstacles = polled.obstacles
                 let silent = obstacles.filter { $0.obstacle == .autoDrained }.map(\.broker)
                 json.member("drained", unlessEmpty: (status.drained ?? []).map(\.name) + silent)
                 json.member("obstacles", unlessEmpty: obstacles)
-                json.member("sendsFail", unlessEmpty: polled.reading.groupsWithFailingSends)
+                json.member("sendsFail", unlessEmpty: polled.groupsWithFailingSends)
                 json.member("otherSources", unlessEmpty: Array((status.otherSources ?? []).prefix(3)))
                 if let views = status.views { json.member("views", views.map(\.name)) }
             }

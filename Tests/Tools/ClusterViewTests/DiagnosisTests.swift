@@ -252,6 +252,38 @@ import Testing
         #expect(status.findings.allSatisfy { $0.advice.hasPrefix("check the network") })
     }
 
+    @Test(arguments: [
+        (["a"], "the master of a runs but does not answer ns-1, which therefore reports an outage (T)"),
+        (["a", "b"], "2 masters run but do not answer ns-1, which therefore reports an outage (T)"),
+    ])
+    func aCutOffNodesOutageIsNotShownAsFailedSends(groups: [String], headline: String) {
+        let cutOff = Self.node(1, groups.map { broker($0, 0, age: 80_000) }) { status in
+            status.obstacles = groups.map { GroupObstacle($0, .masterFailed) }
+            status.topics?.outages = groups.map {
+                TopicReport.Outage(.unreachableTopics, broker: $0, topics: ["T"], count: 1, sinceMillis: 5)
+            }
+        }
+        let model = ClusterModel(cluster: "", readings: [cutOff, Self.node(2, groups.map { broker($0, 0, age: 400) })])
+        let outages = Verdict(model).attribution.problemGroups.filter { $0.kind == .topicOutage }
+        #expect(outages.map(\.headline) == [headline] && outages.map(\.level) == [.warning])
+        #expect(model.nodes[0].groupsWithFailingSends == [] && model.nodes[0].obstacles == [])
+        let alone = ClusterModel(cluster: "", readings: [cutOff]).nodes[0]
+        #expect(alone.groupsWithFailingSends == groups && alone.obstacles.map(\.broker) == groups)
+    }
+
+    @Test(arguments: [(400, "it has writable queues at a running master, but the node"), (80_000, "its sends fail")])
+    func routeSaysThatSendsFailOnlyIfNoNodeHearsTheMaster(ageAtPeer: Int64, start: String) throws {
+        let json = #"""
+            {"topic":"T","state":"notWritable","uptimeMillis":1,"obstacles":["no answer"],
+            "obstacleKinds":[{"broker":"a","kind":"masterFailed"}]}
+            """#
+        var answer = NodeAnswer<TopicState>("ns-1", .failure(.timeout))
+        answer.content = try JSONDecoder().decode(TopicState.self, from: Data(json.utf8))
+        let diagnosis = Diagnosis([Self.node(1, [Self.late]), Self.node(2, [broker("a", 0, age: ageAtPeer)])])
+        let text = try #require(TopicCause.all([answer], nearest: nil, diagnosis: diagnosis) { _ in "" }.first).text
+        #expect(text.hasPrefix(start), "\(text)")
+    }
+
     @Test func theAdviceForExcludedBrokersHasNoEmptyClause() {
         let excluded = Self.with(Self.late) { $0.aside = "machineSilent" }
         let found = ClusterComparison.differences([

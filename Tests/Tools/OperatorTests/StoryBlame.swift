@@ -134,7 +134,7 @@ struct StoryBlame {
                 failing.formUnion(groups)
                 if !groups.isEmpty, cluster.asked.contains(where: { $0 === node }) { failingTopics.insert(topic) }
             }
-            let marked = model.nodes[node.index].reading.groupsWithFailingSends
+            let marked = model.nodes[node.index].groupsWithFailingSends
             wrong += marked.filter { !failing.contains($0) && !isBroken($0) && master($0)?.topics.count == 3 }
                 .map { "console: sends to \($0) fail via \(node.host.name)" }
         }

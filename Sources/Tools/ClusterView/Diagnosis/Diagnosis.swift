@@ -80,6 +80,15 @@ package struct Diagnosis: Sendable {
 
     package func state(ofMasterOf group: String) -> PartState { master(of: group).state }
 
+    /// Whether the node that reports it only gets no answer from a master that runs. Its routes to that master still work.
+    func refutes(_ outage: TopicReport.Outage) -> Bool {
+        outage.problem.problem == .unreachableTopics && state(ofMasterOf: outage.broker) == .running
+    }
+
+    func refutes(_ group: GroupObstacle) -> Bool {
+        group.obstacle == .masterFailed && state(ofMasterOf: group.broker) == .running
+    }
+
     /// The first broken part on the path from a group's master to these nodes. Nil if all are sound, so that only its store is left.
     ///
     /// - Parameter group: empty for a node that has no broker at all. Then it is nil if no broker runs.

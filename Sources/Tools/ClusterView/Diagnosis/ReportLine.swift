@@ -33,7 +33,7 @@ extension ReportLine {
         if values[.count] != nil || group.kind == .noBrokers && members.count > 1
             || values[.topics] != nil && members.count > 3
         {
-            unnamed = group.statement.problem == .noLink ? members.map { "(\($0))" } : members
+            listMembers()
         }
     }
 
@@ -41,6 +41,12 @@ extension ReportLine {
         self.init(
             kind: group.kind.rawValue, level: group.level, subject: group.subject, sinceMillis: group.sinceMillis,
             headline: group.headline, members: group.members, advice: group.advice, statement: group.statement,
-            rank: group.rank, unnamed: group.subject == nil ? group.members : [], isDifference: true)
+            rank: group.rank, isDifference: true)
+        if group.subject == nil { listMembers() }
+    }
+
+    /// A member that is a pair of nodes has an "and" of its own.
+    private mutating func listMembers() {
+        unnamed = statement?.problem == .noLink ? members.map { "(\($0))" } : members
     }
 }

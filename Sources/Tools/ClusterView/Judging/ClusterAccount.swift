@@ -59,7 +59,7 @@ struct ClusterAccount: Sendable {
         disagreeing = disagreeing.filter { disagreements.contains($0.key) }
         for pair in disagreements where disagreeing[pair] == nil { disagreeing[pair] = now }
         model.disagreements = Set(disagreeing.filter { now - $0.value >= Self.disagreementPatience }.keys)
-        model.findings = ClusterJudgement(model, diagnosis).findings
+        model.judge(diagnosis)
         model.add(fresh)
         defer { fresh = [] }
         return fresh

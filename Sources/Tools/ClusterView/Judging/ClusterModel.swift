@@ -13,6 +13,10 @@ public struct ClusterModel: Sendable {
         public var registrationsPerSecond = 0.0
         /// Route lookups per second over the last heartbeat period.
         public var lookupsPerSecond = 0.0
+        /// The groups that take no sends through it, without those that the diagnosis refutes.
+        package var obstacles: [GroupObstacle] = []
+        /// The groups to which its routes lead sends that fail, sorted.
+        package var groupsWithFailingSends: [String] = []
 
         /// Its name in cluster.yaml.
         public var name: String { reading.name }
@@ -176,6 +180,12 @@ public struct ClusterModel: Sendable {
             differences = (lasting + reported).sorted { $0.key < $1.key }
             disagreements.formIntersection(earlier.disagreements)
         }
+        judge(diagnosis)
+    }
+
+    /// Call it when the readings and the differences are up to date.
+    mutating func judge(_ diagnosis: Diagnosis) {
+        for index in nodes.indices { nodes[index].judgeSends(diagnosis) }
         findings = ClusterJudgement(self, diagnosis).findings
     }
 

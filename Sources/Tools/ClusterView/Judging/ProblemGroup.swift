@@ -44,7 +44,8 @@ public struct ProblemGroup: Hashable, Sendable, Encodable {
     public static func all(_ findings: [ClusterFinding]) -> [ProblemGroup] {
         grouped(findings) { finding -> Key? in
             if finding.problem.several == nil { return nil }
-            let nodes = finding.problem == .cutOffTopics ? finding.statement.values[.nodes] : nil
+            let nodes =
+                [.cutOffTopics, .unansweringMaster].contains(finding.problem) ? finding.statement.values[.nodes] : nil
             return Key(
                 family: finding.problem.family, level: finding.level, nodes: nodes, cause: finding.blamed?.causeKey)
         }.map(ProblemGroup.init)
@@ -64,7 +65,7 @@ public struct ProblemGroup: Hashable, Sendable, Encodable {
             first.problem == .noLink
             ? linkStatement(findings.compactMap(\.members))
             : Statement(first.problem, nil, [.count: "\(findings.count)"])
-        if [.missingTopic, .cutOffTopics].contains(first.problem) {
+        if [.missingTopic, .cutOffTopics, .unansweringMaster].contains(first.problem) {
             statement.values[.nodes] = first.statement.values[.nodes]
         }
         if first.statement.values[.topics] != nil {

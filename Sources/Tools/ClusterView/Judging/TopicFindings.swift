@@ -25,8 +25,7 @@ extension ClusterJudgement {
     private func report(_ outage: TopicReport.Outage, from node: String) -> Report {
         Report(
             node: node, outage: outage, blamed: diagnosis.brokenPart(from: outage.broker, to: [node]),
-            isHarmless: outage.problem.problem == .unreachableTopics
-                && diagnosis.master(of: outage.broker).state == .running)
+            isHarmless: diagnosis.refutes(outage))
     }
 
     /// One finding for each broker group and cause, and one for each topic whose deletion some nodes have missed.
@@ -60,13 +59,14 @@ extension ClusterJudgement {
         let (first, broker) = (reports[0], reports[0].outage.broker)
         var problem =
             broker.isEmpty ? .brokerlessTopics : reports.compactMap(\.outage.problem.problem).min() ?? .topicOutage
-        if first.blamed?.state.isCutOff == true, !first.isHarmless { problem = .cutOffTopics }
+        if first.blamed?.state.isCutOff == true { problem = .cutOffTopics }
+        if first.isHarmless { problem = .unansweringMaster }
         let topics = Set(reports.flatMap(\.outage.topics)).sorted()
         let count = reports.map(\.outage.count).reduce(topics.count, max)
         let group = rows.filter { $0.name == broker || broker.isEmpty }
         let namesNodes =
             group.contains { $0.id == 0 && $0.sights.contains { $0.isServed == true } }
-            || [.unregisteredTopics, .cutOffTopics, .brokerlessTopics].contains(problem)
+            || [.unregisteredTopics, .cutOffTopics, .unansweringMaster, .brokerlessTopics].contains(problem)
         // Deletion is no advice for a topic that other nodes may still serve.
         let isGone = problem == .unregisteredTopics || group.isEmpty
         let unrouted = isGone ? reports.compactMap(\.outage.unrouted).filter(topics.contains).min() : nil
@@ -82,7 +82,6 @@ extension ClusterJudgement {
         var finding = ClusterFinding(
             statement, since: reports.compactMap(\.outage.sinceMillis).max(), members: topics, blaming: first.blamed)
         finding.unnamedMembers = count - topics.count
-        if first.isHarmless { finding.level = .warning }
         if first.blamed == nil, !broker.isEmpty {
             finding.blamed =
                 [.unregisteredTopics, .orderedOutage].contains(problem) ? .store(of: broker, statement) : .undecided
@@ -167,14 +166,15 @@ extension ClusterModel {
     }
 }
 
-extension NodeReading {
-    /// The groups to which this node's routes lead sends that fail, sorted.
-    package var groupsWithFailingSends: [String] {
-        let topics = status?.topics
-        let routed = (topics?.outages ?? []).filter {
+extension ClusterModel.Node {
+    /// Sets `obstacles` and `groupsWithFailingSends`.
+    mutating func judgeSends(_ diagnosis: Diagnosis) {
+        obstacles = reading.obstacles.filter { !diagnosis.refutes($0) }
+        let routed = (status?.topics?.outages ?? []).filter {
             $0.problem.problem == .unreachableTopics || $0.problem.problem == .unregisteredTopics && $0.unrouted == nil
         }
-        let failed = obstacles.filter { $0.obstacle == .masterFailed }.map(\.broker)
-        return Set((routed + (topics?.partialOutages ?? [])).map(\.broker) + failed).sorted()
+        let outages = (routed + (status?.topics?.partialOutages ?? [])).filter { !diagnosis.refutes($0) }
+        let failed = obstacles.filter { $0.obstacle == .masterFailed }
+        groupsWithFailingSends = Set(outages.map(\.broker) + failed.map(\.broker)).sorted()
     }
 }

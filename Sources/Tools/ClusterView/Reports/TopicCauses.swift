@@ -82,7 +82,8 @@ public struct TopicCause: Encodable, Hashable, Sendable {
                     "this release cannot explain view \(view); hearsay status lists brokers without an outer address"
                 return TopicCause(node: answer.node, cause: .unknown, text: text)
             }
-            var text = text(of: state, time: time)
+            let isRefuted = state.obstacleKinds?.contains { diagnosis?.refutes($0) == true } == true
+            var text = text(of: state, isRefuted: isRefuted, time: time)
             if !state.hasRoute, !routing.isEmpty {
                 text += "; it is missing at this node only, \(enumeration(routing)) can route it"
             } else if !state.hasRoute, !hasOtherCause, let nearest {
@@ -110,7 +111,8 @@ public struct TopicCause: Encodable, Hashable, Sendable {
         return shortened(distinct(clauses))
     }
 
-    package static func text(of state: TopicState, time: (Int64) -> String) -> String {
+    /// - Parameter isRefuted: whether the diagnosis refutes one of its obstacles.
+    package static func text(of state: TopicState, isRefuted: Bool = false, time: (Int64) -> String) -> String {
         let (when, broker) = (state.wallMillis.map { " at \(time($0))" } ?? "", state.broker ?? "?")
         func list(_ obstacles: [String]) -> String { shortened(obstacles).joined(separator: ", ") }
         let place = state.view.map { " in view \($0)" } ?? ""
@@ -125,6 +127,8 @@ public struct TopicCause: Encodable, Hashable, Sendable {
         return switch state.state {
         case .writable: "it has a route with writable queues\(place)\(others)\(exceptions.joined())"
         case .notWritable where state.needsEveryGroup == true: "it needs every group of its orderTopicConf\(others)"
+        case .notWritable where isRefuted:
+            "it has writable queues at a running master\(place), but the node reports an outage: \(list(state.obstacles ?? []))"
         case .notWritable where state.hasFailingSends: "its sends fail\(place): \(list(state.obstacles ?? []))"
         case .notWritable: "it has no writable queue\(place): \(list(state.obstacles ?? []))"
         case .deleted: "it was deleted\(when)"
