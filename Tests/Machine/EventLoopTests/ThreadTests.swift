@@ -146,8 +146,9 @@ import Testing
             // The first loop makes libuv open a pipe that it keeps for the whole process.
             _ = try countWithLoop()
             let before = openDescriptors()
-            for _ in 0..<10 { #expect(try countWithLoop() > before) }
-            #expect(openDescriptors() == before)
+            for _ in 0..<100 { #expect(try countWithLoop() > before) }
+            // A leak adds 100 or more. Dispatch's threads open a few of their own, such as a timer, at any moment.
+            #expect(openDescriptors() - before < 10)
         }
     }
 }
