@@ -1,6 +1,6 @@
+import Basics
 import Glibc
 import Load
-import Synchronization
 
 /// Prints the elapsed time and the `Activity` to standard error. It has its own thread, so no phase can be silent.
 ///
@@ -9,7 +9,7 @@ enum Progress {
     /// Seconds between two reports. It leaves a margin to the documented 5 s for a busy host.
     private static let interval: UInt32 = 4
     private static let eraseLine = "\r\u{1B}[K"
-    private static let state = Mutex((isRunning: false, isOnScreen: false))
+    private static let state = Locked((isRunning: false, isOnScreen: false))
 
     /// Starts the reports. Call it once.
     static func start() throws(LoadError) {

@@ -1,5 +1,5 @@
+import Basics
 import Glibc
-import Synchronization
 import TestSupport
 
 import class Foundation.Thread
@@ -13,7 +13,7 @@ final class PseudoTerminal: Sendable {
     /// TIOCSPTLCK and TIOCGPTN of <asm-generic/ioctls.h>.
     private static let setLock: UInt = 0x4004_5431
     private static let getNumber: UInt = 0x8004_5430
-    private let drawn = Mutex<[UInt8]>([])
+    private let drawn = Locked<[UInt8]>([])
 
     init() throws {
         // posix_openpt(3), unlockpt(3) and ptsname(3), which the Glibc module does not show, by what they do on Linux.

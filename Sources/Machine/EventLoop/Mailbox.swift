@@ -1,3 +1,4 @@
+import Basics
 import CLibuv
 
 /// What other threads may run on a loop.

@@ -1,8 +1,8 @@
 // The self-signed certificates of RocketMQ's test mode. An ECDSA key takes no time to make, and RocketMQ's clients accept it.
 // An RSA key takes up to a second of CPU time, so it is made only when it is needed.
 
+import Basics
 import COpenSSL
-import Synchronization
 
 /// A key and a certificate that is signed with it. Sendable because neither is changed.
 private final class SelfSigned: @unchecked Sendable {
@@ -26,7 +26,7 @@ private final class SelfSigned: @unchecked Sendable {
 
 /// The RSA certificate for clients that cannot use ECDSA. The first of them makes it, on the thread of its handshake.
 final class RSAFallback: Sendable {
-    private let identity = Mutex<SelfSigned?>(nil)
+    private let identity = Locked<SelfSigned?>(nil)
 
     var hasKey: Bool { identity.withLock { $0 != nil } }
 

@@ -1,3 +1,4 @@
+import Basics
 import Dispatch
 import Glibc
 import Synchronization
@@ -33,7 +34,7 @@ func inBackground<Outcome: Sendable>(
 /// What the threads of one call of `inOrder` share.
 private final class Shared<Outcome: Sendable>: Sendable {
     private let started = Atomic(0)
-    private let outcomes = Mutex<[Int: Outcome]>([:])
+    private let outcomes = Locked<[Int: Outcome]>([:])
     private let isAdded = DispatchSemaphore(value: 0)
 
     func next(below count: Int) -> Int? {

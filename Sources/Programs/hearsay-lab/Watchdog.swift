@@ -1,8 +1,8 @@
+import Basics
 import Commands
 import Dispatch
 import Glibc
 import Simulator
-import Synchronization
 
 /// Ends the program, with the seed, when a simulated run hangs within one event: no check gets its turn then.
 final class Watchdog: Sendable {
@@ -16,7 +16,7 @@ final class Watchdog: Sendable {
     private let patience: Int
     private let onHang: @Sendable (String) -> Void
 
-    private let runs = Mutex<[UInt64: Run]>([:])
+    private let runs = Locked<[UInt64: Run]>([:])
 
     /// - Parameter patience: seconds of processor time for a few events. A simulated second may take longer, when thousands of brokers
     ///   come in it.

@@ -2,7 +2,6 @@ import Basics
 import Foundation
 import Glibc
 import Remoting
-import Synchronization
 
 @testable import Load
 
@@ -12,7 +11,7 @@ final class CountingServer: Sendable {
 
     let address: Address
     private let listener = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
-    private let received = Mutex<[[RemotingCommand]]>([])
+    private let received = Locked<[[RemotingCommand]]>([])
 
     /// The requests of each connection, in the order of connecting.
     var connections: [[RemotingCommand]] { received.withLock { $0 } }

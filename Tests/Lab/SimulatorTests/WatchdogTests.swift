@@ -1,6 +1,6 @@
+import Basics
 import Glibc
 import Simulator
-import Synchronization
 import TestTraits
 import Testing
 
@@ -8,7 +8,7 @@ import Testing
 
 @Suite(.slow) struct WatchdogTests {
     @Test func anEventWithoutEndIsToldWithItsSeed() {
-        let told = Mutex<String?>(nil)
+        let told = Locked<String?>(nil)
         var options = SimulationOptions(cluster: ClusterOptions(seed: 7))
         options.stopAt = .seconds(2)
         // So that a watchdog that never barks fails the test, and does not hang it.
@@ -25,7 +25,7 @@ import Testing
             // 5 s of the processor within a tenth of a simulated second.
             for event in 0..<1_000 { run.at(1.5 + Double(event) / 10_000) { work(nanoseconds: 5_000_000) } }
         }
-        let told = Mutex<String?>(nil)
+        let told = Locked<String?>(nil)
         _ = Watchdog(patience: 1) { text in told.withLock { $0 = text } }.run(Simulation(options))
         #expect(told.withLock { $0 } == nil)
     }

@@ -2,7 +2,6 @@ import Basics
 import NameServerCore
 import NameServerNode
 import Simulator
-import Synchronization
 import TestSupport
 import Testing
 
@@ -10,7 +9,7 @@ import Testing
     /// Whoever embeds a node hands in a logger of their own, and hears what matters enough, with what belongs to it.
     @Test(arguments: [(LogLevel.info, ["serving", "stopping"]), (.warning, [])])
     func theEmbeddingProgramHearsTheNode(level: LogLevel, messages: [String]) throws {
-        let heard = Mutex<[LogEvent]>([])
+        let heard = Locked<[LogEvent]>([])
         let world = World(seed: 1)
         var options = NodeOptions(properties: NamesrvProperties())
         options.properties.kvConfigPath = ""
@@ -28,7 +27,7 @@ import Testing
     /// Should it crash, the last lines say what was being handled. Here a log line looks, which is written meanwhile.
     @Test func theRequestUnderWayIsKnown() throws {
         let place = Place()
-        let seen = Mutex<[RequestUnderWay]>([])
+        let seen = Locked<[RequestUnderWay]>([])
         let logger = Logger { _ in
             guard let request = place.pointer?.pointee else { return }
             seen.withLock { $0.append(request) }

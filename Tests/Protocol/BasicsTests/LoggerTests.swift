@@ -1,10 +1,9 @@
 import Basics
-import Synchronization
 import Testing
 
 /// Collects lines.
 private final class Lines: Sendable {
-    private let stored = Mutex<[String]>([])
+    private let stored = Locked<[String]>([])
     var all: [String] { stored.withLock { $0 } }
     func add(_ line: String) { stored.withLock { $0.append(line) } }
 }

@@ -1,8 +1,8 @@
-import Synchronization
+import Basics
 
 /// What this process is measuring now. The measuring thread sets it, and the thread that prints progress reads it.
 package enum Activity {
-    private static let current = Mutex<(subject: String, phase: String?)>(("starting", nil))
+    private static let current = Locked<(subject: String, phase: String?)>(("starting", nil))
 
     /// Begins a workload, or another part of a command.
     package static func begin(_ subject: String) { current.withLock { $0 = (subject, nil) } }

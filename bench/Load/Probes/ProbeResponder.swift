@@ -5,7 +5,6 @@ import Platform
 import Remoting
 import RemotingTransport
 import SecureTransport
-import Synchronization
 
 /// Answers and counts probes, with or without TLS, until it is released.
 ///
@@ -74,8 +73,8 @@ final class ProbeResponder {
 private final class SharedState: Sendable {
     typealias Started = (addresses: [String], mailbox: Mailbox<LoopTask>)
 
-    let start = Mutex<Result<Started, LoadError>?>(nil)
-    let counts = Mutex<(brokers: Set<Int>, answers: Int)>(([], 0))
+    let start = Locked<Result<Started, LoadError>?>(nil)
+    let counts = Locked<(brokers: Set<Int>, answers: Int)>(([], 0))
 
     func waitForStart() throws(LoadError) -> Started {
         while true {
