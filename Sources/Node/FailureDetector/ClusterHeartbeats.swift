@@ -18,7 +18,8 @@ struct ClusterHeartbeats {
                 newest, id.isLearned ? brokers[id].observed.evidence.lastSign : brokers[id].observed.lastHeartbeat)
             if id.isLearned { continue }
             allOverdueAt = max(allOverdueAt, brokers[id].observed.heartbeatOverdueAt)
-            lastExpiry = max(lastExpiry, brokers[id].observed.expiry)
+            // It may wait for a broker that has left meanwhile.
+            lastExpiry = max(lastExpiry, brokers[id].liveness.postponedExpiry(brokers[id].observed))
         }
     }
 

@@ -79,7 +79,7 @@ extension Gossip {
     public mutating func refusedToLearn(_ identity: ReplicaIdentity, now: Instant) {
         writes.reapplyPermission(of: identity.name)
         guard let item = learned.remove(settings.hash.replica(identity))?.item else { return }
-        for peer in peers { reconciler.postpone(item, at: peer, now: now) }
+        for peer in peers { reconciler.postpone(item, at: peer, until: now + settings.refusalMemory) }
     }
 
     /// The failure detector found a learned broker dead. Only a later heartbeat lets this node learn it again.

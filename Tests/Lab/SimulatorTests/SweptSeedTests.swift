@@ -125,6 +125,12 @@ import Testing
             (12_500_757, .protect, [1, 7, 20], 335),
             // A delayed registration has a later timestamp than the learned one, because the broker's clock was set back.
             (12_500_958, .protect, [7, 105, 107, 158, 171], 885),
+            // The idle connection of a kept broker closes while its rebooted host refuses the probes.
+            (5_018, .protect, [163, 164], 1_230),
+            // Brokers wait for one with a long timeout, which leaves early because its connection is idle.
+            (13_000_031, .protect, [141], 710),
+            // A peer suspects a broker at the moment at which a node asks for its changed registration.
+            (13_000_363, .protect, [45, 55, 140, 160], 480),
         ] as [(UInt64, GossipMode, Set<Int>?, Int)])
     func holdsInItsSurroundings(seed: UInt64, mode: GossipMode, faults: Set<Int>?, until end: Int) {
         var cluster = ClusterOptions(seed: seed)

@@ -169,8 +169,9 @@ final class Learner: GossipPart {
             }
             learn(remote, item: item, target: record.probeTarget, from: peer, tables, now: now)
         } else {
-            // The peer no longer has the image, or it is too long. Another request at once would get the same response.
-            reconciler.postpone(item, at: peer, now: now)
+            // The image is too long, or the peer sends none. That ends soon if it only suspects the broker.
+            let wait = answer.image == nil ? settings.persistence : settings.refusalMemory
+            reconciler.postpone(item, at: peer, until: now + wait)
         }
         cancelRequests(to: peer)
         fetchNext(from: peer, tables, now: now)

@@ -94,9 +94,7 @@ final class Reconciler: GossipPart {
         differences[peer].remote[item]?.summary.version = version
     }
 
-    func postpone(_ item: UInt64, at peer: Peer, now: Instant) {
-        differences[peer].remote[item]?.retryAt = now + settings.refusalMemory
-    }
+    func postpone(_ item: UInt64, at peer: Peer, until end: Instant) { differences[peer].remote[item]?.retryAt = end }
 
     // MARK: Searching
 
