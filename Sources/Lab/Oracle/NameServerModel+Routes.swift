@@ -74,7 +74,9 @@ extension NameServerModel {
         if settings.needWaitForService {
             let isOver = now - startedAt >= .seconds(settings.waitSecondsForService)
             // Who has learned from its peers which brokers there are need not wait for them.
-            if !isOver, rules == nil || answer.code == ResponseCode.systemError {
+            // Such a node may then lose them all, and refuse with that remark. The rules below judge this refusal.
+            let hasLostBrokers = answer.remark == "name server not ready: this node has lost all brokers"
+            if !isOver, rules == nil || answer.code == ResponseCode.systemError && !hasLostBrokers {
                 return try expect(answer, to: request, code: ResponseCode.systemError, remark: "name server not ready")
             }
         }

@@ -131,6 +131,8 @@ import Testing
             (13_000_031, .protect, [141], 710),
             // A peer suspects a broker at the moment at which a node asks for its changed registration.
             (13_000_363, .protect, [45, 55, 140, 160], 480),
+            // A node whose handover has ended `needWaitForService` loses its last broker before those 45 s are over.
+            (14_600_099, .protect, [106, 157, 211, 212], 1_100),
         ] as [(UInt64, GossipMode, Set<Int>?, Int)])
     func holdsInItsSurroundings(seed: UInt64, mode: GossipMode, faults: Set<Int>?, until end: Int) {
         var cluster = ClusterOptions(seed: seed)
