@@ -139,7 +139,9 @@ struct SurveyAdvice {
                 title: "Turn on gossip: Hearsay's nodes with gossip.mode: \(gossip.rawValue) (docs/gossip-modes.md).",
                 effect:
                     "Gossip is better in \(counted(wins.count, "fault")). \(change(in: best, to: gossip, .better))",
-                price: "A silent master leaves the routes sooner, so messages can wait when it returns." + (loss ?? ""))
+                price:
+                    "A silent master leaves the routes sooner, so messages can wait when it returns. The cautious set-up "
+                    + "avoids that." + (loss ?? ""))
         )
         eased.formUnion(wins.map(\.title))
         arm = gossip

@@ -103,7 +103,7 @@ package struct SurveyScreen {
             report.faults.isEmpty
                 ? nil
                 : "Means of \(runs) simulated runs with faults of \(enumeration(survey.lengths.map(\.text))), ranked by failed + "
-                    + "duplicates + late. Brokers, clients and Apache's NameServer are models.",
+                    + "duplicates + late. Brokers, clients and Apache's NameServer are models; consumers are Java push consumers only.",
             report.notRun.isEmpty ? nil : "Not run yet: \(counted(report.notRun.count, "fault")).", report.coverage,
         ]
         return sentences.compactMap(\.self).joined(separator: " ")
