@@ -51,6 +51,21 @@ import Testing
         }
     }
 
+    @Test func nodesThatRestartBesideASilentMasterKeepItsOwnTopic() throws {
+        let cluster = try cluster(["protect", "protect"], hasSlave: false)
+        try expectNoFailedSend(cluster) {
+            for node in cluster.nodes { cluster.link("broker-b:0", node.name).cut() }
+            for node in cluster.nodes {
+                try cluster.wait("the nodes exclude the master") {
+                    try cluster.nodes.allSatisfy { try !$0.view().events("putAside", of: "broker-b:0").isEmpty }
+                }
+                try node.kill()
+                try node.start()
+                try cluster.wait("the node has the master's topic") { try node.connect().queues("payments") != nil }
+            }
+        }
+    }
+
     @Test func aBrokerThatRestartsDuringACutGetsItsSends() throws {
         let cluster = try cluster(["protect", "protect", "protect"], hasSlave: false, expiry: 3_000)
         let (node, broker) = (cluster.nodes[0], cluster.broker("broker-b:0"))

@@ -11,6 +11,8 @@ public final class Hearsay {
     public var time = Instant.zero
     /// From a moment until a node last went on after standing still: so much older may be what they tell (gossip.md 2.7, 2.8).
     public var standstill: (Instant) -> Duration = { _ in .zero }
+    /// Whether the node that is being judged has the broker at this address only from a handover, and may still keep it (invariant 3).
+    package var isProvisional: (_ address: String, _ timeout: Duration) -> Bool = { _, _ in false }
 
     private struct Claim {
         var id: Int64
@@ -81,6 +83,7 @@ public final class Hearsay {
     private func isAlive(_ claim: Claim) -> Bool {
         let silence = time - claim.heardAt
         return silence <= claim.timeout || silence <= claim.timeout + slack + standstill(claim.heardAt)
+            || silence <= claim.timeout * 21 / 16 + slack && isProvisional(claim.address, claim.timeout)
     }
 
     // MARK: What may be shown

@@ -69,6 +69,8 @@ public enum BrokerEvent: Sendable {
     case portSilent(since: Instant)
     /// It is learned from a handover, and its first registration here is overdue at that instant.
     case handedOver(overdueAt: Instant)
+    /// It is learned from a handover, whose source has asked it in vain since that instant.
+    case silentAtPeer(since: Instant)
     /// Another broker has taken its id 0.
     case displaced
     /// Its port answered before this node or the broker restarted, so its silence counts from now on.

@@ -44,7 +44,9 @@ struct Observations {
     /// Whether its port is known to work, from this node's probes or from an answer to a peer or an earlier entry.
     var isPortKnownToWork: Bool { isProbeable || evidence.isPortWitnessed }
     /// Whether its port has answered any node.
-    var hasPortAnswered: Bool { max(port.answeredAt, evidence.peerPortAnswer) != .never || evidence.isPortWitnessed }
+    var hasPortAnswered: Bool {
+        max(port.answeredAt, evidence.peerPortAnswer, evidence.handedSilence) != .never || evidence.isPortWitnessed
+    }
 
     /// Since when it has given no sign although it was probed; `.distantFuture` if no node probes it.
     func silentSince(_ step: Step) -> Instant {

@@ -52,7 +52,7 @@ struct ProbeSchedule {
         next.add([portSilentAt])
         let isPortSilent = Self.isPortSilent(from: portSilentAt, liveness, now: step.now)
         let mayBeDrained = step.timeouts.drain != nil && observed.portLostAt(step.timeouts) != nil
-        let isPortLost = isPortSilent || mayBeDrained
+        let isPortLost = isPortSilent || mayBeDrained || observed.evidence.isSilentSinceHandover(step.timeouts)
 
         let mayEndCutOff = step.now >= cutOffAt && observed.port.mayAnswer
         let isWorthProbing = observed.isPortKnownToWork || isPortLost || mayEndCutOff

@@ -79,6 +79,8 @@ struct Writability {
     /// From when on the broker is `cutOff`, unless new evidence comes.
     func cutOffAt(_ observed: Observations, _ timeouts: DetectorTimeouts) -> Instant {
         guard timeouts.drainsUnlisted, isIntroduced else { return .distantFuture }
+        // It answers no node, so it is not cut off from this one. It stays writable for as long as at the peers.
+        if observed.evidence.isSilentSinceHandover(timeouts) { return .distantFuture }
         return max(observed.connection.unlistedAt, ownEvidenceEnd(observed, timeouts))
     }
 

@@ -81,7 +81,7 @@ public struct Gossip: ~Copyable {
         consultations = Consultations(context, clocks, learned)
         learner = Learner(context, reconciler, learned, witnesses)
         writes = WriteReplication(context, clocks, divergences)
-        transfer = StateTransfer(context, clocks, reconciler, learned, witnesses, consultations, writes)
+        transfer = StateTransfer(context, clocks, reconciler, learned, witnesses, writes)
         identities = PeerIdentities(context, divergences)
         links = PeerLinks(
             context, incarnation: incarnation, identities, divergences, witnesses,
@@ -110,7 +110,7 @@ public struct Gossip: ~Copyable {
             nextPeriod = now + settings.period
             clocks.read(wallTime: wallTime, now: now)
             findLateReplicas(tables, now: now)
-            learned.prune(now: now)
+            learned.prune(witnesses.reports(at: now))
             contact = findContact(tables, now: now)
             advanceWarmUp(now: now)
             decideOwnState(now: now)
@@ -397,9 +397,7 @@ public struct Gossip: ~Copyable {
 
         case .tombstones(let tombstones): witnesses.received(tombstones, from: peer, tables, now: now)
         case .signsRequest(let request): consultations.answer(request, from: peer, tables, now: now)
-        case .signs(let answer):
-            consultations.received(answer, from: peer, now: now)
-            transfer.repeatIfBack(from: peer, now: now)
+        case .signs(let answer): consultations.received(answer, from: peer, now: now)
         case .doubts(let doubts): consultations.received(doubts)
 
         case .handoverRequest(let request): transfer.answer(request, from: peer, tables, now: now)

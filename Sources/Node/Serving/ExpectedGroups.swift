@@ -23,9 +23,6 @@ struct ExpectedGroups {
     private let limit: Duration
     /// The groups that other nodes have; nil until they have been asked.
     private var listed: Set<String>?
-    /// The groups whose masters the peers serve and have not handed over.
-    private var withheld: Set<String> = []
-    private var hasStartEnded = false
     /// The groups whose master has registered or unregistered in this run. A late answer does not make them expected.
     private var seen: Set<String> = []
 
@@ -43,24 +40,7 @@ struct ExpectedGroups {
     /// Expects the groups of other nodes too.
     mutating func add(listed names: Set<String>, uptime: Duration) {
         listed = names
-        add(names, uptime: uptime)
-    }
-
-    /// Expects the groups that the peers withhold too.
-    mutating func add(withheld names: Set<String>, uptime: Duration) {
-        withheld = names
-        add(names, uptime: uptime)
-    }
-
-    /// Takes a later answer of the other nodes, which adds no group.
-    mutating func confirm(listed names: Set<String>) { listed = listed?.intersection(names) }
-
-    /// Whether a group is missing that no peer is known to withhold.
-    var lacksOthers: Bool { !missing.isSubset(of: withheld) }
-
-    private mutating func add(_ names: Set<String>, uptime: Duration) {
-        let added = names.subtracting(seen).filter { due($0) > uptime }
-        missing.formUnion(added)
+        missing.formUnion(names.subtracting(seen).filter { due($0) > uptime })
         nextDue = missing.map(due).min() ?? .zero
     }
 
@@ -71,14 +51,11 @@ struct ExpectedGroups {
     mutating func settle(_ name: String) {
         missing.remove(name)
         // This bounds the set, which otherwise would grow with every new name for as long as the node runs.
-        if !hasStartEnded || listed?.contains(name) == true { seen.insert(name) }
+        if listed?.contains(name) ?? true { seen.insert(name) }
     }
 
     /// Stops expecting the groups that only the stored list has, and returns them.
-    mutating func removeUnlisted() -> Set<String> { remove(missing.subtracting(listed ?? []).subtracting(withheld)) }
-
-    /// Stops expecting the groups that no peer withholds, and returns them.
-    mutating func removeOthers() -> Set<String> { remove(missing.subtracting(withheld)) }
+    mutating func removeUnlisted() -> Set<String> { remove(missing.subtracting(listed ?? [])) }
 
     /// Stops expecting the groups whose wait has ended, and returns them.
     mutating func removeOverdue(uptime: Duration) -> Set<String> {
@@ -88,7 +65,7 @@ struct ExpectedGroups {
 
     /// Stops expecting any group, and returns those that were missing.
     mutating func removeAll() -> Set<String> {
-        (listed, hasStartEnded) = (listed?.subtracting(missing) ?? [], true)
+        listed = listed?.subtracting(missing) ?? []
         return remove(missing)
     }
 

@@ -51,20 +51,8 @@ package struct PeerProgress: Equatable, Sendable {
         case unavailable
         /// These peers hand over. Without any, the node is still connecting to its peers.
         case running(sources: [String])
-        /// The peers have handed over all but `PeerProgress.withheld`.
+        /// The peers have handed over all that they serve.
         case complete
-    }
-
-    /// What the ready peers serve and have not handed over, because they suspect it.
-    package struct Withheld: Equatable, Sendable {
-        /// The groups whose masters they have first-hand.
-        package var groups: Set<String>
-        /// Whether a peer has run for long enough to have all brokers first-hand. Otherwise they may also withhold learned ones.
-        package var isExhaustive: Bool
-
-        package init(groups: Set<String>, isExhaustive: Bool) {
-            (self.groups, self.isExhaustive) = (groups, isExhaustive)
-        }
     }
 
     /// How the node's brokers compare with those of a ready peer, in a mode without handovers.
@@ -87,8 +75,6 @@ package struct PeerProgress: Equatable, Sendable {
     /// Whether the peers refuse this node as a copy of another process.
     package var isRefused = false
     package var handover = Handover.unavailable
-    /// Nil until the handover is complete, and while no ready peer is connected.
-    package var withheld: Withheld?
     package var comparison = Comparison.unknown
     package var contact = Contact.present
     /// The connected peers, and those of them that have brokers. Both are needed only while this node has no first-hand broker.

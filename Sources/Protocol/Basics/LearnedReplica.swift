@@ -20,6 +20,10 @@ public struct LearnedReplica: Hashable, Sendable {
     package var isHandedOver = false
     /// Whether the handover's source has reported an operator's wipe of the write permission.
     package var isWiped = false
+    /// Since when the handover's source has asked it in vain; nil if the source has reported no silence.
+    package var silentSince: Instant?
+    /// Nil unless a handover has named them.
+    package var orderedTopics: OrderedTopics?
 
     /// Puts the parts together.
     public init(

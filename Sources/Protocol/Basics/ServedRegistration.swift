@@ -10,8 +10,12 @@ public struct ServedRegistration: Hashable, Sendable {
     public var imageBytes: Int
     /// Its topics are entering the tables right now: what the image has is not all.
     public var isUnderWay: Bool
-    /// Whether a handover leaves it out, because it may be dead.
-    package var isWithheld = false
+    /// Since when it has been asked in vain; nil if it answers, or is not probed.
+    package var silentSince: Instant?
+    /// Nil if they are not known, or too many.
+    package var orderedTopics: OrderedTopics?
+    /// Whether a peer before protocol version 7 does not get it, because that peer would serve it as healthy.
+    package var isWithheldFromOlderPeers = false
     /// Whether an operator's wipe of the write permission is in force.
     package var isWiped = false
 

@@ -83,7 +83,7 @@ import Testing
         let run = cluster(.replicate)
         run.at(100, .powerLoss(.broker(0), restartAfter: nil))
         for node in 0..<3 { run.at(100 + delay + 2.5 * Double(node), .kill(.node(node), restartAfter: 0)) }
-        run.run(until: delay > 10 ? 125 : 142)
+        run.run(until: delay > 10 ? 135 : 142)
         #expect((0..<3).map { permission(at: $0, in: run) } == [nil, nil, nil])
     }
 

@@ -67,8 +67,6 @@ struct PlantedBugRun: Decodable, Sendable {
         case "trustDuplicates": cluster.nodes = 4
         // Where all compare with all, 33 finds it first.
         case "divergenceForEver": (cluster.nodes, cluster.degree, cluster.nameServersPerBroker) = (4, 2, 4)
-        // A broker that cannot be probed is never excluded, so its own timeout must end it.
-        case "provisionalForEver": cluster.brokersListen = false
         // Without probes, modes off and observe answer byte for byte alike.
         case "observeHolds": cluster.traits = [.noProbes]
         // The shadow would show it first (39).
@@ -80,7 +78,7 @@ struct PlantedBugRun: Decodable, Sendable {
         case "zoneUntold": cluster.traits = [.zones]
         case "smallestUntold": cluster.traits = [.notifyMinBrokerIdChanged]
         case "gateStaysOpen": (cluster.traits, cluster.nomads) = ([.gateUnknownTopics], 1)
-        case "oneWitness", "learnedOnOneWord":
+        case "oneWitness", "learnedOnOneWord", "provisionalForEver":
             cluster.adjustNode = { options, _ in options.gossip?.settings.witnesses = 2 }
         case "usualTimeoutShown": (cluster.nomads, cluster.hasOwnTimeouts) = (1, true)
         case "permissionsUnapplied":
@@ -134,7 +132,6 @@ struct PlantedBugRun: Decodable, Sendable {
         "brokerIsKilledDuringCut": WrittenRuns.brokerIsKilledDuringCut,
         "changeIsMissed": WrittenRuns.changeIsMissed,
         "closeAtOneNode": WrittenRuns.closeAtOneNode,
-        "deadBrokerInSnapshot": WrittenRuns.deadBrokerInSnapshot,
         "droppedTopic": WrittenRuns.droppedTopic,
         "goodbyeOvertakesHeartbeat": WrittenRuns.goodbyeOvertakesHeartbeat,
         "goodbyeToOneNode": WrittenRuns.goodbyeToOneNode,
@@ -148,6 +145,7 @@ struct PlantedBugRun: Decodable, Sendable {
         "masterRestarts": WrittenRuns.masterRestarts,
         "nodeHearsNobody": WrittenRuns.nodeHearsNobody,
         "nodeRestarts": WrittenRuns.nodeRestarts,
+        "oneWitnessAfterRestart": WrittenRuns.oneWitnessAfterRestart,
         "orderChanges": WrittenRuns.orderChanges,
         "otherTimings": WrittenRuns.otherTimings,
         "peerStandsStill": WrittenRuns.peerStandsStill,
@@ -155,6 +153,7 @@ struct PlantedBugRun: Decodable, Sendable {
         "permissionWiped": WrittenRuns.permissionWiped,
         "permissionWipedAtOneNode": WrittenRuns.permissionWipedAtOneNode,
         "rejectsBriefly": WrittenRuns.rejectsBriefly,
+        "restartDuringSilence": WrittenRuns.restartDuringSilence,
         "restartInTurn": WrittenRuns.restartInTurn,
         "troubleAfterCalm": WrittenRuns.troubleAfterCalm,
         "twoLives": WrittenRuns.twoLives,

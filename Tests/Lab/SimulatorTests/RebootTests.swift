@@ -81,9 +81,7 @@ import Testing
             }
         }
         #expect(Simulation(options).run().violation == nil)
-        #expect(answers.count == 33 && answers[107] == .notReady && !answers.values.contains(.missing))
-        let back = circumstance == .peersAreNew ? 139 : 111
-        #expect(answers.allSatisfy { $0.key < back || $0.value != .notReady })
+        #expect(answers.count == 33 && answers.values.allSatisfy { $0 == .route })
     }
 
     /// The node reaches its peer after the delay, and the brokers 20 s later.

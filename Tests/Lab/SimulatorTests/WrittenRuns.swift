@@ -62,23 +62,27 @@ enum WrittenRuns {
         }
     }
 
-    /// Broker 1 dies, and node 1 restarts: all it knows of the broker are its peers' tables.
-    static func deadBrokerInSnapshot(_ run: Simulation) {
-        run.when(node: 0, hears: 0, after: 65) { heard in
-            run.at(heard + 1, .powerLoss(.broker(0), restartAfter: nil))
-            run.at(heard + 1, .kill(.node(0), restartAfter: second))
-        }
+    /// The heartbeats of broker 1 reach only node 3, and node 1 restarts.
+    static func oneWitnessAfterRestart(_ run: Simulation) {
+        for node in 0..<2 { run.at(65, .partition(.broker(0), .node(node), for: 600 * second)) }
+        run.at(66, .kill(.node(0), restartAfter: second))
     }
 
     /// Broker 1 dies, and the nodes restart in turn, each soon after the one before it is ready and before any broker has come
-    /// back to it. Broker 1 is not suspect yet, or the nodes would wait for it.
+    /// back to it.
     static func restartInTurn(_ run: Simulation) {
-        run.at(63, .powerLoss(.broker(0), restartAfter: nil))
+        run.at(55, .powerLoss(.broker(0), restartAfter: nil))
         for node in 0..<3 {
             let time = 60 + 4 * Double(node)
             for broker in 0..<6 { run.at(time, .partition(.broker(broker), .node(node), for: 20 * second)) }
             run.at(time, .kill(.node(node), restartAfter: second))
         }
+    }
+
+    /// Broker 1 loses power, and node 1 restarts when its peers have excluded it.
+    static func restartDuringSilence(_ run: Simulation) {
+        run.at(80, .powerLoss(.broker(0), restartAfter: nil))
+        run.at(120, .kill(.node(0), restartAfter: second))
     }
 
     /// Node 1 knows broker 1 by hearsay only; then the broker dies.

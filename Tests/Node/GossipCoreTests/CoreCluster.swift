@@ -291,14 +291,16 @@ final class CoreCluster {
             Issue.record("\(node.name) sent a frame of version \(frame[4]) to \(other.name), which does not speak it")
             return nil
         }
-        guard newest < GossipFrame.newestVersion else { return frame }
+        // The older node runs this code too, so it must take its peer for equally old.
+        let common = min(newest, newestVersion(of: other))
+        guard common < GossipFrame.newestVersion else { return frame }
         var output = ByteWriter()
         switch try? GossipMessage.decode(frame) {
         case .hello(var hello):
-            hello.protocols = 1...newest
+            hello.protocols = 1...common
             GossipMessage.hello(hello).encode(into: &output)
         case .helloAck(var answer):
-            answer.hello.protocols = 1...newest
+            answer.hello.protocols = 1...common
             GossipMessage.helloAck(answer).encode(into: &output)
         default: return frame
         }

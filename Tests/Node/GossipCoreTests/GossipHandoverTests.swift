@@ -30,6 +30,7 @@ struct GossipHandoverTests {
     @Test("each restarts when the one before is ready: what was only learned is handed on, as what it is")
     func inTurn() throws {
         let cluster = settled()
+        let last = cluster.now
         for name in ["a", "b", "c"] {
             restart(name, in: cluster)
             #expect(cluster[name].learned.count == 50, "\(name)")
@@ -42,10 +43,10 @@ struct GossipHandoverTests {
             #expect(
                 c.core.witnesses.evidence.evidence(of: CoreCluster.hash.replica(CoreCluster.identity(broker))).isEmpty)
         }
-        // Nobody came back: brokers have two chances, then nothing speaks for them.
-        cluster.run(.seconds(62))
+        // No broker registers again, so all leave at their timeout.
+        cluster.run(last + .seconds(118) - cluster.now)
         #expect(c.core.learned.count == 50)
-        cluster.run(.seconds(12))
+        cluster.run(.seconds(4))
         #expect(cluster.nodes.allSatisfy { $0.core.learned.isEmpty && $0.learned.isEmpty })
     }
 
@@ -97,49 +98,33 @@ struct GossipHandoverTests {
         #expect(cluster["c"].learned[CoreCluster.identity(1)]?.originSource == "b")
     }
 
-    /// Restarts node a while its peers suspect broker 1.
-    private func restartDuringPause(id: Int64 = 0, imageBytes: Int = 8) -> CoreCluster {
+    /// Restarts node a while its peers suspect broker 1, which has been silent for 12 s.
+    private func restartDuringSilence(olderNodes: Set<String> = [], imageBytes: Int = 8) -> CoreCluster {
         let cluster = settled(brokers: 2)
-        let paused = ReplicaIdentity(cluster: "C", name: "broker-2", id: id, address: "10.0.0.1:10911")
+        cluster.withoutSigns = olderNodes
         for node in cluster.nodes {
-            node.tables.imageBytes = imageBytes
-            if id != 0 {
-                cluster.leave(1, at: node, .expired)
-                cluster.register(1, at: node, as: paused)
-            }
-            node.tables.rows[1]?.hearing.isSuspect = true
+            (node.tables.imageBytes, node.tables.rows[1]!.hearing.isSuspect) = (imageBytes, true)
         }
         cluster.run(.seconds(12))
-        cluster.restart(cluster["a"], incarnation: 90)
-        cluster.run(.seconds(4))
+        restart("a", in: cluster, within: .seconds(3))
         return cluster
     }
 
-    @Test("a withheld master is fetched when it answers a peer, and nothing else", arguments: ["b", "c"], [8, 50_000])
-    func withheldMaster(peer: String, imageBytes: Int) {
-        let cluster = restartDuringPause(imageBytes: imageBytes)
-        let (a, kind) = (cluster["a"], GossipMessage.Kind.handoverRequest.rawValue)
-        let (requests, learned) = (cluster.framesByKind[kind], a.core.counters.learned)
-        cluster.run(.seconds(10))
-        #expect(a.core.state == .warming && a.learned.count == 1 && cluster.framesByKind[kind] == requests)
-        cluster[peer].tables.rows[1]?.hearing.isSuspect = false
-        cluster[peer].tables.rows[1]?.hearing.lastSign = cluster.clock(cluster[peer])
-        #expect(cluster.run(until: { a.core.state == .ready }, limit: .seconds(3)))
-        #expect(a.learned[CoreCluster.identity(1)]?.isHandedOver == true && a.core.counters.learned == learned + 1)
-    }
-
-    @Test("the wait for a withheld master ends when the peers remove it, or after 65 s", arguments: [true, false])
-    func withheldMasterStaysAway(isRemoved: Bool) {
-        let cluster = restartDuringPause()
+    @Test("a silent broker is handed over with its silence, and delays nothing", arguments: [8, 50_000])
+    func silentBroker(imageBytes: Int) throws {
+        let cluster = restartDuringSilence(imageBytes: imageBytes)
         let a = cluster["a"]
-        if isRemoved { for name in ["b", "c"] { cluster.leave(1, at: cluster[name], .connectionClosed) } }
-        #expect(cluster.run(until: { a.core.state == .ready }, limit: .seconds(isRemoved ? 3 : 60)) == isRemoved)
-        cluster.run(.seconds(3))
-        #expect(a.core.state == .ready)
+        let since = try #require(a.learned[CoreCluster.identity(1)]?.silentSince)
+        #expect((Duration.seconds(12)...Duration.seconds(15)).contains(cluster.clock(a) - since))
+        #expect(try #require(a.learned[CoreCluster.identity(2)]).silentSince == nil)
     }
 
-    @Test("a withheld slave delays nothing")
-    func withheldSlave() { #expect(restartDuringPause(id: 1)["a"].core.state == .ready) }
+    @Test(
+        "an older node gets no silent broker, and nobody waits for one",
+        arguments: [["a"], ["b", "c"]] as [Set<String>])
+    func silentBrokerBesideOlderNodes(older: Set<String>) {
+        #expect(Array(restartDuringSilence(olderNodes: older)["a"].learned.keys) == [CoreCluster.identity(2)])
+    }
 
     @Test("a goodbye ends what was handed on")
     func goodbye() {

@@ -103,9 +103,11 @@ struct GossipReplicateTests {
         #expect(a.learned.count == 300)
         #expect(a.learned.values.allSatisfy { $0.isProvisional })
         #expect(a.states == [.ready])
-        // Half of the brokers come by themselves; in mode protect the others end with the warm-up.
+        // Half of the brokers come by themselves; in mode protect the others end at their timeout.
         for broker in 1...150 { cluster.register(broker, at: a) }
-        cluster.run(.seconds(70))
+        cluster.run(.seconds(115))
+        #expect(a.core.learned.count == 150)
+        cluster.run(.seconds(6))
         #expect(a.core.learned.isEmpty)
     }
 

@@ -47,7 +47,8 @@ struct HandTables: RehashableTables {
             var served = ServedRegistration(
                 number: UInt64(number), token: ReplicaToken(number: number), summary: row.summary,
                 imageBytes: imageBytes)
-            served.isWithheld = row.hearing.isSuspect
+            served.isWithheldFromOlderPeers = row.hearing.isSuspect
+            served.silentSince = row.hearing.isSuspect ? row.hearing.lastSign : nil
             return served
         }
         let others = learned.values.sorted { $0.summary.identity.label < $1.summary.identity.label }

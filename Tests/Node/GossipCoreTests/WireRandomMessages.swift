@@ -206,7 +206,10 @@ struct RandomMessages {
     }
 
     mutating func handoverEntry() -> HandoverEntry {
-        HandoverEntry(item: word(), record: probedRecord(), origin: chance() ? text(1...WireLimits.nodeBytes) : nil)
+        var record = probedRecord()
+        if chance() { record.silence = .milliseconds(number(1_000_000)) }
+        if chance() { record.orderedTopics = OrderedTopics(hashes: (0..<number(3)).map { _ in word() }) }
+        return HandoverEntry(item: word(), record: record, origin: chance() ? text(1...WireLimits.nodeBytes) : nil)
     }
 
     private mutating func handover() -> GossipMessage.Handover {

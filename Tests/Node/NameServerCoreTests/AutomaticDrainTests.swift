@@ -103,4 +103,36 @@ import Testing
         try silence(learned[0].identity)
         #expect(writable("both") == "abd" && writable("learned") == "cd")
     }
+
+    /// The node hands its brokers to a second one, which hands them to a third.
+    @Test(arguments: [1, 2]) func aHandoverNamesTheOrderedTopics(hops: Int) throws {
+        let topics = ["plain", "order", "FIFO"]
+        for (connection, broker) in [(1, Self.first), (3, Self.second)] as [(UInt64, Registration)] {
+            var changed = broker.with { ($0.version.counter, $0.topics) = (7, topics.map { Registration.topic($0) }) }
+            (changed.topics[1].order, changed.topics[2].attributes) = (true, ["message.type": "FIFO"])
+            node.register(changed, from: connection)
+        }
+        try silence(Self.first.identity)
+        var last = node
+        for _ in 0..<hops { last = handOver(from: last) }
+        let writers = topics.map { last.routeData($0)?.queueDatas.count { $0.perm & PermissionBits.write != 0 } }
+        #expect(writers == [1, 2, 2])
+    }
+
+    private func handOver(from source: CoreNode) -> CoreNode {
+        let target = CoreNode(
+            tracking: Hearsay.key, detector: FailureDetector(policy: .protect, timeouts: source.core.detector.timeouts))
+        target.pass(source.now - target.now)
+        var next: UInt64 = 0
+        while let served = source.core.served(from: next) {
+            next = served.number + 1
+            var image = ByteWriter()
+            source.core.encodeServedImages(of: [served.number], into: &image)
+            var replica = LearnedReplica(
+                summary: served.summary, origin: "ns-1", isProvisional: true, usableUntil: target.now + .seconds(60))
+            (replica.silentSince, replica.orderedTopics) = (served.silentSince, served.orderedTopics)
+            #expect(target.learn([replica], images: image.array()) == [.learned])
+        }
+        return target
+    }
 }

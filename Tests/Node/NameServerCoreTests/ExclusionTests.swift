@@ -104,7 +104,7 @@ import Testing
         #expect(node.route("A").text.contains("10.0.1.1"))
     }
 
-    @Test("A learned broker is excluded like any other, and no excluded broker is handed to a peer")
+    @Test("A learned broker is excluded like any other, and an excluded broker is handed over with its silence")
     func excludesLearned() throws {
         let node = CoreNode(tracking: Hearsay.key, detector: .excludingAtOnce)
         node.register(Self.other, from: 3)
@@ -114,9 +114,9 @@ import Testing
         node.detect(.broker(id, .peer(.sign(node.now, portAnswer: nil))))
         node.exclude(id)
         #expect(node.routeData("A")?.brokerDatas.map(\.brokerName) == ["broker-b"])
-        #expect(!node.clusterInfo().contains("broker-a") && node.core.served(from: 1) == nil)
+        #expect(!node.clusterInfo().contains("broker-a") && node.core.served(from: 1)?.silentSince != nil)
         node.exclude(Self.other)
-        #expect(node.routeData("A")?.brokerDatas.count == 2 && node.core.served(from: 0) == nil)
+        #expect(node.routeData("A")?.brokerDatas.count == 2 && node.core.served(from: 0)?.silentSince != nil)
         node.include(id)
         node.include(Self.other)
         #expect(answers(node) == before)

@@ -73,12 +73,12 @@ import Testing
         #expect(node.route("A").text == withMajority)
     }
 
-    @Test func anExcludedMasterIsHandedOverOnlyWithItsSlave() {
+    @Test func anOlderPeerGetsAnExcludedMasterOnlyWithItsSlave() {
         let node = withExcludedMaster(acting: "false", isSupported: false)
         let first = node.core.served(from: 0)
-        #expect(first?.summary.identity == Registration().identity && first?.isWithheld == false)
+        #expect(first?.summary.identity == Registration().identity && first?.isWithheldFromOlderPeers == false)
         node.exclude(Registration.slave())
-        #expect(node.core.served(from: 0)?.summary.identity == Self.other.identity)
+        #expect(node.core.served(from: 0)?.isWithheldFromOlderPeers == true)
     }
 
     // MARK: An awaited master

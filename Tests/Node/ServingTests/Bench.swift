@@ -57,10 +57,7 @@ final class Bench {
         case ("start", _): break
         case ("restart", _): start()
         case ("stop", _): send(.stop)
-        case ("handover", _): handOver(withholding: [])
-        case ("handover from new peers", _): handOver(withholding: [], isExhaustive: false)
-        case (_, "handover"): handOver(withholding: [words[2]])
-        case ("peers leave", _): peers.withheld = nil
+        case ("handover", _): peers.handover = .complete
         case ("refused", _): (peers.isRefused, peers.handover) = (true, .unavailable)
         case ("admitted", _): (peers.isRefused, peers.connected) = (false, ["ns-2"])
         case ("no ready peer", _): peers.handover = .unavailable
@@ -86,10 +83,6 @@ final class Bench {
             store()
         default: wait(.seconds(try #require(Double(words[0]), "unknown event \(event)")))
         }
-    }
-
-    private func handOver(withholding groups: Set<String>, isExhaustive: Bool = true) {
-        (peers.handover, peers.withheld) = (.complete, .init(groups: groups, isExhaustive: isExhaustive))
     }
 
     private func answer(_ event: ServingEvent) throws {

@@ -101,16 +101,6 @@ import Testing
         #expect(try !Bench("protect", gate: .never).play(events).refuses("orders", .none))
     }
 
-    @Test func aWithheldMasterNeedsNoRequestAndSurvivesNewGroups() throws {
-        let bench = try Bench("protect").play("learn a, handover without b, master a, 10 s")
-        #expect(
-            bench.state.missingGroups == ["b"] && bench.refuses("orders", .none) && !bench.refuses("orders", .found))
-        for effect in bench.effects {
-            if case .ask = effect { Issue.record("it has asked") }
-            if case .gaveUp(let text) = effect { Issue.record("\(text)") }
-        }
-    }
-
     @Test func aShutdownChangesNoAnswer() throws {
         #expect(try node(in: .awaiting).play("stop").refuses("orders", .none))
     }

@@ -15,7 +15,7 @@ final class Consultations: GossipPart {
     private(set) var sendAt = Instant.distantFuture
     /// When each replica was last asked about.
     private(set) var askedAt: [UInt64: Instant] = [:]
-    /// By replica and peer, the last heartbeat or answer there, for the status and for a repeated handover.
+    /// By replica and peer, the last heartbeat or answer there. Only the status uses it.
     private(set) var answers: [UInt64: [String: Instant]] = [:]
     private var doubts: [DoubtReport] = []
     private var questions: Set<UInt64> = []

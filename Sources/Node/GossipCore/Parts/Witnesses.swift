@@ -45,9 +45,7 @@ final class Witnesses: GossipPart {
     func linkClosed(_ peer: Peer) { links.reset(peer) }
 
     func reports(at now: Instant) -> PeerReports {
-        PeerReports(
-            peers: peers, evidence: evidence, departures: departures, witnesses: settings.witnesses,
-            provisionalEnd: learned.provisionalEnd, now: now)
+        PeerReports(peers: peers, evidence: evidence, departures: departures, witnesses: settings.witnesses, now: now)
     }
 
     func isServed(_ replica: UInt64) -> Bool { own.replica(hash: replica) != nil || learned[replica] != nil }
@@ -194,6 +192,7 @@ final class Witnesses: GossipPart {
 
     /// A replica has registered at this node, which ends its earlier departure and replaces what was learned.
     func registered(_ replica: UInt64, as identity: ReplicaIdentity, at registeredAt: Instant, now: Instant) {
+        learned.clusterLives(identity.cluster)
         guard departures.remembers(replica) || learned.hasGroup(identity.name) else { return }
         departures.returned(replica, at: registeredAt)
         learned.remove(replica)

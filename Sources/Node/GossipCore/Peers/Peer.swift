@@ -68,6 +68,7 @@ final class Peer {
     /// Whether it understands probe targets and `KeyValuesRequest`.
     var readsTargets: Bool { protocols.contains(GossipFrame.targetsVersion) }
     var readsWipes: Bool { protocols.contains(GossipFrame.wipesVersion) }
+    var readsSilence: Bool { protocols.contains(GossipFrame.silenceVersion) }
 
     /// The probe target, if it can be sent to this peer.
     func carriable(_ target: ProbeEndpoint?) -> ProbeEndpoint? {

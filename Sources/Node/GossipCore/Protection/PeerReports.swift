@@ -14,8 +14,6 @@ struct PeerReports {
     let departures: DepartureTable
     /// How many peers must agree.
     let witnesses: Int
-    /// When provisional entries end.
-    let provisionalEnd: Instant
     let now: Instant
 
     /// The trusted heartbeats within the timeout that no unregistration covers, the newest first.
@@ -61,13 +59,5 @@ struct PeerReports {
         return lives.filter {
             !departures.covers($0.life, of: replica) && !departures.isBelowFloor($0.life, of: replica)
         }.max { $0.life.earliest < $1.life.earliest }
-    }
-
-    /// Until when a replica may be served on an untrusted heartbeat: one from before the first contact, or one that was handed on.
-    /// `provisionalEnd` limits the harm of a peer whose clock paused before the first contact.
-    func provisionalUntil(of replica: UInt64, timeout: Duration, handedOn: HandedOn?) -> Instant? {
-        latestLife(of: replica, handedOn: handedOn).map {
-            min($0.life.usableUntil(timeout: timeout), provisionalEnd)
-        }
     }
 }

@@ -5,7 +5,7 @@ import Basics
 /// | bytes | meaning |
 /// |---|---|
 /// | 4 | bytes of the whole frame, these included, big-endian: 8 to 65,536 |
-/// | 1 | protocol version that brought the kind: 1, 2 for a handover, 3 for answers to probes, 4 for doubts; 5 for key-values, and if a record has a probe target |
+/// | 1 | protocol version that brought the kind: 1, 2 for a handover, 3 for answers to probes, 4 for doubts; 5 for key-values, and if a record has a probe target; 6 or 7 if a handover has a field of that version |
 /// | 1 | kind (`GossipMessage.Kind`) |
 /// | 1 | flags, 0 |
 /// | 1 | reserved, 0 |
@@ -26,8 +26,10 @@ public enum GossipFrame {
     static let targetsVersion: UInt8 = 5
     /// The version that marks wiped brokers in handovers.
     static let wipesVersion: UInt8 = 6
+    /// The version that hands over silent brokers, and names the ordered topics of each broker.
+    static let silenceVersion: UInt8 = 7
     /// The newest one that this code speaks.
-    public static let newestVersion: UInt8 = wipesVersion
+    public static let newestVersion: UInt8 = silenceVersion
     /// Bytes before the payload.
     public static let headerBytes = 8
 

@@ -158,9 +158,7 @@ public enum GossipMessage: Hashable, Sendable {
     private var version: UInt8 {
         switch self {
         case .item(let item) where item.entries.contains { $0.record?.probeTarget != nil }: GossipFrame.targetsVersion
-        case .handover(let part) where part.entries.contains(where: \.record.isWiped): GossipFrame.wipesVersion
-        case .handover(let part) where part.entries.contains { $0.record.probeTarget != nil }:
-            GossipFrame.targetsVersion
+        case .handover(let part): part.entries.map(\.version).max() ?? kind.version
         default: kind.version
         }
     }
@@ -194,7 +192,7 @@ public enum GossipMessage: Hashable, Sendable {
         guard frame[4] > 0 else { throw GossipFormatError(.value, "protocol version") }
         guard let kind = Kind(rawValue: frame[5]),
             kind.version == frame[4] || frame[4] == GossipFrame.targetsVersion && (kind == .item || kind == .handover)
-                || frame[4] == GossipFrame.wipesVersion && kind == .handover
+                || (GossipFrame.wipesVersion...GossipFrame.silenceVersion).contains(frame[4]) && kind == .handover
         else {
             if frame[4] > GossipFrame.version { return nil }
             throw GossipFormatError(.value, "kind of message")

@@ -29,11 +29,29 @@ public struct ReplicaRecord: Hashable, Sendable {
     var isWiped = false
     /// Where the witness probes it. Only item answers and handovers of protocol version 5 carry it.
     package var probeTarget: ProbeEndpoint? {
-        get { targets.first }
-        set { targets = newValue.map { [$0] } ?? [] }
+        get { extras.probeTarget }
+        set { extras.probeTarget = newValue }
     }
+    /// For how long it has been asked in vain. Only a handover of protocol version 7 carries this and `orderedTopics`.
+    package var silence: Duration? {
+        get { extras.silence }
+        set { extras.silence = newValue }
+    }
+    var orderedTopics: OrderedTopics? {
+        get { extras.orderedTopics }
+        set { extras.orderedTopics = newValue }
+    }
+
+    private struct Extras: Hashable {
+        var probeTarget: ProbeEndpoint?, silence: Duration?, orderedTopics: OrderedTopics?
+    }
+
     /// At most one. An array takes 8 bytes in place, which keeps the memory bound of `GossipMessage.decode`.
-    private var targets: [ProbeEndpoint] = []
+    private var storedExtras: [Extras] = []
+    private var extras: Extras {
+        get { storedExtras.first ?? Extras() }
+        set { storedExtras = newValue == Extras() ? [] : [newValue] }
+    }
 
     /// Puts the parts together.
     public init(summary: RegistrationSummary, hearing: ReportedHearing) {

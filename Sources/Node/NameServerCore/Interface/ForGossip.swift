@@ -74,7 +74,7 @@ extension NameServer {
 
     /// The first replica that is served whose number is at least `number`; nil when there is none. Needs tracking.
     ///
-    /// Excluded replicas are skipped, except a master with a living slave: the other node serves them until it has asked about them.
+    /// Excluded replicas are included, unless they are known to be dead.
     public func served(from number: UInt64) -> ServedRegistration? {
         guard var served = registry.served(from: number) else { return nil }
         served.isUnderWay = registrations.entering.map { UInt64($0.number) } == served.number

@@ -18,10 +18,11 @@ extension BrokerRegistry {
         var index = number <= Self.firstLearned ? 0 : Int(clamping: number - Self.firstLearned)
         while index < learnedTable.entries.count {
             if let entry = learnedTable.entries[index] {
-                let served = ServedRegistration(
+                var served = ServedRegistration(
                     number: Self.firstLearned + UInt64(index),
                     token: entry.isGivingWay ? token(of: entry.identity) : nil, summary: entry.replica.summary,
                     imageBytes: entry.imageBytes)
+                served.orderedTopics = entry.replica.orderedTopics
                 if let served = judged(served) { return served }
             }
             index += 1
@@ -46,20 +47,29 @@ extension BrokerRegistry {
             summary.topicCount += (served == nil ? 0 : 1) - (registered == nil ? 0 : 1)
             if let served { bytes += RegistrationImage.encodedBytes(served, name) }
         }
-        return judged(
-            ServedRegistration(number: UInt64(replica.number), token: replica, summary: summary, imageBytes: bytes))
+        var served = ServedRegistration(
+            number: UInt64(replica.number), token: replica, summary: summary, imageBytes: bytes)
+        served.orderedTopics = orderedTopics(of: live)
+        return judged(served)
     }
 
-    /// Withholds a replica that may be dead, and returns nil if it is excluded too. A master goes wherever one of its slaves goes,
-    /// because a route with only the slave would take the master's address from running clients.
+    private func orderedTopics(of live: LiveID) -> OrderedTopics? {
+        let ids =
+            tables.orderedTopics.isEmpty ? [] : tables.live[live.index].topics.ids.filter(tables.orderedTopics.contains)
+        return OrderedTopics(hashes: ids.map { OrderedTopics.hash(tables.topicNames.bytes(of: $0)) })
+    }
+
+    /// Adds what the failure detector knows. Nil for a replica that is known to be dead.
     private func judged(_ served: ServedRegistration) -> ServedRegistration? {
+        var served = served
         let broker = served.summary.identity
-        guard let id = brokerID(of: broker), mayBeDead(id) else { return served }
+        guard let id = brokerID(of: broker) else { return served }
+        served.silentSince = detector.silentSince(id)
+        guard mayBeDead(id) else { return served }
+        // An older peer gets such a master, because a route with only the slave would take the master's address from running clients.
         let hasLivingSlave = includedReplicas(of: broker.name).contains { $0.broker.map { !mayBeDead($0) } == true }
-        if broker.id == 0, hasLivingSlave { return served }
-        var withheld = served
-        withheld.isWithheld = true
-        return detector.isExcluded(id) ? nil : withheld
+        served.isWithheldFromOlderPeers = broker.id != 0 || !hasLivingSlave
+        return detector.isGone(id) ? nil : served
     }
 
     private func mayBeDead(_ id: BrokerID) -> Bool { detector.report(id).map { $0.state != .alive } ?? false }

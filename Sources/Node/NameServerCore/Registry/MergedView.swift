@@ -291,11 +291,20 @@ extension BrokerRegistry {
         return name.baseAddress == nil ? nil : name
     }
 
-    /// Whether a broker may have registered the topic as ordered or FIFO. Gossip does not carry the message type, so this is
-    /// true for a topic that is only learned.
+    /// Whether a broker may have registered the topic as ordered or FIFO. Only a handover carries the message type, so this is
+    /// true for a topic that is only learned in another way.
     func mayBeOrdered(_ topic: ShownTopic) -> Bool {
-        guard let id = topic.firstHand, tables.isTopic(id) else { return true }
-        return tables.orderedTopics.contains(id)
+        var isRegistered = false
+        if let id = topic.firstHand, tables.isTopic(id) {
+            if tables.orderedTopics.contains(id) { return true }
+            isRegistered = true
+        }
+        guard let id = topic.learned else { return !isRegistered }
+        for queue in learnedTable.topics[id.index] {
+            let ordered = learnedTable.entries[queue.replica.index]?.replica.orderedTopics
+            if ordered?.contains(name(of: topic)) ?? !isRegistered { return true }
+        }
+        return false
     }
 
     func text(of topic: ShownTopic) -> String { String(decoding: name(of: topic), as: UTF8.self) }

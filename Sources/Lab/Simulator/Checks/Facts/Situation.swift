@@ -88,13 +88,15 @@ struct Situation {
         // Without probes, the row's 10 s end when the first registration after a handover is overdue.
         let overdue = (cluster.options.timeout * 5 / 16 - .seconds(10)).wholeNanoseconds
         let handover = wire.handedOverAt.map { $0 + (canProbe && !broker.deniesProbes ? 0 : overdue) } ?? 0
+        // A broker that was handed over as silent stays writable until it is excluded, as at the peers.
+        let silence = wire.handedOverSilence.map { $0 + Duration.seconds(34 - 10).wholeNanoseconds } ?? 0
         // An idle connection closes before a timeout of more than 120 s. Apache's rule removes the broker at that close.
         let timeout = withPauses(wire.readAt) + broker.timeout.wholeNanoseconds
         let registration = wire.isConnected ? timeout : min(timeout, view.lastServedByShadow ?? 0)
         // With ACL 1.0, an answer lasts until the next heartbeat is overdue.
         let period = max(broker.registrationPeriod, cluster.options.heartbeat) * 5 / 4
         let answer = broker.deniesProbes ? wire.answeredAt.map { $0 + period.wholeNanoseconds } ?? 0 : 0
-        return max(cut, cluster.truth.resumedAt[node.host.index], handover, registration, answer)
+        return max(cut, cluster.truth.resumedAt[node.host.index], handover, silence, registration, answer)
     }
 
     /// Whether half of the nodes or more have been cut from this one for so long that it must have noticed.

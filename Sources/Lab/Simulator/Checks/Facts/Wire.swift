@@ -27,7 +27,9 @@ final class Wire {
         var answeredAt: Int64?
         /// A peer's last copy of the broker's registration, and the last one that came in a handover.
         var copiedAt: Int64?, handedOverAt: Int64?
-        /// Whether a copy since the last answer has named no probe target.
+        /// The latest start of a silence that came with a copy, and whether a copy came without one.
+        var handedOverSilence: Int64?, wasCopiedWithoutSilence = false
+        /// Whether a copy since the last answer has named no probe target, or a silent one.
         fileprivate var lacksTarget = false
 
         /// The broker's last bytes on any connection.
@@ -197,7 +199,13 @@ final class Wire {
                 else { continue }
                 contacts[node][broker, default: Contact()].copiedAt = cluster.world.time
                 if kind != .item { contacts[node][broker]?.handedOverAt = cluster.world.time }
-                if record.probeTarget == nil { contacts[node][broker]?.lacksTarget = true }
+                if let silence = record.silence?.wholeNanoseconds {
+                    let earlier = contacts[node][broker]?.handedOverSilence ?? .min
+                    contacts[node][broker]?.handedOverSilence = max(earlier, cluster.world.time - silence)
+                } else {
+                    contacts[node][broker]?.wasCopiedWithoutSilence = true
+                }
+                if record.probeTarget == nil || record.silence != nil { contacts[node][broker]?.lacksTarget = true }
             }
         }
     }

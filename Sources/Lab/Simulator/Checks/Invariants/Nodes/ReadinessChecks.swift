@@ -43,7 +43,6 @@ final class StatesInTime: GossipCheck, Invariant {
     private func canBeFilled(_ node: SimulatedNode) -> Bool {
         let (cluster, peers) = (watch.cluster, watch.peers[node.index].filter(\.isLinked))
         if node.phase == .awaiting, hasNoUseOfHandover(node) { return false }
-        if node.phase != .copying, awaitsWithheldMaster(node) { return false }
         return cluster.options.mode >= .protect && watch.time - node.startedAt > 2_000_000_000
             && peers.contains(where: \.isWitness) && cluster.options.olderNode?.version != 1
             && peers.allSatisfy { peer in
@@ -52,28 +51,7 @@ final class StatesInTime: GossipCheck, Invariant {
             }
     }
 
-    /// Whether the node waits for a master that another node has, and that no ready peer could hand over now (readiness.md).
-    private func awaitsWithheldMaster(_ node: SimulatedNode) -> Bool {
-        let cluster = watch.cluster
-        let witnesses = watch.peers[node.index].filter(\.isWitness).compactMap { watch.index(of: $0.name) }
-        func canBeHandedOver(_ master: SimulatedBroker, by peer: SimulatedNode) -> Bool {
-            guard let hearing = watch.hearing(of: master.index, at: peer) else { return false }
-            return !hearing.isSuspect && !hearing.isLate(at: peer.host.now)
-                && peer.host.now - hearing.lastSign < .nanoseconds(Self.noticing)
-        }
-        return (node.node?.inspectTables { $0.serving.missingGroups } ?? []).contains { group in
-            // Nodes before gossip protocol 3 cannot report that a master answers again.
-            let isAvailable =
-                cluster.options.olderNode == nil
-                && cluster.brokers.contains { master in
-                    master.brokerID == 0 && master.replica.name == group
-                        && witnesses.contains { canBeHandedOver(master, by: cluster.nodes[$0]) }
-                }
-            return !isAvailable && cluster.nodes.contains { $0.node?.inspectTables { $0.hasMaster(group) } == true }
-        }
-    }
-
-    /// Peers hand over no broker that they cannot reach, and a pause of the node's clock can age all others beyond their timeout.
+    /// Peers hand over no broker that is known to be dead, and a pause of the node's clock can age all others beyond their timeout.
     /// The node then awaits the groups that the listed nodes name (readiness.md).
     private func hasNoUseOfHandover(_ node: SimulatedNode) -> Bool {
         let cluster = watch.cluster
@@ -135,7 +113,9 @@ final class WarmUpChecks: GossipChecks, Invariant {
         let isEqual =
             cluster.options.mode == .observe
             && watch.peers[node.index].contains { $0.isWitness && $0.digest?.root == look.root }
-        if isFilled { return lacking(cluster, node) ?? slaveWithoutMaster(cluster, node) }
+        if isFilled {
+            return lacking(cluster, node) ?? lackingSilent(cluster, node) ?? slaveWithoutMaster(cluster, node)
+        }
         if isEqual || hasBrokersBack(node) { return nil }
         return "\(node.host.name) is ready \(seconds(uptime)) after its start, filled by nobody"
     }
@@ -198,6 +178,27 @@ final class WarmUpChecks: GossipChecks, Invariant {
         return nil
     }
 
+    /// A broker that has lost power or hangs was handed over too, if its connections to all peers are open and its timeout is far.
+    private func lackingSilent(_ cluster: Cluster, _ node: SimulatedNode) -> String? {
+        guard watch.time - node.startedAt < 3_000_000_000, watch.aged.allSatisfy({ $0 == 0 }),
+            cluster.options.olderNode == nil
+        else { return nil }
+        for broker in cluster.brokers where !broker.host.isOn || broker.host.pause != nil {
+            let isListed = cluster.peers[node.index].allSatisfy { peer in
+                let (view, wire) = (
+                    cluster.truth.views[peer][broker.index], cluster.truth.wire[cluster.nodes[peer], broker]
+                )
+                return view.token != nil && wire.isRegistrationOpen && wire.refusalReportedAt == nil
+                    && wire.registeredAt ?? .max < node.startedAt
+                    && watch.time - view.lastHeartbeat < broker.timeout.wholeNanoseconds * 3 / 4
+            }
+            if isListed, cluster.truth.wire[node, broker].handedOverAt == nil {
+                return "\(node.host.name) is ready without the silent \(broker.replica.label), which all its peers list"
+            }
+        }
+        return nil
+    }
+
     /// A handed-over slave comes with its master, even a suspect one, if that runs and its timeout is far at all peers.
     private func slaveWithoutMaster(_ cluster: Cluster, _ node: SimulatedNode) -> String? {
         guard watch.time - node.startedAt < 3_000_000_000, watch.aged.allSatisfy({ $0 == 0 }),
@@ -222,15 +223,17 @@ final class WarmUpChecks: GossipChecks, Invariant {
 
     private func provisional(_ cluster: Cluster, _ node: SimulatedNode) -> String? {
         guard let look = watch.looks[node.index], node.host.pause == nil,
-            let entry = look.learned.first(where: {
-                $0.isProvisional && !cluster.truth.isExtended($0.identity, at: node)
-            })
+            watch.time - cluster.truth.resumedAt[node.host.index] > 3_000_000_000
         else { return nil }
-        let limit = (cluster.options.heartbeat * 7 / 3 + .seconds(3)).wholeNanoseconds
         let age = watch.time - node.startedAt - node.timeAlone - watch.frozen(node.index, since: node.startedAt)
-        guard age > limit + limit / 1_000, watch.time - cluster.truth.resumedAt[node.host.index] > 3_000_000_000 else {
-            return nil
+        let overdue = look.learned.first { entry in
+            guard entry.isProvisional, !cluster.truth.isExtended(entry.identity, at: node),
+                let summary = node.node?.inspectTables({ $0.learned(entry.identity)?.summary }) ?? nil
+            else { return false }
+            let limit = cluster.provisionalLimit(of: .milliseconds(summary.timeoutMillis))
+            return age > limit + NoZombies.slack(limit)
         }
+        guard let entry = overdue else { return nil }
         (number, name) = (3, "no zombies")
         return "\(node.host.name) serves \(entry.identity.label) on a snapshot's word \(seconds(age)) after its start"
     }

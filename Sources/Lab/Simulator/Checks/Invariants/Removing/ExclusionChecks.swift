@@ -73,7 +73,8 @@ final class NotExcludedEarly: GossipCheck, Invariant {
     }
 }
 
-/// 30: a probed broker that has lost power or hangs is excluded 34 s later, unless there is an outage. After 10 s no node copies it.
+/// 30: a probed broker that has lost power or hangs is excluded 34 s later, unless there is an outage. After 10 s a node copies
+/// it only with the length of its silence, and the receiver then excludes it at the same time.
 final class DeadBrokersLeave: GossipCheck, Invariant {
     let number = 30
     let name = "dead brokers leave"
@@ -115,18 +116,24 @@ final class DeadBrokersLeave: GossipCheck, Invariant {
         return stopped
     }
 
-    /// A handover may bring a suspect master with its slave.
+    /// An older peer gets a suspect master with its slave.
     private func checkCopies(from node: SimulatedNode, _ cluster: Cluster) -> String? {
         // Without probes no broker is suspect. Its port still responds to the node's notifications.
         guard node.startedWith?.probes.isEnabled == true else { return nil }
         for frame in watch.frames where frame.from == node.index && !cluster.hasJustResumed(node.host) {
-            for copy in frame.message.copies.map(\.summary.identity) {
+            for record in frame.message.copies {
+                let copy = record.summary.identity
                 guard let broker = cluster.brokers.first(where: { $0.replica == copy }),
                     let stopped = stop(of: broker, before: Self.suspect),
                     cluster.truth.wire[node, broker].answeredAt ?? .min > stopped - Self.probing,
-                    copy.id != 0 || !cluster.brokers.contains(where: { $0 !== broker && $0.replica.name == copy.name })
+                    broker.deniesProbes
+                        ? record.silence == nil
+                        : record.silence?.wholeNanoseconds ?? 0 < watch.time - stopped - Self.slack,
+                    cluster.options.olderNode == nil || copy.id != 0
+                        || !cluster.brokers.contains(where: { $0 !== broker && $0.replica.name == copy.name })
                 else { continue }
-                return "\(node.host.name) copies \(copy.label) to a peer, silent for \(seconds(watch.time - stopped))"
+                return
+                    "\(node.host.name) copies \(copy.label) to a peer without its silence of \(seconds(watch.time - stopped))"
             }
         }
         return nil
@@ -135,10 +142,18 @@ final class DeadBrokersLeave: GossipCheck, Invariant {
     private func serves(_ node: SimulatedNode, _ broker: SimulatedBroker, _ stopped: Int64, _ cluster: Cluster) -> Bool
     {
         guard node.runs, cluster.truth.views[node.index][broker.index].isServed, !cluster.hasJustResumed(node.host),
-            node.node?.inspectTables({ $0.detector.isOutage }) == false, let report = node.report(of: broker)
+            let report = node.report(of: broker)
         else { return false }
-        // Silence counts if the port answered until the end. It counts from a later copy if no peer has had only heartbeats.
         let wire = cluster.truth.wire[node, broker]
+        let isOutage = node.node?.inspectTables { $0.detector.isOutage } != false
+        // A silence counts that all sources have handed over, if it began with the broker's end. That of a suspect broker counts in an outage too.
+        if wire.sign == 0, !wire.wasCopiedWithoutSilence, let since = wire.handedOverSilence,
+            (stopped - Self.probing...stopped).contains(since)
+        {
+            return !isOutage || wire.handedOverAt ?? 0 > since + Self.suspect
+        }
+        if isOutage { return false }
+        // Silence counts if the port answered until the end. It counts from a later copy if no peer has had only heartbeats.
         // An answer that the network has held back beyond the end does not show that.
         let answeredAt = wire.answeredAt.flatMap { $0 < stopped + Self.probing ? $0 : nil }
         let known = max(answeredAt ?? .min, wire.copiedAt ?? .min)
@@ -155,7 +170,8 @@ final class DeadBrokersLeave: GossipCheck, Invariant {
     }
 }
 
-/// 31: while more than half of the hosts are silent nobody is excluded, and only then is exclusion suspended.
+/// 31: while more than half of the hosts are silent nobody is excluded, and only then is exclusion suspended. The exception is a
+/// broker that was handed over as silent, and has given the node no sign.
 final class OutageChecks: Invariant {
     let number = 31
     let name = "no exclusion in an outage"
@@ -176,9 +192,15 @@ final class OutageChecks: Invariant {
                 return cluster.world.time - (contact.answeredAt ?? 0) >= suspect.wholeNanoseconds
                     || !cluster.world.isSound(node.host, broker.host)
             }
+            let withoutSign = cluster.allBrokers.compactMap { broker in
+                let contact = cluster.truth.wire[node, broker]
+                return contact.handedOverSilence != nil && contact.sign == 0 ? broker.replica.address : nil
+            }
             let count =
                 node.runs
-                ? node.node?.inspectTables { Self.count($0, suspect, now: node.host.now, isPortSilent: isPortSilent) }
+                ? node.node?.inspectTables {
+                    Self.count($0, suspect, now: node.host.now, withoutSign: withoutSign, isPortSilent: isPortSilent)
+                }
                 : nil
             let isUnfounded = count.map { $0.isOutage && $0.silent * 2 <= $0.all } == true
             if unfounded.note(node.index, isUnfounded, at: cluster.world.time) > Self.ending {
@@ -193,7 +215,8 @@ final class OutageChecks: Invariant {
 
     /// Hosts on which every broker or its port is silent at this node, those on which every one is excluded, and all.
     private static func count(
-        _ tables: borrowing NameServer, _ suspect: Duration, now: Instant, isPortSilent: (String) -> Bool
+        _ tables: borrowing NameServer, _ suspect: Duration, now: Instant, withoutSign: [String],
+        isPortSilent: (String) -> Bool
     ) -> (silent: Int, excluded: Int, all: Int, isOutage: Bool) {
         guard tables.detector.isOutage || tables.detector.excludedCount > 0 else { return (0, 0, 0, false) }
         let replicas = tables.firstHandTokens.compactMap { tables.summary(of: $0) } + tables.learned.map(\.summary)
@@ -205,7 +228,10 @@ final class OutageChecks: Invariant {
                 report.ownSign + suspect <= now || report.state == .unreachable || isPortSilent(replica.address)
             let name = String(replica.address.utf8.prefix { $0 != UInt8(ascii: ":") })
             let host = hosts[name] ?? (true, true)
-            hosts[name] = (host.isSilent && isSilent, host.isExcluded && report.excludedAt != nil)
+            hosts[name] = (
+                host.isSilent && isSilent,
+                host.isExcluded && report.excludedAt != nil && !withoutSign.contains(replica.address)
+            )
         }
         return (
             hosts.values.count { $0.isSilent }, hosts.values.count { $0.isExcluded }, hosts.count,

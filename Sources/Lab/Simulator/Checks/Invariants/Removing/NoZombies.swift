@@ -48,13 +48,26 @@ final class NoZombies: Invariant {
 }
 
 extension Cluster {
-    /// Whether the node has the broker only from its handover, and may still serve it: until every broker had two chances to register.
+    /// For how long after its start a node may serve a broker that it has only from its handover.
+    func provisionalLimit(of timeout: Duration) -> Int64 { max(timeout, options.heartbeat * 7 / 3).wholeNanoseconds }
+
+    /// Whether the node has the broker only from its handover, and cannot know that it must leave: a clock has paused since its
+    /// last heartbeat, or no broker of its cluster has registered at the node, so that they leave together.
     func isProvisional(_ broker: SimulatedBroker, at node: SimulatedNode) -> Bool {
-        let limit = (options.heartbeat * 7 / 3).wholeNanoseconds
+        let limit = provisionalLimit(of: broker.timeout)
         let wire = truth.wire[node, broker]
         let delay = node.timeAlone > 0 ? node.timeAlone + truth.frozenTime(of: node.host, since: node.startedAt) : 0
-        return world.time - node.startedAt - delay <= limit + NoZombies.slack(limit)
-            && wire.handedOverAt ?? 0 > wire.registeredAt ?? 0
+        guard world.time - node.startedAt - delay <= limit + NoZombies.slack(limit),
+            wire.handedOverAt ?? 0 > wire.registeredAt ?? 0, let heard = truth.lastHeard[broker.index]
+        else { return false }
+        if nodes.contains(where: { truth.frozenTime(of: $0.host, since: heard) > 0 }) { return true }
+        let together = (broker.timeout * 21 / 16).wholeNanoseconds
+        return world.time - heard <= together + NoZombies.slack(together)
+            && !brokers.contains { other in
+                other.replica.cluster == broker.replica.cluster && truth.wire[node, other].handedOverAt != nil
+                    && truth.views[node.index][other.index].addedByShadowAt > node.startedAt
+                    && world.time - truth.views[node.index][other.index].addedByShadowAt > 2 * Silences.look
+            }
     }
 
     /// Whether the host's last pause ended within the second in which a node judges no broker.

@@ -189,6 +189,13 @@ final class AnswerChecks: Invariant {
     private func prepare(_ node: Int) -> NodeOracle {
         guard let life = lives[node] else { preconditionFailure("node \(node) has not begun") }
         hearsay.time = Instant(nanoseconds: cluster.world.time)
+        hearsay.isProvisional = { [unowned cluster] address, timeout in
+            // No facts are kept of the brokers that change their identity.
+            cluster.allBrokers.first { $0.replica.address == address }.map {
+                cluster.isProvisional($0, at: cluster.nodes[node])
+            }
+                ?? (cluster.nodes[node].waited <= .nanoseconds(cluster.provisionalLimit(of: timeout)))
+        }
         notePause(of: cluster.nodes[node], life)
         if knownCopies[node, default: 0] != cluster.nodes[node].copiedIn {
             knownCopies[node] = cluster.nodes[node].copiedIn

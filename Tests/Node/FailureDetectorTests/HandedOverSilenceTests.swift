@@ -1,0 +1,86 @@
+import Basics
+import FailureDetector
+import Testing
+
+/// A broker that a peer has handed over as silent, and what a node reports of a silence for its own handovers.
+@Suite struct HandedOverSilenceTests {
+    private static let learned = BrokerID.learned(ReplicaToken(number: 0))
+
+    /// The bench's own broker is not probed.
+    private func bench(silentFor seconds: Int, drain: Duration? = nil, isProbed: Bool = true) -> Bench {
+        var timeouts = DetectorTimeouts()
+        (timeouts.drainsUnlisted, timeouts.drain) = (true, drain)
+        let bench = Bench(FailureDetector(policy: .protect, timeouts: timeouts), peers: 1, port: nil)
+        bench.handle(.added(Self.learned, host: "10.0.0.9"))
+        bench.handle(.broker(Self.learned, .silentAtPeer(since: bench.now + .seconds(-seconds))))
+        let target = ProbeTarget(Address(host: "10.0.0.9", port: 10_911))
+        bench.handle(.broker(Self.learned, .target(isProbed ? target : nil)))
+        return bench
+    }
+
+    @Test(arguments: [5, 12, 33], [true, false]) func itIsExcludedWhenItsPeersExcludeIt(silence: Int, isProbed: Bool) {
+        let bench = bench(silentFor: silence, isProbed: isProbed)
+        bench.wait(.seconds(34 - silence) - .milliseconds(1))
+        #expect(bench.detector.excludedCount == 0 && bench.detector.drainedCount == 0)
+        bench.wait(.milliseconds(1))
+        #expect(bench.detector.excluded == [Self.learned])
+    }
+
+    @Test func itIsDrainedAtOnceIfItsPeersHaveDrainedIt() {
+        #expect(bench(silentFor: 6, drain: .seconds(5)).detector.drainedCount == 1)
+    }
+
+    @Test(arguments: [true, false]) func itIsBackWithItsFirstSign(isAtPeer: Bool) {
+        let bench = bench(silentFor: 40)
+        bench.wait(.seconds(21))
+        #expect(bench.detector.isExcluded(Self.learned) && bench.dials >= 10)
+        if isAtPeer {
+            bench.handle(.broker(Self.learned, .peer(.sign(bench.now, portAnswer: nil))))
+        } else {
+            bench.answer()
+        }
+        #expect(bench.detector.excludedCount == 0 && bench.detector.silentSince(Self.learned) == nil)
+    }
+
+    @Test func aRejectingFirewallDoesNotLookLikeAKill() {
+        let bench = bench(silentFor: 12)
+        bench.wait(.seconds(30)) { bench.end(.refused) }
+        #expect(bench.detector.report(Self.learned)?.state == .unreachable && !bench.detector.isGone(Self.learned))
+    }
+
+    @Test func theAnswerOfAnotherBrokerAtItsAddressIsNoSign() {
+        let bench = bench(silentFor: 40)
+        bench.handle(.broker(Self.learned, .addressReused))
+        bench.wait(.seconds(5)) { bench.answer() }
+        #expect(bench.detector.isExcluded(Self.learned) && bench.detector.isGone(Self.learned))
+    }
+
+    @Test(arguments: [(9, true), (10, false), (40, false)])
+    func aMassOutageRestoresItOnlyIfItWasNotSuspect(silence: Int, isRestored: Bool) {
+        let bench = bench(silentFor: silence)
+        for number: UInt32 in 1...5 { bench.add(number, host: "silent-\(number)") }
+        bench.answer { !$0.isLearned }
+        bench.wait(.seconds(40))
+        #expect(bench.detector.isOutage && bench.detector.excluded == (isRestored ? [] : [Self.learned]))
+    }
+
+    @Test func itsSilenceIsHandedOnUnchanged() {
+        let bench = bench(silentFor: 12)
+        let since = bench.now + .seconds(-12)
+        bench.wait(.seconds(50))
+        #expect(bench.detector.silentSince(Self.learned) == since)
+    }
+
+    @Test func onlyMissedProbesAreASilence() {
+        let bench = Bench(.protect)
+        bench.answer()
+        let since = bench.now
+        bench.wait(.seconds(3))
+        #expect(bench.detector.silentSince(Bench.id) == nil)
+        bench.wait(.seconds(3))
+        #expect(bench.detector.silentSince(Bench.id) == since)
+        bench.answer()
+        bench.pause(.seconds(60))
+        #expect(bench.detector.silentSince(Bench.id) == nil)
+    }
+}
