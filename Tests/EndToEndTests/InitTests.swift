@@ -149,6 +149,12 @@ import Testing
         #expect(stat(directory.file("controller.conf"), &status) == 0 && status.st_mode & 0o077 == 0)
         if words[0] == "init" { #expect(try run("check").setting("nodes.gossip")?.last == "host1:9886") }
 
+        // The first step of the migration adds these lines.
+        try directory.write(controller + "\n# Hearsay\nhearsay.gossip.mode=off\n", to: "n.properties")
+        #expect(try run("check", "n.properties").output.contains("controller.conf is up to date"))
+        try directory.write(controller + "2", to: "n.properties")
+        #expect(try run("check", "n.properties").output.contains("exists with different content"))
+
         try directory.write("edited", to: "controller.conf")
         #expect(try run("check", "n.properties").output.contains("exists with different content"))
         #expect(text(of: directory.file("controller.conf")) == "edited")

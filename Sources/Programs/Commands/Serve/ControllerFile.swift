@@ -51,7 +51,7 @@ struct ControllerFile {
             let other =
                 "\(path) exists with different content; it was not changed. If it is not this controller's, "
                 + "move it away and repeat the command"
-            return [present == content ? "\(path) is up to date" : other, start]
+            return [Self.settings(in: present) == Self.settings(in: content) ? "\(path) is up to date" : other, start]
         }
         do {
             // The file may have passwords.
@@ -61,6 +61,13 @@ struct ControllerFile {
             return ["wrote \(path)", start]
         } catch {
             return ["\(error); copy \(file.path) there yourself, without configStorePath", start]
+        }
+    }
+
+    /// What a controller reads. The migration adds Hearsay's keys to the node's file after the copy was made.
+    private static func settings(in bytes: [UInt8]) -> Set<PropertiesText.Entry>? {
+        (try? PropertiesText(decoding: bytes)).map {
+            Set($0.entries.filter { !$0.key.hasPrefix(SettingOverrides.propertyPrefix) })
         }
     }
 }
