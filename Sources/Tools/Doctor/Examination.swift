@@ -18,7 +18,7 @@ package struct Examination {
 
     /// - Parameters:
     ///   - secured: the same platform with TLS; nil without TLS.
-    ///   - sends: whether each master of a producer gets one message. Otherwise nothing is written.
+    ///   - sends: whether each master of a producer gets a test message. Otherwise nothing is written.
     package init(
         platform: any Platform, secured: (any Platform)? = nil, sign: RequestSigner? = nil, timeout: Duration,
         lookUp: Dialer.NameLookup? = nil, sends: Bool = false
@@ -105,9 +105,10 @@ package struct Examination {
     private func trySends(on path: PathFacts, _ questions: [Question], _ done: @escaping (PathFacts) -> Void) {
         guard sends else { return done(path) }
         let (masters, topics) = (path.mastersToTry(for: questions), Set(questions.flatMap(\.topics)))
-        inBatches(masters) { (master, done: @escaping (SendTrial) -> Void) in
+        inBatches(masters) { (master, done: @escaping (SendTrial.Outcome) -> Void) in
             let hasAnswered = path.brokers[master.address] != .fails(.hung)
-            SendTrial.run(at: master, besides: topics, hasAnswered: hasAnswered, with: dialer, done)
+            let topic = path.testTopic(of: master, besides: topics)
+            SendTrial.run(at: master, topic: topic, hasAnswered: hasAnswered, with: dialer, done)
         } then: {
             var path = path
             path.take(Dictionary(uniqueKeysWithValues: zip(masters, $0)))

@@ -89,9 +89,12 @@ private struct Run: Sendable {
         var metrics = DoctorMetrics(after: Array(file.utf8))
         (site.fullDisks, site.unready, site.sends) = (metrics.fullDisks, metrics.unready, sends)
         let reports = try site.examine([.producer(of: ["Orders"]), .group("g", reading: "Orders")])
-        // Each writable master gets one message, in its own topic.
+        // Each writable master gets one message in its own topic, and a second one if it ignores that.
         let topics = ports.map { $0.requests.filter { $0.code == 10 }.map { $0["topic"] } }
-        #expect(topics == [sends && a.isWritable ? ["a"] : [], sends && b.isWritable ? ["b"] : [], []])
+        let expected = [("a", a), ("b", b)].map { name, broker in
+            [String?](repeating: name, count: !sends || !broker.isWritable ? 0 : broker.sendCode == nil ? 2 : 1)
+        }
+        #expect(topics == expected + [[]])
         for report in reports { metrics.add(report, at: WallTime(milliseconds: 0)) }
         file = metrics.text
         return reports

@@ -13,10 +13,10 @@ import Testing
     init() { site.sends = true }
 
     /// Answers every message with this code.
-    private func open(
+    @discardableResult private func open(
         _ kind: Port.Kind = .broker(), name: String = "a", code: Int32 = 0, behind server: Port.Kind = .oldNameServer,
         change: (inout TopicRouteData) -> Void = { _ in }
-    ) throws {
+    ) throws -> Port {
         let port = Port(kind, routes: [:])
         port.name = name
         port.rewrite = { request, answer in
@@ -26,36 +26,73 @@ import Testing
         var route = Site.route(on: [(name, try site.open(port))])
         change(&route)
         site.nameServers = [try site.open(Port(server, routes: ["Orders": route]))]
+        return port
     }
 
     private func examine() throws -> DoctorReport { try site.examine(.producer(of: ["Orders"])) }
 
-    private final class SlowMaster: RemotingServerHandler {
-        let world: World
-        let delay: Duration
+    /// An answer to a message, after so many milliseconds.
+    private typealias Reply = (delay: Int64, code: Int32, remark: String)
 
-        init(_ world: World, delay: Duration) { (self.world, self.delay) = (world, delay) }
+    /// Gives these replies to its messages, one after the other.
+    private final class ScriptedMaster: RemotingServerHandler {
+        let world: World
+        var replies: [Reply]
+
+        init(_ world: World, _ replies: [Reply]) { (self.world, self.replies) = (world, replies) }
 
         func received(_ request: RemotingCommand, from peer: RemotingPeer) {
-            world.at(world.time + (request.code == 10 ? delay.wholeNanoseconds : 0)) {
-                peer.send(.response(to: request, code: 0))
+            guard request.code == 10 else { return peer.send(.response(to: request, code: 0)) }
+            let reply: Reply = replies.isEmpty ? (0, 1, "one message too many") : replies.removeFirst()
+            world.at(world.time + reply.delay * 1_000_000) {
+                peer.send(.response(to: request, code: reply.code, remark: reply.remark))
             }
         }
 
         func closed(_ peer: RemotingPeer) {}
     }
 
-    @Test(
-        arguments: [(2_900, nil), (3_150, "only after 3.2 s"), (7_000, "does not answer a message")] as [(Int, String?)]
-    )
-    func aConfirmationAfterTheTimeoutIsAFailure(milliseconds: Int, text: String?) throws {
-        let ((platform, address), master) = (site.newHost(), SlowMaster(site.world, delay: .milliseconds(milliseconds)))
+    private func examine(replying replies: [Reply]) throws -> DoctorReport {
+        let ((platform, address), master) = (site.newHost(), ScriptedMaster(site.world, replies))
         let server = try RemotingServer(platform: platform, address: address, handler: master)
         try site.addNameServer("Orders", on: [("a", address)])
         let report = try examine()
-        withExtendedLifetime((server, master)) {}
+        withExtendedLifetime(server) {}
+        #expect(master.replies.isEmpty && report.text.contains("second message") == (replies.count == 2))
+        return report
+    }
+
+    @Test(
+        arguments: [
+            ([900], nil), ([1_100, 2_900], nil), ([3_150, 0], nil), ([7_000, 0], nil),
+            ([1_700, 3_150], "only after 3.2 s"),
+            ([3_150, 3_150], "only after 3.2 s"), ([7_000, 7_000], "does not answer a message"),
+        ] as [([Int64], String?)])
+    func afterASlowMessageTheSecondMustBeConfirmedInTime(delays: [Int64], text: String?) throws {
+        let report = try examine(replying: delays.map { ($0, 0, "") })
         #expect(report.clientFails == (text != nil) && report.text.contains(text ?? "has stored"), "\(report.text)")
         #expect(report.text.contains("Orders: a send failed\n") == (text != nil))
+    }
+
+    @Test(
+        arguments: [(2, "[REJECTREQUEST]system busy"), (1, "[PC_SYNCHRONIZED]broker busy")] as [(Int32, String)],
+        [false, true])
+    func afterABusyAnswerTheSecondMessageDecides(busy: (code: Int32, remark: String), staysBusy: Bool) throws {
+        let refusal: Reply = (0, busy.code, busy.remark)
+        let report = try examine(replying: [refusal, staysBusy ? refusal : (0, 0, "")])
+        #expect(report.clientFails == staysBusy && report.text.contains("too busy for the first"), "\(report.text)")
+    }
+
+    @Test func anotherRefusalGetsNoSecondMessage() throws {
+        #expect(try examine(replying: [(0, 14, "the disk is full")]).clientFails)
+    }
+
+    @Test(arguments: ["mq-1.example.com", "Orders", "%RETRY%a"], [Int32(0), 14])
+    func aMasterWhoseNameIsNoTopicGetsItInItsClustersTopic(name: String, code: Int32) throws {
+        let port = try open(name: name, code: code)
+        let report = try examine()
+        #expect(report.clientFails == (code != 0) && report.hasSent, "\(report.text)")
+        #expect(port.requests.filter { $0.code == 10 }.map { $0["topic"] } == ["C"])
     }
 
     @Test(
@@ -73,7 +110,7 @@ import Testing
 
     @Test(arguments: [("mq-1.example.com", 0), ("Orders", 0), ("a", 17), ("a", 3)] as [(String, Int32)])
     func aSendThatWasNotMadeIsUnanswered(name: String, code: Int32) throws {
-        try open(name: name, code: code)
+        try open(name: name, code: code) { $0.brokerDatas[0].cluster = name }
         let report = try examine()
         #expect(
             report.isOK && report.steps.last?.isUnanswered == true && !report.text.contains("--send"), "\(report.text)")

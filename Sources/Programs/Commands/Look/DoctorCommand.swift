@@ -34,7 +34,7 @@ struct DoctorCommand: ParsableCommand {
     @Option(help: "Check this consumer group instead of a producer. It needs exactly one topic.") var group: String?
     @Flag(
         help:
-            "Send one small message to each writable master of a producer's check, and let the answer decide. It goes to the topic that has the broker's name, never to yours."
+            "Send a small message to each writable master of a producer's check, and let the answer decide. A slow or busy master gets a second one. It goes to the topic that has the broker's or its cluster's name, never to yours."
     )
     var send = false
     @Option(help: "Check the lines of this file together. Each is TOPIC, or TOPIC GROUP.", completion: .file)

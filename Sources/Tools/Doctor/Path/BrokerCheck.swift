@@ -28,7 +28,9 @@ struct BrokerCheck {
         }
         let problems = reports.first { $0.contains { $0.result == .failed } } ?? reports.first ?? []
         let own = verdict.remarking(problems.map { "a NameServer reports that \($0.text)" })
-        let fixes = ([own] + problems).compactMap(\.fix)
+        // A repair ends with its commands, so it comes last.
+        let isRepair = path.mastersLacking(Set(topics)).contains(broker.name)
+        let fixes = (isRepair ? problems + [own] : [own] + problems).compactMap(\.fix)
         return fixes.isEmpty ? own : .failed(own.text, fix: fixes.joined(separator: "; "))
     }
 
@@ -43,7 +45,7 @@ struct BrokerCheck {
     }
 
     private var verdictOnPackets: Verdict {
-        let (own, loss) = (verdictOnMessage, path.losses[broker.address] ?? PacketLoss())
+        let (own, loss) = (verdictOnMessages, path.losses[broker.address] ?? PacketLoss())
         let text =
             "\(loss.stopsSends ? "requests of 4 kB to" : "answers of 4 kB from") it are lost, as with a wrong MTU"
         guard isForReading ? loss.stopsReading : loss.stopsSends, own.result != .failed else {
@@ -63,7 +65,12 @@ struct BrokerCheck {
     /// The end of a guess, unless `--send` was given.
     private var check: String { takesSends && !path.isSending ? "; --send checks that" : "" }
 
-    private var verdictOnMessage: Verdict {
+    private var verdictOnMessages: Verdict {
+        verdictOnLastMessage.remarking(
+            path.firstSends[broker].map { ["that was the second message, because \($0)"] } ?? [])
+    }
+
+    private var verdictOnLastMessage: Verdict {
         let (own, share) = (verdictOnAnswer, path.disks[broker.address]?.share)
         let disk = share.map { [Self.fill($0)] } ?? []
         switch path.sends[broker] {

@@ -40,6 +40,8 @@ struct PathFacts {
     private(set) var isSending = false
     /// Empty without `--send`.
     private(set) var sends: [ListedBroker: SendTrial] = [:]
+    /// Why a master has got a second message.
+    private(set) var firstSends: [ListedBroker: String] = [:]
 
     /// Without topics, all brokers count as used. Only a producer borrows the route of the default topic.
     init(_ servers: [ServerFacts], _ questions: [Question], fullDisks: FullDisks) {
@@ -55,9 +57,9 @@ struct PathFacts {
         for broker in used.keys { fullDisks.take(disks[broker.address], of: broker) }
     }
 
-    mutating func take(_ trials: [ListedBroker: SendTrial]) {
-        (sends, isSending) = (trials, true)
-        for (master, trial) in trials where trial == .stored {
+    mutating func take(_ outcomes: [ListedBroker: SendTrial.Outcome]) {
+        (sends, firstSends, isSending) = (outcomes.mapValues(\.trial), outcomes.compactMapValues(\.doubt), true)
+        for (master, trial) in sends where trial == .stored {
             fullDisks.stored(despite: disks[master.address], at: master)
         }
     }
@@ -80,6 +82,18 @@ struct PathFacts {
         }
     }
 
+    /// The topic that has the master's name, or else its cluster's. Nil if neither is a legal topic that the user has not named.
+    func testTopic(of master: ListedBroker, besides topics: Set<String>) -> String? {
+        // A broker creates a topic that begins with %RETRY% at the first send.
+        func isUsable(_ name: String) -> Bool {
+            Question.fault(ofTopic: name) == nil && !name.hasPrefix("%") && !topics.contains(name)
+        }
+        if isUsable(master.name) { return master.name }
+        let listings: [BrokerData] = servers.flatMap { ($0.groups ?? []) + $0.routes.values.flatMap(\.brokerDatas) }
+        let own = listings.filter { $0.brokerName == master.name && $0.brokerAddrs[0] == master.address }
+        return own.map(\.cluster).filter(isUsable).min()
+    }
+
     /// Whether the test message has failed at a master that is not hung.
     func hasFailedSend(at master: ListedBroker) -> Bool {
         switch sends[master] {
@@ -94,7 +108,9 @@ struct PathFacts {
         var part = PathFacts(
             servers.map { $0.about(question.topics + [Examination.defaultTopic]) }, [question], fullDisks: fullDisks)
         (part.disks, part.losses, part.unready, part.isSending) = (disks, losses, unready, isSending)
-        if question.group == nil { part.sends = sends.filter { part.used[$0.key] != nil } }
+        if question.group == nil {
+            (part.sends, part.firstSends) = (sends.filter { part.used[$0.key] != nil }, firstSends)
+        }
         for broker in part.used.keys { part.brokers[broker.address] = brokers[broker.address]?.about(question.topics) }
         (part.configs, part.diagnosis) = (configs, diagnosis)
         return part

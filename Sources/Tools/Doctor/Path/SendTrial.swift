@@ -5,9 +5,9 @@ import ProblemCatalogue
 import Remoting
 import RouteClient
 
-/// What one real message has shown about a master (docs/doctor.md, "Send a real message").
+/// What a real message has shown about a master (docs/doctor.md, "Send a real message").
 ///
-/// The message goes to the topic that has the broker's own name. Every broker has it, and no application reads it.
+/// The message goes to the topic that has the broker's name, or its cluster's. Every broker has both, and no application reads them.
 enum SendTrial: Equatable {
     case stored
     /// It was refused for lack of an account, or stored without the confirmation that the broker's settings demand.
@@ -19,53 +19,80 @@ enum SendTrial: Equatable {
     /// No message was sent, or the answer says nothing about other topics.
     case unproven(String)
 
+    struct Outcome {
+        /// Of the last message.
+        var trial: SendTrial
+        /// Why a second message has followed the first; nil if none has.
+        var doubt: String?
+    }
+
     /// Added to the timeout. A master waits for its slave so long before it answers with code 12.
     private static let confirmationTime = Duration.seconds(3)
 
     var isDecisive: Bool { if case .unproven = self { false } else { true } }
 
+    /// Sends one message. If that is slow or meets a busy broker, a second one follows at once, and decides.
+    ///
     /// - Parameters:
-    ///   - topics: the user's.
+    ///   - topic: nil if there is none for a test message.
     ///   - hasAnswered: false if the port was silent, so that it may be a replication port.
     static func run(
-        at master: ListedBroker, besides topics: Set<String>, hasAnswered: Bool, with dialer: Dialer,
-        _ done: @escaping (SendTrial) -> Void
+        at master: ListedBroker, topic: String?, hasAnswered: Bool, with dialer: Dialer,
+        _ done: @escaping (Outcome) -> Void
     ) {
-        // A broker creates a topic that begins with %RETRY% at the first send.
-        guard Question.fault(ofTopic: master.name) == nil, !master.name.hasPrefix("%"), !topics.contains(master.name),
-            let address = Address(asInJava: master.address[...])
-        else {
-            return done(.unproven("its name cannot be used as a topic for a test message"))
+        guard let topic, let address = Address(asInJava: master.address[...]) else {
+            let reason = "neither its name nor its cluster's can be used as a topic for a test message"
+            return done(Outcome(trial: .unproven(reason)))
         }
-        let request = message(to: master.name, at: dialer.platform.wallTime)
-        func send(with given: Dialer, _ done: @escaping (CallResult, SendTrial) -> Void) {
+        func send(with given: Dialer, _ done: @escaping (CallResult, Outcome) -> Void) {
             var patient = given
             patient.timeout += confirmationTime
             let start = given.platform.now
-            patient.ask(address, [request]) {
-                done(
-                    $0[0], SendTrial($0[0], topic: master.name, after: given.platform.now - start, limit: given.timeout)
-                )
+            patient.ask(address, [message(to: topic, of: master.name, at: given.platform.wallTime)]) {
+                let time = given.platform.now - start
+                let trial = SendTrial($0[0], topic: topic, after: time, limit: given.timeout)
+                done($0[0], Outcome(trial: trial, doubt: doubt(about: $0[0], after: time, limit: given.timeout)))
             }
         }
-        guard !hasAnswered, dialer.secured != nil else { return send(with: dialer) { done($1) } }
-        // A TLS handshake does harm at a replication port, so it follows only if a broker asks for credentials.
-        send(with: Dialer(platform: dialer.platform, secured: nil, sign: nil, timeout: dialer.timeout)) {
-            result, trial in
-            if Denial(try? result.get()) == nil { done(trial) } else { send(with: dialer) { done($1) } }
+        func decide(_ result: CallResult, _ first: Outcome, with given: Dialer) {
+            // A port that has ignored two requests would only make the run longer.
+            guard first.doubt != nil, hasAnswered || result.code != nil else {
+                return done(Outcome(trial: first.trial))
+            }
+            send(with: given) { done(Outcome(trial: $1.trial, doubt: first.doubt)) }
         }
+        func begin(with given: Dialer) { send(with: given) { decide($0, $1, with: given) } }
+        guard !hasAnswered, dialer.secured != nil else { return begin(with: dialer) }
+        // A TLS handshake does harm at a replication port, so it follows only if a broker asks for credentials.
+        let plain = Dialer(platform: dialer.platform, secured: nil, sign: nil, timeout: dialer.timeout)
+        send(with: plain) { result, first in
+            if Denial(try? result.get()) == nil { decide(result, first, with: plain) } else { begin(with: dialer) }
+        }
+    }
+
+    /// Why one message does not show what producers get; nil if it does.
+    ///
+    /// A message waits for the rest of the running flush, and then for its own. One that follows at once waits for two whole
+    /// flushes, which can take twice as long. A third of the timeout leaves room for flushes that vary.
+    private static func doubt(about result: CallResult, after time: Duration, limit: Duration) -> String? {
+        guard case .success(let answer) = result else { return "the first got no answer" }
+        // A busy page cache has the general code 1.
+        if answer.code == ResponseCode.systemBusy || answer.remark?.contains("broker busy") == true {
+            return "the broker was too busy for the first"
+        }
+        return time > limit / 3 ? "the first took \(time.inSeconds) s" : nil
     }
 
     /// Request 10. Its default topic does not exist, so that the broker cannot create a topic from it.
     /// A proxy forwards it to the broker that `bname` names.
-    private static func message(to topic: String, at time: WallTime) -> RemotingCommand {
+    private static func message(to topic: String, of broker: String, at time: WallTime) -> RemotingCommand {
         RemotingCommand(
             request: RequestCode.sendMessage,
             fields: [
                 "producerGroup": "hearsay-doctor", "topic": topic, "defaultTopic": "hearsay-doctor-creates-no-topic",
                 "defaultTopicQueueNums": "1", "queueId": "0", "sysFlag": "0", "bornTimestamp": "\(time.milliseconds)",
                 "flag": "0", "properties": "WAIT\u{1}true\u{2}", "reconsumeTimes": "0", "unitMode": "false",
-                "batch": "false", "bname": topic,
+                "batch": "false", "bname": broker,
             ]
         ).harmlessAtAnyPort
     }
