@@ -1,13 +1,14 @@
-/// Breaks a text at blanks into lines of at most `width` columns; a longer word stays whole. All but the first begin with `indent`
-/// blanks.
+/// Breaks a text at blanks into lines of at most `width` columns. All but the first begin with `indent` blanks.
+///
+/// A word is never broken, even if it is longer. Neither is a command of `hearsay` or `mqadmin`, because users paste it.
 public func wrapped(_ text: String, to width: Int, indent: Int = 0) -> [String] {
     guard TextTable.columns(text) > width else { return [text] }
     let margin = String(repeating: " ", count: indent)
     var lines: [String] = []
     var line = String(text.prefix { $0 == " " })
     var isEmpty = true
-    for word in text.split(separator: " ") {
-        if !isEmpty, TextTable.columns(line) + 1 + TextTable.columns(String(word)) > width {
+    for word in unbreakableParts(of: text) {
+        if !isEmpty, TextTable.columns(line) + 1 + TextTable.columns(word) > width {
             lines.append(line)
             (line, isEmpty) = (margin, true)
         }
@@ -15,4 +16,33 @@ public func wrapped(_ text: String, to width: Int, indent: Int = 0) -> [String] 
         isEmpty = false
     }
     return lines + [line]
+}
+
+/// Whether the text begins with a command, apart from blanks and an opening parenthesis.
+package func beginsWithCommand(_ text: some StringProtocol) -> Bool {
+    ["hearsay", "mqadmin", "sudo"].contains(String(text.drop { " (".contains($0) }.prefix { $0 != " " }))
+}
+
+/// The words with which a sentence goes on after a command. A word that is missing here only keeps more of it on one line.
+private let wordsAfterCommand: Set<Substring> = [
+    "after", "and", "copies", "for", "lists", "of", "on", "or", "prints", "reaches", "shows", "to", "while",
+]
+
+/// The words of a text, with each command as one part. Outside quotes, a command ends at punctuation or where the sentence goes on.
+private func unbreakableParts(of text: String) -> [String] {
+    var parts: [String] = []
+    var (isCommand, isQuoted) = (false, false)
+    for word in text.split(separator: " ") {
+        if isQuoted || isCommand && word.first != "(" && !wordsAfterCommand.contains(word) {
+            parts[parts.count - 1] += " \(word)"
+        } else {
+            parts.append(String(word))
+            isCommand = beginsWithCommand(word)
+        }
+        // A quote after a backslash is a character of the argument.
+        let quotes = zip(" " + word, word).count { $0 != "\\" && $1 == "'" }
+        if isCommand, quotes % 2 == 1 { isQuoted.toggle() }
+        if !isQuoted, word.last.map(",;:.)".contains) == true { isCommand = false }
+    }
+    return parts
 }

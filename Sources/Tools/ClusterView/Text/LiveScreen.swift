@@ -118,7 +118,10 @@ public struct LiveScreen: Sendable {
 
     private func alarms(_ verdict: Verdict, limit: Int, hasAdvice: Bool, isWrapped: Bool = true) -> [String] {
         let text = GroupText(palette: palette, width: isWrapped ? width : .max, limit: limit, hasDetails: hasAdvice)
-        let lines = text.sections(verdict.attribution.lines).filter { !$0.isEmpty }
+        // The screen cuts long lines, and a part of a command must not be pasted.
+        let lines = text.sections(verdict.attribution.lines).filter { !$0.isEmpty }.map {
+            beginsWithCommand($0) && TextTable.columns($0) > width ? "      (see hearsay status)" : $0
+        }
         return lines.isEmpty ? ["DIVERGENCE  " + palette.paint("none", .green)] : lines
     }
 
