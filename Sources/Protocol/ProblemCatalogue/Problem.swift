@@ -67,12 +67,12 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "{number} 个 Topic 无法写入（{topics*}）：没有[ {subject} 的] Master 向 {nodes*} 注册它们"),
                 advice: Text.repairByHand(
                     "the master runs without them; if it has lost its store", "Master 正在运行，但没有这些 Topic。如果其存储已丢失"
-                ).orDelete,
+                ).withIdleTopics.orDelete.ending(),
                 several: Text(
                     "[{number} ]topics cannot be written[ ({topics*})]: the masters of {count} broker groups run without them",
                     "[{number} 个 ]Topic 无法写入[（{topics*}）]：{count} 个 Broker 组的 Master 正在运行，但没有这些 Topic"),
-                adviceForSeveral: .repairByHand(
-                    "for each that has lost its store", "对每个存储已丢失的 Master", commands: Self.commandsByHand))
+                adviceForSeveral: Text.repairByHand(Text.lostStores.english, Text.lostStores.chinese).withIdleTopics
+                    .ending(with: Self.commandsByHand))
         case .cutOffTopics:
             Entry(
                 kind: .topicOutage, level: .critical, alert: "HearsayTopicsUnwritable",
@@ -122,13 +122,13 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                 sentence: Text(
                     "the master of {subject} no longer has {number} {number|topic|topics} ({topics*}), so sends to it fail",
                     "{subject} 的 Master 上已没有 {number} 个 Topic（{topics*}），路由到该 Master 的消息会发送失败"),
-                advice: Text.repairBySpread("if it has lost its store", "如果其存储已丢失").orRestart,
+                advice: Text.repairBySpread("if it has lost its store", "如果其存储已丢失").withIdleTopics.orRestart.orDelete
+                    .ending(),
                 several: Text(
                     "the masters of {count} broker groups no longer have[ {number}] topics[ ({topics*})], so sends to them fail",
                     "{count} 个 Broker 组的 Master 上已没有[ {number} 个] Topic[（{topics*}）]，路由到这些 Master 的消息会发送失败"),
-                adviceForSeveral: .repairBySpread(
-                    "if they have lost their stores", "如果其存储已丢失",
-                    commands: Self.commandsOfSpread))
+                adviceForSeveral: Text.repairBySpread(Text.lostStores.english, Text.lostStores.chinese).withIdleTopics
+                    .ending(with: Self.commandsOfSpread))
         case .lostTopics:
             Entry(
                 kind: .topicOutage, level: .critical, alert: "HearsayTopicsUnwritable",
@@ -896,35 +896,60 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
 extension Problem {
     /// The two repairs of a lost store, with placeholders for all names. `StoreRepair` in ClusterView fills them in.
     package static let commandsOfSpread =
-        "hearsay drain BROKER --wait && hearsay admin topic create TOPIC --spread --group GROUP && hearsay undrain BROKER"
+        "hearsay drain BROKER --wait && hearsay admin topic create TOPIC --spread --group GROUP"
+        + " && hearsay doctor TOPIC --group GROUP && hearsay undrain BROKER"
     package static let commandsByHand =
         "hearsay drain BROKER --force --wait && mqadmin updateSubGroup -b MASTER_ADDRESS -g GROUP"
-        + " && mqadmin updateTopic -b MASTER_ADDRESS -t TOPIC -r READ -w WRITE && sleep 60 && hearsay undrain BROKER"
+        + " && mqadmin updateTopic -b MASTER_ADDRESS -t TOPIC -r READ -w WRITE && sleep 60"
+        + " && hearsay doctor TOPIC --group GROUP && hearsay undrain BROKER"
 }
 
 extension Problem.Text {
     /// The repair of a lost store for topics that other masters still have. The arguments are the condition.
-    package static func repairBySpread(_ english: String, _ chinese: String = "", commands: String = "{commands}")
-        -> Self
-    {
+    package static func repairBySpread(_ english: String, _ chinese: String = "") -> Self {
         Self(
-            english
-                + ", stop no consumer, and spread all lost topics under a drain, with each of their consumer groups. "
-                + "That cannot be undone, and adds them to every master of the cluster (see docs/operations.md)[: \(commands)]",
-            chinese + "，不要停止任何消费者，并在摘流期间扩展（--spread）所有丢失的 Topic，同时指定它们的每个消费者组。"
-                + "此操作无法撤销，且会把它们添加到集群的每个 Master（参见 docs/operations.md）[：\(commands)]。")
+            english + slaveFirst.english
+                + ", stop no consumer, and spread all lost topics under a drain, with each of their consumer groups "
+                + "(see docs/operations.md). That cannot be undone, and adds them to every master of the cluster. "
+                + "It is not for FIFO or ordered topics, or for topics with fewer than two write queues on other masters",
+            chinese + slaveFirst.chinese + "，不要停止任何消费者，并在摘流期间扩展（--spread）所有丢失的 Topic，同时指定它们的每个消费者组"
+                + "（参见 docs/operations.md）。此操作无法撤销，且会把它们添加到集群的每个 Master。"
+                + "它不适用于 FIFO Topic、顺序 Topic，以及在其他 Master 上的写队列少于两个的 Topic。")
     }
 
     /// The repair for topics that cannot be spread.
-    package static func repairByHand(_ english: String, _ chinese: String = "", commands: String = "{commands}")
-        -> Self
-    {
+    package static func repairByHand(_ english: String, _ chinese: String = "") -> Self {
+        Self(
+            english + slaveFirst.english
+                + ", stop the producers but no consumer, and create all lost consumer groups and topics under a drain. "
+                + "Add the options for their former settings and types (see docs/operations.md)",
+            chinese + slaveFirst.chinese + "，请停止生产者，但不要停止消费者，并在摘流期间创建所有丢失的消费者组和 Topic。"
+                + "请补充选项，使其设置和类型与原来一致（参见 docs/operations.md）。")
+    }
+
+    /// Appends the commands of a repair. Nothing may follow them, because it would be pasted with them.
+    package func ending(with commands: String = "{commands}") -> Self {
+        Self(english + "[. To repair a lost store: \(commands)]", chinese + "[存储丢失后的修复命令：\(commands)]")
+    }
+
+    /// `addresses` are those of the group's slaves.
+    private static let slaveFirst = Self(
+        "[, first save the store of the slave at {addresses*}, which may still have the messages. "
+            + "Unless you restore the master from it]",
+        "[，请先备份 Slave（{addresses*}）的存储，消息可能仍在其中。如果不用它恢复 Master]")
+
+    /// The condition for several groups, whose slaves are not named.
+    fileprivate static let lostStores = Self(
+        "if they have lost their stores, first save those of any slaves, which may still have the messages. "
+            + "For each master that you do not restore from its slave",
+        "如果其存储已丢失，请先备份各 Slave 的存储，消息可能仍在其中。对每个不用 Slave 恢复的 Master")
+
+    /// Nodes report only the topics in use.
+    fileprivate var withIdleTopics: Self {
         Self(
             english
-                + ", stop the producers but no consumer, and create all lost consumer groups and topics under a drain. "
-                + "Add the options for their former settings and types (see docs/operations.md)[: \(commands)]",
-            chinese + "，请停止生产者，但不要停止消费者，并在摘流期间创建所有丢失的消费者组和 Topic。"
-                + "请补充选项，使其设置和类型与原来一致（参见 docs/operations.md）[：\(commands)]。")
+                + ". The list is not complete if idle topics are lost too; hearsay doctor TOPIC prints the right repair for any topic",
+            chinese + "此列表不含无人使用的 Topic；hearsay doctor TOPIC 可给出任一 Topic 适用的修复命令。")
     }
 
     fileprivate var orRestart: Self {

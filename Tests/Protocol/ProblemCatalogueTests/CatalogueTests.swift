@@ -116,7 +116,7 @@ import Testing
         var rows: [(sentences: String, rest: String)] = []
         for problem in Problem.allCases {
             values[.detail] = required(problem.one.sentence.english).contains("detail") ? "DETAIL" : nil
-            values[.argument] = problem.kind == .topicOutage ? "TOPIC" : "NAME"
+            values[.argument] = [.topicOutage, .droppedTopics].contains(problem.kind) ? "TOPIC" : "NAME"
             values[.commands] = "`\(problem == .droppedTopics ? Problem.commandsOfSpread : Problem.commandsByHand)`"
             // The ordinary message lacks "at NODE only", and a reader searches for that message.
             let forms = texts(problem).map { $0.english.replacing("[ at {nodes*} only]", with: "") }

@@ -11,6 +11,8 @@ package struct StoreRepair {
     package var topics: [String]
     /// False if no other master has the topics, or if their order or type rules out a spread.
     package var spreads: Bool
+    /// The addresses of the groups' slaves, whose stores may still have the messages.
+    package var slaves: [String] = []
     /// The brokers' RocketMQ cluster, for `--cluster`.
     package var cluster: String?
     /// The value of `-n`; nil leaves the option out.
@@ -24,31 +26,33 @@ package struct StoreRepair {
     }
 
     /// One line for a shell. It stops at a command that fails, so that the brokers stay drained.
+    ///
+    /// `mqadmin` exits with 0 when it fails, and a consumer may keep its old offset. So `doctor` decides whether the drain ends.
     package var commands: String {
         let target = nameServers.map { ["-n", $0] } ?? []
-        func each(_ verb: String, _ options: [String]) -> [String] {
-            brokers.map { "hearsay \(verb) \(shellArguments([$0], options: options + target))" }
+        let names = (1...Self.topicLimit).contains(topics.count) ? topics : ["TOPIC"]
+        func each(_ verb: String, _ subjects: [String], _ options: [String]) -> [String] {
+            subjects.map { "hearsay \(verb) \(shellArguments([$0], options: options + target))" }
         }
-        let steps: [String]
+        var steps = each("drain", brokers, spreads ? ["--wait"] : ["--force", "--wait"])
         if spreads {
-            let names = (1...Self.topicLimit).contains(topics.count) ? topics : ["TOPIC"]
             let options = ["--spread", "--group", "GROUP"] + (cluster.map { ["--cluster", $0] } ?? []) + target
-            steps =
-                each("drain", ["--wait"]) + ["hearsay admin topic create \(shellArguments(names, options: options))"]
+            steps.append("hearsay admin topic create \(shellArguments(names, options: options))")
         } else {
-            let topic = topics.count == 1 ? shellWord(topics[0]) : "TOPIC"
-            steps =
-                each("drain", ["--force", "--wait"]) + [
-                    "mqadmin updateSubGroup -b MASTER_ADDRESS -g GROUP",
-                    "mqadmin updateTopic -b MASTER_ADDRESS -t \(topic) -r READ -w WRITE", "sleep 60",
-                ]
+            steps.append("mqadmin updateSubGroup -b MASTER_ADDRESS -g GROUP")
+            steps += names.map { "mqadmin updateTopic -b MASTER_ADDRESS -t \(shellWord($0)) -r READ -w WRITE" }
+            steps.append("sleep 60")
         }
-        return (steps + each("undrain", [])).joined(separator: " && ")
+        steps += each("doctor", names, ["--group", "GROUP"]) + each("undrain", brokers, [])
+        return steps.joined(separator: " && ")
     }
 
-    /// The advice in the words of `hearsay status`.
+    /// The value of the catalogue's parameter `addresses`.
+    var slaveList: String { Set(slaves).sorted().listed }
+
+    /// The advice in the words of `hearsay status`. It ends with the commands, so append nothing to it.
     package func advice(_ condition: String) -> String {
         let text: Problem.Text = spreads ? .repairBySpread(condition) : .repairByHand(condition)
-        return text.english(with: [.commands: commands])
+        return text.ending().english(with: [.commands: commands, .addresses: slaveList])
     }
 }

@@ -70,7 +70,7 @@ extension ClusterJudgement {
         // Deletion is no advice for a topic that other nodes may still serve.
         let isGone = problem == .unregisteredTopics || group.isEmpty
         let unrouted = isGone ? reports.compactMap(\.outage.unrouted).filter(topics.contains).min() : nil
-        let repair = StoreRepair([broker], topics: count == topics.count ? topics : [], spreads: false)
+        let repair = storeRepair(of: broker, topics: count == topics.count ? topics : [], spreads: false)
         let statement = Statement(
             problem, broker,
             [
@@ -78,6 +78,7 @@ extension ClusterJudgement {
                 .nodes: namesNodes ? reports.map(\.node).listed : nil,
                 .argument: unrouted.map { shellArguments([$0], options: []) },
                 .commands: problem == .unregisteredTopics ? repair.commands : nil,
+                .addresses: problem == .unregisteredTopics ? repair.slaveList : nil,
             ])
         var finding = ClusterFinding(
             statement, since: reports.compactMap(\.outage.sinceMillis).max(), members: topics, blaming: first.blamed)
@@ -99,17 +100,30 @@ extension ClusterJudgement {
             let (broker, outages) = (reports[0].outage.broker, reports.map(\.outage))
             let topics = Set(outages.flatMap(\.topics)).sorted()
             let count = outages.map(\.count).reduce(topics.count, max)
-            var repair = StoreRepair([broker], topics: count == topics.count ? topics : [], spreads: true)
+            var repair = storeRepair(of: broker, topics: count == topics.count ? topics : [], spreads: true)
             repair.cluster = Self.cluster(of: broker, readings)
+            // The commands of a spread would lift a forced drain from the topics that have no other master.
+            let isForced = readings.contains { $0.status?.drain(of: broker)?.isForced == true }
             let statement = Statement(
                 .droppedTopics, broker,
-                [.number: "\(count)", .topics: topics.listed(of: count), .commands: repair.commands])
+                [
+                    .number: "\(count)", .topics: topics.listed(of: count), .addresses: repair.slaveList,
+                    .argument: outages.compactMap(\.unrouted).min().map { shellArguments([$0], options: []) },
+                    .commands: isForced ? nil : repair.commands,
+                ])
             var finding = ClusterFinding(
                 statement, since: outages.compactMap(\.sinceMillis).max(), members: topics,
                 blaming: reports[0].blamed ?? .store(of: broker, statement))
             finding.unnamedMembers = count - topics.count
             return finding
         }
+    }
+
+    private func storeRepair(of group: String, topics: [String], spreads: Bool) -> StoreRepair {
+        var repair = StoreRepair([group], topics: topics, spreads: spreads)
+        repair.slaves = readings.flatMap { $0.status?.brokers ?? [] }.filter { $0.name == group && $0.id != 0 }.map(
+            \.address)
+        return repair
     }
 
     /// The groups for which consumers get different queues from different nodes.
@@ -173,7 +187,10 @@ extension ClusterModel.Node {
         let routed = (status?.topics?.outages ?? []).filter {
             $0.problem.problem == .unreachableTopics || $0.problem.problem == .unregisteredTopics && $0.unrouted == nil
         }
-        let outages = (routed + (status?.topics?.partialOutages ?? [])).filter { !diagnosis.refutes($0) }
+        let partial = (status?.topics?.partialOutages ?? []).filter {
+            status?.drain(of: $0.broker) == nil || $0.problem.problem != .droppedTopics
+        }
+        let outages = (routed + partial).filter { !diagnosis.refutes($0) }
         let failed = obstacles.filter { $0.obstacle == .masterFailed }
         groupsWithFailingSends = Set(outages.map(\.broker) + failed.map(\.broker)).sorted()
     }

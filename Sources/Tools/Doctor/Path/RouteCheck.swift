@@ -201,7 +201,11 @@ struct RouteCheck {
         }
         let fix =
             "if it should not be read-only, run hearsay undrain after a drain, or hearsay admin perm add after a wipe. Otherwise set brokerPermission=6 in broker.conf, or perm 6 with \(topicUpdate(topic))"
-        if targets.isEmpty { return .failed(text, fix: fix) }
+        if targets.isEmpty {
+            // The drain of a repair must stay until the master has the topic again.
+            let lacking = path.mastersLacking([topic])
+            return lacking.isEmpty ? .failed(text, fix: fix) : .failed(text, blaming: stores(lacking))
+        }
         // Producers follow an orderTopicConf whatever the permission. No answer shows why a broker is read-only.
         let closed = targets.filter { !wanted.contains($0) && !server.hasDrained($0) }
         return Verdict.ok(text).lacking(

@@ -69,6 +69,9 @@ extension PathFacts {
         var repair = StoreRepair(lost, topics: topics.sorted(), spreads: spreads)
         let listings = servers.flatMap { ($0.groups ?? []) + $0.routes.values.flatMap(\.brokerDatas) }
         (repair.cluster, repair.nameServers) = (listings.first { groups.contains($0.brokerName) }?.cluster, nameServers)
+        repair.slaves = ListedBroker.all(in: listings).filter { lost.contains($0.name) && $0.id != 0 }.map {
+            clipped($0.address)
+        }
         return repair.advice(
             "if \(groups.count == 1 ? "the master has lost its store" : "the masters have lost their stores")")
     }
