@@ -50,7 +50,7 @@ struct ProgressCheck {
                 fix:
                     "keep producers away from that master until the group's running members have corrected the offset. "
                     + "To recover skipped messages, run mqadmin resetOffsetByTime with a time before them; "
-                    + "the group then gets duplicates"
+                    + "the group then gets duplicates. Read its output, because mqadmin also exits with 0 when it fails"
             ).remarking(excuses)
         }
         if !unread.isEmpty {

@@ -3,14 +3,17 @@ import ClusterView
 import Remoting
 import RouteClient
 
-/// Reads the types of topics, which routes do not show, at one 5.x master each. Only remarks depend on them.
+/// Reads the types of topics, which routes do not show, at one 5.x master each. Only remarks and advice depend on them.
 struct TypeSurvey {
     let dialer: Dialer
 
-    /// Adds the topics that a group reads, or that only one broker group has.
+    /// Adds the topics that a group reads, that only one broker group has, or that a master has lost.
     func addTypes(to path: PathFacts, _ questions: [Question], _ done: @escaping (PathFacts) -> Void) {
         let lone = path.servers.flatMap { $0.routes.filter { $1.queueDatas.count == 1 }.keys }
-        var wanted = Set(questions.filter { $0.group != nil }.flatMap(\.topics) + lone)
+        let lost = path.brokers.values.flatMap { facts -> Set<String> in
+            if case .answers(let answers) = facts { answers.missingTopics } else { [] }
+        }
+        var wanted = Set(questions.filter { $0.group != nil }.flatMap(\.topics) + lone + lost)
         var shares: [(address: Address, topics: [String])] = []
         for (broker, topics) in path.used.sorted(by: { $0.key < $1.key }) where broker.id == 0 {
             guard case .answers(let answers) = path.brokers[broker.address], path.isIdentified(broker),
