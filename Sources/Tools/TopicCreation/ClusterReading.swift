@@ -57,6 +57,7 @@ struct ClusterReading {
         hidingClosedQueues = survey.hidingClosedQueues
         let departures = try servers.departures(
             of: topics.filter { Array(holdings[$0, default: [:]].values).copies.isEmpty })
+        let slaves = Dictionary(uniqueKeysWithValues: servers.groups.map { ($0.name, $0.slaves) })
         return topics.map { topic in
             func of(own: Bool) -> [Holding] {
                 servers.groups.filter { ($0.cluster == cluster) == own }.compactMap { holdings[topic]?[$0.name] }
@@ -64,7 +65,7 @@ struct ClusterReading {
             return TopicFacts(
                 name: topic, own: of(own: true), foreign: of(own: false), routes: servers.routes[topic] ?? [],
                 hasOrderEntry: orderEntries[topic] ?? .success(false), departure: departures[topic],
-                cluster: request.cluster, nameServers: servers.list)
+                cluster: request.cluster, nameServers: servers.list, slaves: slaves)
         }
     }
 

@@ -35,6 +35,13 @@ extension BrokerGroup {
     init(_ master: Master) { self.init(name: master.name, cluster: "", masterAddresses: ["\(master.address)"]) }
 }
 
+/// What has become of a topic's last broker group.
+enum Departure {
+    case away(Fault)
+    /// This group's master runs without the topic.
+    case returned(String)
+}
+
 /// What the NameServers know about the broker groups and the topics.
 struct NameServerSurvey {
     /// Of all clusters, sorted by name.
@@ -55,6 +62,8 @@ struct NameServerSurvey {
     /// The answering NameServers that are Hearsay's.
     private var nodes: [(position: Int, address: Address)] = []
     private var outages: [TopicReport.Outage] = []
+    /// The topics that an operator has deleted, and that have not returned.
+    private var deleted: Set<String> = []
 
     init(topics: [String], _ access: any ClusterAccess) throws {
         let servers = try access.findNameServers()
@@ -83,7 +92,9 @@ struct NameServerSurvey {
             for group in route.brokerDatas { add(group.brokerName, group.cluster) }
         }
         groups = table.values.sorted { $0.name < $1.name }
-        outages = statuses.flatMap { $0.topics?.outages ?? [] }
+        // Under a forced drain, the loss of an only master's topic is a partial outage.
+        outages = statuses.compactMap(\.topics).flatMap { ($0.outages ?? []) + ($0.partialOutages ?? []) }
+        deleted = Set(statuses.flatMap { ($0.topics?.deleted ?? [:]).keys })
         lost = statuses.flatMap { $0.lost ?? [] }.filter { table[$0.name] == nil }
     }
 
@@ -111,31 +122,39 @@ struct NameServerSurvey {
         }
     }
 
-    /// For the topics whose last broker has left Hearsay's nodes, and may return. One whose address another has taken is gone.
-    func departures(of topics: [String]) throws -> [String: Fault] {
+    /// For the topics whose last broker has left Hearsay's nodes, or runs without them. One whose address another has taken is gone.
+    func departures(of topics: [String]) throws -> [String: Departure] {
         if topics.isEmpty || nodes.isEmpty { return [:] }
         let answers = try access.askNameServers(topics.map(TopicState.request), at: nodes.map(\.position))
         let options = ["-n", nodes.map { "\($0.address)" }.joined(separator: ";")]
-        var faults: [String: Fault] = [:]
+        var found: [String: Departure] = [:]
         for (index, topic) in topics.enumerated() {
             let states = answers.compactMap { $0.dropFirst(index).first?.document(TopicState.self) }
             // A node remembers an idle topic for a week, also across restarts. Only an outage counts for so long.
-            let latest = states.filter { [.brokerLeft, .deleted].contains($0.state) && $0.isRemembered != true }
-                .max { $0.wallMillis ?? 0 < $1.wallMillis ?? 0 }
+            let latest = states.filter {
+                [.brokerLeft, .dropped, .deleted].contains($0.state) && $0.isRemembered != true
+            }
+            .max { $0.wallMillis ?? 0 < $1.wallMillis ?? 0 }
             guard latest?.state != .deleted,
                 let broker = latest?.broker ?? outages.first(where: { $0.topics.contains(topic) })?.broker,
                 !broker.isEmpty
             else { continue }
+            if groups.contains(where: { $0.name == broker }) {
+                // A node does not know when a registration has dropped a topic, so a later deletion does not change that state.
+                if !deleted.contains(topic) { found[topic] = .returned(broker) }
+                continue
+            }
             let addresses = states.filter { $0.broker == broker }.compactMap(\.address)
-            if groups.contains(where: { $0.name == broker || !$0.addresses.isDisjoint(with: addresses) }) { continue }
-            faults[topic] = Fault(
+            if groups.contains(where: { !$0.addresses.isDisjoint(with: addresses) }) { continue }
+            let fault = Fault(
                 server: broker,
                 reason:
                     "it had the topic and has left; start it. A new topic would lack its messages, type and offsets. "
                     + "If the broker is gone for good, retire the topic first: hearsay admin topic delete "
                     + shellArguments([topic], options: options), isTemporary: true)
+            found[topic] = .away(fault)
         }
-        return faults
+        return found
     }
 
     /// Whether each topic has an entry in ORDER_TOPIC_CONFIG. Routes usually omit it, and 4.x brokers do not keep `order`.

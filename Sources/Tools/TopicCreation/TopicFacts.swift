@@ -10,12 +10,14 @@ struct TopicFacts {
     var routes: [TopicRouteData] = []
     /// Whether a NameServer has it in ORDER_TOPIC_CONFIG.
     var hasOrderEntry: Result<Bool, Fault> = .success(false)
-    /// Set if Hearsay's nodes know that its last broker has left.
-    var departure: Fault?
+    /// Set if Hearsay's nodes know that its last broker has left, or has lost it.
+    var departure: Departure?
     /// Its consumer groups at each master. Empty unless they can matter.
     var groups: Readings<[String]> = [:]
     /// For printed commands: the values of `--cluster` and `-n`.
     var cluster: String?, nameServers: String?
+    /// For advice: the addresses of the slaves, by broker group.
+    var slaves: [String: [String]] = [:]
 
     var copies: [Copy] { (own + foreign).copies }
 

@@ -131,7 +131,7 @@ struct TopicPlan {
     /// Why the topic's messages seem to be on a broker that is gone.
     private func loss(_ request: TopicRequest) -> Fault? {
         let copies = facts.copies
-        if copies.isEmpty { return facts.departure }
+        if copies.isEmpty { return if case .away(let fault) = facts.departure { fault } else { nil } }
         let perms = request.spreads ? [0, PermissionBits.read] : [0]
         guard copies.allSatisfy({ !$0.isUsed && perms.contains($0.config.perm) }) else { return nil }
         return Fault(

@@ -22,7 +22,7 @@ import TopicCreation
         let problems = try site.create(groups: ["billing"]) { ($0.spreads, $0.cluster) = (spreads, "C") }
         let commands =
             "hearsay drain b --wait \(nameServers) && hearsay admin topic create T --spread --group GROUP --cluster C "
-            + "\(nameServers) && hearsay undrain b \(nameServers)"
+            + "\(nameServers) && hearsay doctor T --group GROUP \(nameServers) && hearsay undrain b \(nameServers)"
         #expect(problems.hasSuffix(commands) && problems.contains("stop no consumer") && !site.hasWrites, "\(problems)")
     }
 
@@ -53,9 +53,48 @@ import TopicCreation
         b.isDrained = isDrained
         for cluster in ["C", "D"] {
             let problems = try site.create(groups: ["billing"]) { ($0.spreads, $0.cluster) = (spreads, cluster) }
+            #expect(
+                problems.hasSuffix("hearsay doctor T --group GROUP \(nameServers) && hearsay undrain b \(nameServers)"))
             #expect(problems.contains("on b (1 queue)") && problems.contains("drain b --force --wait"), "\(problems)")
         }
         #expect(!site.hasWrites)
+    }
+
+    @Test(arguments: [false, true]) func theAdviceBeginsWithTheSlave(hasSlave: Bool) throws {
+        if hasSlave { b.listing?.brokerAddrs[1] = "10.0.0.9:10911" }
+        let problems = try site.create()
+        #expect(
+            problems.contains("After a lost store, first save the store of the slave at 10.0.0.9:10911") == hasSlave)
+        #expect(problems.contains("slave") == hasSlave, "\(problems)")
+    }
+
+    /// The state is a node's answer about T. A registration that drops a topic leaves no time.
+    @Test(arguments: [
+        (#""state":"dropped","broker":"b","wallMillis":1"#, true), (#""state":"dropped","broker":"b""#, true),
+        (#""state":"dropped","broker":"b","isRemembered":true"#, false), (#""state":"deleted","wallMillis":1"#, false),
+        (#""state":"brokerLeft","broker":"b""#, true), (#""state":"neverRegistered""#, false),
+    ])
+    func aTopicWhoseMasterHasReturnedWithoutItIsNotCreated(state: String, isRefused: Bool) throws {
+        b.staleTopic = nil
+        site.fixed[RequestCode.explainTopic] = Site.answer(0, Array(#"{"uptimeMillis":1,\#(state)}"#.utf8))
+        let problems = try site.create(groups: ["billing"])
+        #expect(problems.contains("b had it, and now runs without it") == isRefused, "\(problems)")
+        #expect(problems.contains("drain b --force --wait") == isRefused && site.hasWrites != isRefused)
+    }
+
+    /// With `deleteTopicWithBrokerRegistration`, a node goes on reporting the state `dropped` after the deletion.
+    @Test func aDroppedTopicIsNewAfterItsDeletion() throws {
+        let status = """
+            {"node":"ns-2","software":"hearsay","uptimeMillis":1,"wallMillis":1,"brokers":[],"events":[],"lastEventSequence":0,
+            "totals":{"brokers":2,"groups":2,"topics":0,"clusters":1},
+            "counters":{"requests":0,"registrations":0,"heartbeats":0,"lookups":0,"lookupMisses":0},
+            "topics":{"inUse":[],"inUseCount":0,"digests":[],"deleted":{"T":1}}}
+            """
+        let state = #"{"uptimeMillis":1,"state":"dropped","broker":"b"}"#
+        b.staleTopic = nil
+        site.fixed[RequestCode.getNodeStatus] = Site.answer(0, Array(status.utf8))
+        site.fixed[RequestCode.explainTopic] = Site.answer(0, Array(state.utf8))
+        #expect(try site.create() == "" && b.topic != nil)
     }
 
     @Test func aClosedCopyThatHasGotMessagesIsNeverReady() throws {

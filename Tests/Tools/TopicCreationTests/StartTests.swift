@@ -39,7 +39,7 @@ import TopicCreation
         #expect(try site.create().contains("the route lacks"))
     }
 
-    @Test(arguments: [("brokerLeft", "x", false), ("brokerLeft", "a", true), ("deleted", "x", true)])
+    @Test(arguments: [("brokerLeft", "x", false), ("deleted", "x", true)])
     func theTopicOfAStoppedBrokerIsNotReplaced(state: String, broker: String, creates: Bool) throws {
         site.fixed[29_008] = Site.answer(
             0, Array(#"{"uptimeMillis":1,"state":"\#(state)","broker":"\#(broker)"}"#.utf8))
