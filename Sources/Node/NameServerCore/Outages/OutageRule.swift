@@ -23,7 +23,7 @@ struct OutageRule {
         var record: TopicMemory.Record
         /// Nil unless it is an outage.
         var cause: Cause?
-        /// If it is none: a group to which the route leads sends that fail.
+        /// If it is none: a group to which the route leads sends that fail, or a drained one that has lost the topic.
         var partialCause: Cause?
         /// The groups of the record at which the topic was not seen as writable.
         var otherGroups: [String]
@@ -100,17 +100,20 @@ struct OutageRule {
             failing = record.groups.map(\.name)
         }
         record.stoppedAt = takesSends && failing.isEmpty ? nil : record.stoppedAt ?? wallTime.milliseconds
+        // A forced drain ends the outage, but a master that runs without the topic still needs its repair.
+        let emptied = failing.first { node.isDrainForced($0) && problem(of: $0, seen, node) == .unregisteredTopics }
         failing.removeAll { node.isDrainForced($0) }
         // A working group among them is drained in favour of one that has failed.
         let failed = failing.isEmpty ? [] : named(seen.writable.filter { facts[$0]?.works == false })
         let blamed = failing.first(where: failed.contains) ?? failing.first
         let isOrdered = !needed.isEmpty && topic != nil
         var cause = blamed.map { Cause(problem: problem(of: $0, seen, node), broker: $0, isOrdered: isOrdered) }
-        let partial = seen.mayLoseSends ? topic.flatMap { partialCause(of: $0, node) } : nil
+        var partial = seen.mayLoseSends ? topic.flatMap { partialCause(of: $0, node) } : nil
         // A working group can also be drained in favour of one that has dropped the topic.
         if cause?.problem == .unreachableTopics, !failed.contains(blamed ?? ""), partial?.problem == .droppedTopics {
             cause = partial.map { Cause(problem: .unregisteredTopics, broker: $0.broker, isOrdered: isOrdered) }
         }
+        if let emptied, partial?.problem != .droppedTopics { partial = Cause(problem: .droppedTopics, broker: emptied) }
         let others = record.groups.filter { !isWritable(at: $0.name, seen) }
         return Verdict(
             record: record, cause: cause, partialCause: cause == nil ? partial : nil,
@@ -169,8 +172,11 @@ struct OutageRule {
     /// A master without the topic comes first, because nothing else reports it.
     private func partialCause(of topic: ShownTopic, _ node: borrowing NameServer) -> Cause? {
         var causes: [Cause] = []
-        for entry in node.route(of: topic, for: Audience()).entries where entry.takesSends {
-            guard let obstacle = RouteResponder.obstacle(to: entry, of: topic, node.registry) else { continue }
+        for entry in node.route(of: topic, for: Audience()).entries
+        where entry.takesSends || entry.mark != nil && entry.queues.isWritable {
+            guard let obstacle = RouteResponder.obstacle(to: entry, of: topic, node.registry),
+                entry.takesSends || obstacle == .unregistered
+            else { continue }
             let problem: Problem = obstacle == .unregistered ? .droppedTopics : .unreachableTopics
             causes.append(Cause(problem: problem, broker: entry.group.served.name))
         }
