@@ -18,6 +18,68 @@ import TopicCreation
         #expect(StoreRepair(["BROKER"], topics: [], spreads: false).commands == Problem.commandsByHand)
     }
 
+    /// A slave that acts as master makes the group's queues read-only while the master is away.
+    enum Slave { case absent, plain, acting }
+
+    /// A cluster in which a master of several has returned with an empty disk. With a slave, its group has stayed in the routes.
+    private func loseStore(beside slave: Slave, topic: (StoryBroker) -> String) throws -> Operator {
+        let clusters = (UInt64(1)...).lazy.map { seed in
+            var random = SeededGenerator(seed: seed)
+            return StoryCluster(&random)
+        }
+        func kind(of group: [StoryBroker]) -> Slave {
+            group.count == 1 ? .absent : group[1].identity.enableActingMaster == true ? .acting : .plain
+        }
+        let cluster = try #require(clusters.first { $0.groups.count > 2 && kind(of: $0.groups[0]) == slave })
+        let master = cluster.masters[0]
+        (cluster.asked, cluster.topicsInUse) = (cluster.nodes, [topic(master)])
+        cluster.pass(seconds: 60)
+        master.kill()
+        master.topics = []
+        cluster.pass(seconds: 30)
+        master.start()
+        cluster.pass(seconds: 90)
+        return Operator(cluster: cluster, master: master)
+    }
+
+    @Test(.slow, arguments: [(Slave.plain, true), (.plain, false), (.acting, false), (.absent, false)])
+    func statusNamesALostTopicUntilItIsBack(slave: Slave, isShared: Bool) throws {
+        var person = try loseStore(beside: slave) { isShared ? "shared" : "only-\($0.identity.name)" }
+        let (cluster, topic) = (person.cluster, person.cluster.topicsInUse[0])
+        func isNamed() -> Bool { cluster.model().findings.contains { $0.level != .notice && $0.members == [topic] } }
+        let advice = try #require(person.statusAdvice.first)
+        #expect(advice.contains("first save the store of the slave at 10.1.1.2") == (slave != .absent), "\(advice)")
+        #expect(advice.contains("not complete") && advice.contains("not for FIFO") == isShared)
+
+        // The line can be pasted from `status`, and the live screen does not show a part of it.
+        let screen = ClusterStatus(cluster.model()).lines(colour: false, width: 80)
+        let line = try #require(screen.first { $0.contains("hearsay drain") }).trimmingPrefix { $0 == " " }
+        #expect(line.hasPrefix("hearsay drain g1") && line.hasSuffix("&& hearsay undrain g1"), "\(screen)")
+        let live = LiveScreen(width: 80, height: 100, colour: false).lines(cluster.model()).joined()
+        #expect(live.contains("(see hearsay status)") && !live.contains("hearsay drain"), "\(live)")
+
+        let commands = try #require(Operator.commands(in: String(line)))
+        try person.run([commands[0]])
+        #expect(isNamed() && cluster.model().nodes.allSatisfy(\.groupsWithFailingSends.isEmpty))
+        #expect(Verdict(cluster.model()).level == .warning)
+        #expect(person.statusAdvice.contains { $0.contains("hearsay drain") } == isShared)
+        try person.run(Array(commands.dropFirst().dropLast()))
+        cluster.pass(seconds: 30)
+        #expect(!isNamed())
+    }
+
+    @Test(.slow) func aTopicWithoutARouteIsCreatedOnlyAfterItsDeletion() throws {
+        let cluster = try loseStore(beside: .absent) { "only-\($0.identity.name)" }.cluster
+        func problems() throws -> [String] {
+            var request = TopicRequest(names: cluster.topicsInUse, groups: [])
+            request.isDryRun = true
+            return try TopicCreation(request, access: cluster) { _ in }.run().problems
+        }
+        #expect(try problems().first?.contains("g1 had it, and now runs without it") == true)
+        cluster.administer(RequestCode.deleteTopicInNameServer, ["topic": cluster.topicsInUse[0]])
+        #expect(try problems() == [])
+    }
+
     @Test(.slow, arguments: ["status", "doctor"]) func eachPrintedRepairEndsInAHealthyCluster(screen: String) throws {
         var ways: Set<String> = []
         for seed in UInt64(1)...6 {
@@ -85,6 +147,10 @@ private struct Operator {
                 cluster.administer(
                     RequestCode.putKVConfig, ["namespace": DrainMark.namespace, "key": words[2], "value": mark.value])
                 if words.contains("--wait") { cluster.pass(seconds: 60) }
+            case "doctor":
+                // The topic is back, or the line would stop here.
+                let lacking = cluster.examine(words[2], through: cluster.nodes).path.mastersLacking([words[2]])
+                #expect(lacking.isEmpty, "\(words)")
             case "undrain":
                 cluster.administer(RequestCode.deleteKVConfig, ["namespace": DrainMark.namespace, "key": words[2]])
             case "admin":
