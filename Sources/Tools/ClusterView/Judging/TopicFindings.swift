@@ -187,11 +187,10 @@ extension ClusterModel.Node {
         let routed = (status?.topics?.outages ?? []).filter {
             $0.problem.problem == .unreachableTopics || $0.problem.problem == .unregisteredTopics && $0.unrouted == nil
         }
-        let partial = (status?.topics?.partialOutages ?? []).filter {
-            status?.drain(of: $0.broker) == nil || $0.problem.problem != .droppedTopics
-        }
-        let outages = (routed + partial).filter { !diagnosis.refutes($0) }
+        let outages = (routed + (status?.topics?.partialOutages ?? [])).filter { !diagnosis.refutes($0) }
         let failed = obstacles.filter { $0.obstacle == .masterFailed }
-        groupsWithFailingSends = Set(outages.map(\.broker) + failed.map(\.broker)).sorted()
+        // A drained group gets no sends for the topics that it has lost.
+        let failing = outages.filter { $0.problem.problem != .droppedTopics || status?.drain(of: $0.broker) == nil }
+        groupsWithFailingSends = Set(failing.map(\.broker) + failed.map(\.broker)).sorted()
     }
 }
