@@ -26,6 +26,16 @@ import Testing
         #expect(printed.lines.contains("serverChannelMaxIdleTimeSeconds=30"), "\(printed)")
     }
 
+    @Test func theLimitOfIdleConnectionsFollowsTheTimeoutUnlessItIsSet() throws {
+        let expiry = ["HEARSAY_TIMINGS_EXPIRY": "5m"]
+        #expect(try check("", expiry).setting("limits.idleConnection") == ["default", "5m"])
+        for line in ["", "serverChannelMaxIdleTimeSeconds=120", "hearsay.limits.idleConnection=2m"] {
+            let checked = try check(line, expiry)
+            let warnings = checked.lines.count { $0.contains("2m is shorter than timings.expiry (5m)") }
+            #expect(warnings == (line.isEmpty ? 0 : 1), "\(checked)")
+        }
+    }
+
     @Test func theReferenceHasRocketMQsDefaults() throws {
         let page = try #require(text(of: Repository.path("docs/settings.md")))
         let keys = try check("").lines.filter { $0.hasPrefix("  nameserver.") }.map { $0.split(separator: " ") }

@@ -24,6 +24,19 @@ struct ValueTests {
                     log: LogConfiguration(), brokers: []))
     }
 
+    @Test(arguments: [
+        ("20s", "", 120, false), ("5m", "", 300, false), ("150500ms", "", 151, false),
+        ("5m", "idleConnection: 5m", 300, false), ("5m", "idleConnection: 2m", 120, true),
+    ])
+    func theLimitOfIdleConnectionsFollowsTheTimeout(expiry: String, limits: String, seconds: Int, isConflict: Bool)
+        throws
+    {
+        let configuration = try parse(
+            "nodes: [{name: a, listen: 'h:1'}]\ntimings: {heartbeat: 5s, expiry: \(expiry)}\nlimits: {\(limits)}\n")
+        #expect(configuration.limits.idleConnection == .seconds(seconds))
+        #expect(configuration.notices.contains { $0.message.contains("shorter than timings.expiry") } == isConflict)
+    }
+
     @Test func readsEveryKindOfValue() throws {
         let configuration = try parse(
             """

@@ -63,10 +63,11 @@ struct LiveCluster {
             ]
         }
         let timings = scenario.timings
+        let idle = max(real(Limits.idleConnection(following: timings.expiry)), Self.leastIdle)
         lines += [
             "timings:", "  heartbeat: \(milliseconds(timings.heartbeat))", "  scan: \(milliseconds(timings.scan))",
             "  expiry: \(milliseconds(timings.expiry))", "  routePoll: \(milliseconds(timings.routePoll))",
-            "limits:", "  idleConnection: \(max(real(.seconds(120)), Self.leastIdle).wholeMilliseconds)ms",
+            "limits:", "  idleConnection: \(idle.wholeMilliseconds)ms",
         ]
         // The experimenter may sit in a network namespace of its own.
         lines += ["access:", "  administer:", "    networks: [0.0.0.0/0, \"::/0\"]"]

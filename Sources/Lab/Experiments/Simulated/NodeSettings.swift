@@ -18,6 +18,7 @@ struct NodeSettings {
         let timings = scenario.timings
         setup.timings.heartbeat = timings.heartbeat
         (setup.timings.scan, setup.timings.expiry) = (timings.scan, timings.expiry)
+        setup.limits.idleConnection = Limits.idleConnection(following: timings.expiry)
         setup.gossip = try scenario.gossipConfiguration()
         (setup.gossip.mode, setup.gossip.label, setup.gossip.period) = (mode, scenario.name, timings.gossipPeriod)
         setup.probes.drainAfter = scenario.drainAfter

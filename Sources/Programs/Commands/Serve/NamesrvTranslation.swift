@@ -35,7 +35,7 @@ extension NamesrvSettings {
         if given["timings.scan"] != nil {
             text["scanNotActiveBrokerInterval"] = "\(cluster.timings.scan.wholeMilliseconds)"
         }
-        if given["limits.idleConnection"] != nil {
+        if given["limits.idleConnection"] != nil || place(of: "serverChannelMaxIdleTimeSeconds") == nil {
             text["serverChannelMaxIdleTimeSeconds"] = "\(cluster.limits.idleConnection.wholeMilliseconds / 1000)"
         }
         if given["nodes.dataDirectory"] != nil { text["kvConfigPath"] = "\(settings.node.dataDirectory)/kvConfig.json" }
@@ -54,6 +54,17 @@ extension NamesrvSettings {
                     + "configure TLS with RocketMQ's keys or with Hearsay's, not with both")
         }
         options.tls = try RemotingTLSOptions(cluster.tls)
+    }
+
+    /// A warning if RocketMQ's own key closes idle connections before a broker's timeout.
+    func idleConflict(with settings: NodeSettings) -> String? {
+        let key = "serverChannelMaxIdleTimeSeconds"
+        guard settings.sources["limits.idleConnection"] == nil, let place = place(of: key),
+            let limit = options.properties.idleTimeout
+        else { return nil }
+        return Limits.conflict(idleConnection: limit, expiry: settings.cluster.timings.expiry).map {
+            "\(place): \(key): \($0)"
+        }
     }
 
     /// RocketMQ's settings under Hearsay's keys, as cluster.yaml writes them. The source is nil for a default.

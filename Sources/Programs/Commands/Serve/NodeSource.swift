@@ -74,6 +74,7 @@ struct NodeSource {
             )
         }
         try rocketMQ.take(settings)
+        if let conflict = rocketMQ.idleConflict(with: settings) { notices.append(conflict) }
         rocketMQ.findStore(of: own)
         notices += settings.cluster.notices.map(\.description)
         for source in [rocketMQ.account, rocketMQ.tls.account, overrides.account] { precedence.add(source) }

@@ -85,7 +85,9 @@ struct SettingReference {
             """),
         "timings.routePoll": .init("How often Hearsay's own clients pull routes. 10ms to 1h"),
         "limits.connections": .init("Concurrent connections. 1 to 1000000", flag: "--connections"),
-        "limits.idleConnection": .init("RocketMQ's `serverChannelMaxIdleTimeSeconds`. 1s to 1d"),
+        "limits.idleConnection": .init(
+            "RocketMQ's `serverChannelMaxIdleTimeSeconds`. Unless it is set, it follows a longer `timings.expiry`. 1s to 1d"
+        ),
         "limits.frameBytes": .init("Maximum frame size. 64KiB to 64MiB"),
         "limits.unsentBytes": .init("Unsent responses per client. 1MiB to 1GiB, not less than `frameBytes`"),
         "limits.topics": .init("Topics in the tables. 1 to 10000000"),
