@@ -2,9 +2,10 @@
 //
 //     caller ──▶ listener ──▶ ProxiedConnection: LinkFlow toTarget ▶, ◀ LinkFlow toCaller ──▶ target
 //
-// A cut is a network that loses every packet: connections stay open at both ends, nobody learns of a close, later
-// connections seem to be accepted (the one thing that differs: a caller does not wait for an answer to its SYN), and
-// what was sent meanwhile arrives after the link has healed, as TCP would send it again.
+// A cut is a network that loses every packet: connections stay open at both ends, nobody learns of a close, and
+// what was sent meanwhile arrives after the link has healed, as TCP would send it again. A connection that is made during
+// the cut seems to be accepted, because the proxy cannot drop a SYN. It delivers nothing, and is reset if its caller
+// sends more after the link has healed. An earlier reset would look like the refusal of a dead process.
 
 import Basics
 import Platform
@@ -114,6 +115,8 @@ private final class ProxiedConnection {
     private var caller: (any ByteStream)?
     private var target: (any ByteStream)?
     private var isDialled = false
+    /// On a real network, such a connection would not exist.
+    private let wasAcceptedDuringCut: Bool
     private var toTarget: LinkFlow!
     private var toCaller: LinkFlow!
 
@@ -122,6 +125,7 @@ private final class ProxiedConnection {
         platform = proxy.platform
         self.caller = caller
         id = caller.id
+        wasAcceptedDuringCut = !proxy.canConnect
         self.toTarget = LinkFlow(platform: platform, pipe: toTarget) { [unowned self] in end(target, $0) }
         self.toCaller = LinkFlow(platform: platform, pipe: toCaller) { [unowned self] in end(self.caller, $0) }
         self.toTarget.source = caller
@@ -140,6 +144,7 @@ private final class ProxiedConnection {
     }
 
     func conditionsChanged() {
+        if wasAcceptedDuringCut { return }
         if !isDialled, caller != nil, proxy?.canConnect == true {
             isDialled = true
             let stream = platform.connect(
@@ -175,7 +180,8 @@ private final class ProxiedConnection {
     }
 
     func received(_ bytes: UnsafeRawBufferPointer, fromCaller: Bool) {
-        (fromCaller ? toTarget : toCaller).received(bytes)
+        guard wasAcceptedDuringCut else { return (fromCaller ? toTarget : toCaller).received(bytes) }
+        if proxy?.canConnect == true { reset() }
     }
 
     func closed(_ reason: CloseReason, isCaller: Bool) {

@@ -131,24 +131,36 @@ import Testing
         }
     }
 
-    @Test func aConnectionMadeDuringACutIsCompletedAfterIt() throws {
+    /// Through other connections the test knows that the loop has had its chance to read, and to pass something on.
+    @Test func aConnectionMadeDuringACutDeliversNothingAndIsResetWhenItIsUsed() throws {
         try withLoop { loop in
-            let stage = try ProxyStage(loop)
+            let (stage, open) = (try ProxyStage(loop), try ProxyStage(loop))
             stage.cut(.toCaller)
             let caller = stage.call()
             stage.waiting.wait {
                 caller.stream != nil && stage.proxy.accepted == 1
             } then: {
-                caller.send("patience")
-                #expect(stage.target.peers.isEmpty)
-                stage.heal()
+                caller.send("lost")
+                open.connected { other, echo in
+                    other.send("read")
+                    open.waiting.wait {
+                        echo.text == "read"
+                    } then: {
+                        stage.heal()
+                        stage.connected { _, _ in
+                            #expect(caller.closed == nil)
+                            caller.send("again")
+                        }
+                        stage.waiting.wait {
+                            caller.closed != nil
+                        } then: {
+                            #expect(caller.isReset && stage.target.peers.map(\.text) == [""])
+                            loop.stop()
+                        }
+                    }
+                }
             }
-            stage.waiting.wait {
-                stage.target.peers.first?.text == "patience"
-            } then: {
-                loop.stop()
-            }
-            return stage
+            return (stage, open)
         }
     }
 
