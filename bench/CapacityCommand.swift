@@ -39,7 +39,11 @@ struct CapacityCommand: ParsableCommand {
     @Option(help: "Seconds per trial, up to 5. A search takes about five trials.") var seconds = 1.5
     @Option(help: "Seconds of the run that confirms the result, at least 20. It can miss pauses that are rarer.")
     var confirm = 20.0
-    @Option(help: "Seconds of warm-up; up to six times as long while the server is getting faster.") var warmUp = 10.0
+    @Option(
+        help:
+            "Seconds of warm-up; longer while the server is getting faster, and at least 60 for a pid that is Java. 0 means none."
+    )
+    var warmUp = 10.0
     @Option(help: "Number of load threads, for a server that one thread cannot saturate.") var generators = 1
     @Option(parsing: .upToNextOption, help: "Result files for `compare`, one per server.", completion: .file)
     var json: [String] = []
@@ -55,7 +59,7 @@ struct CapacityCommand: ParsableCommand {
             for (prefix, (server, report)) in zip(prefixes, zip(servers, reports)) {
                 printText(
                     "\(prefix)server \(server.label) at \(server.address); load average \(MachineFacts.loadAverage)")
-                printText(prefix + report.versions)
+                printText(prefix + report.conditions)
             }
             let results = try capacity.measure(servers, progress: printText)
             for (prefix, result) in zip(prefixes, results) {

@@ -74,6 +74,9 @@ struct ClusterOptions: ParsableArguments {
         guard pids.isEmpty || pids.count == addresses.count else {
             throw LoadError(.usage, "give one --pid for each of the \(addresses.count) servers, or none")
         }
-        return try .running(at: addresses, processes: pids, pinning: pinning)
+        let server = try ServerUnderTest.running(at: addresses, processes: pids, pinning: pinning)
+        server.onLeftovers = { writeLine(2, "hearsay-bench: \($0)") }
+        Interruption.catchSignals()
+        return server
     }
 }

@@ -28,6 +28,7 @@ extension Report {
     init(of server: ServerUnderTest?) {
         self.init(server: server?.readLabel() ?? "", command: programWords)
         (version, serverVersion) = (softwareVersion, server?.readVersion())
+        serverCPUQuota = server?.cpuQuota
     }
 
     /// The empty results of a command that starts nodes of this program by itself.

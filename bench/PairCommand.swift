@@ -9,9 +9,10 @@ struct PairCommand: ParsableCommand {
         discussion: """
             Give each server as host:port or host:port,pid if it is running, or as hearsay or its path to start a \
             node. Separate the nodes of a cluster with ;. Give --gossip or --nodes twice for a different value in A and \
-            B. Each workload first warms each server up at full speed, for ten times --seconds but at most 10 s, and up \
-            to six times as long while the server is getting faster. Save the results with --json A.json B.json for \
-            `compare` and `plot`. The exit status is 1 if a response was wrong or missing.
+            B. Each workload first warms each server up at full speed, for ten times --seconds but at most 10 s, and \
+            longer while the server is getting faster. A pid that is Java gets at least a minute. If the rounds of a running \
+            server get faster, all rounds are repeated, up to three times. Save the results with --json A.json B.json for \
+            `compare` and `plot`. The exit status is 1 if a response was wrong or missing, or the last rounds still got faster.
 
             What gossip costs three nodes with 1,000 brokers:
 
@@ -45,7 +46,7 @@ struct PairCommand: ParsableCommand {
             var reports = opened.map { Report(of: $0) }
             printText(
                 "A: \(reports[0].server)   B: \(reports[1].server)   load average \(reports[0].machine.loadAverage)")
-            printText("A: \(reports[0].versions)   B: \(reports[1].versions)")
+            printText("A: \(reports[0].conditions)   B: \(reports[1].conditions)")
             var alternation = Alternation(rounds: rounds, length: .seconds(seconds))
             alternation.warmUp = .seconds(min(10, 10 * seconds))
             for workload in workload {
@@ -61,7 +62,7 @@ struct PairCommand: ParsableCommand {
                 // After each workload, because the next one may end a server.
                 for (report, file) in zip(reports, json) { try report.write(file) }
             }
-            if reports.flatMap(\.measurements).contains(where: { $0.wrong > 0 }) { throw ExitCode(1) }
+            if reports.flatMap(\.measurements).contains(where: { $0.wrong > 0 || $0.wasCold }) { throw ExitCode(1) }
         }
     }
 }

@@ -4,10 +4,10 @@ import Load
 /// `hearsay-bench plot`: pictures of results.
 struct PlotCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "plot", abstract: "Draw results as SVG: latency by percentile, and answers per second.",
+        commandName: "plot", abstract: "Draw results as SVG: latency by percentile, and throughput.",
         discussion: """
             Each file is one line in each chart, and workloads with the same name share a chart. Lines differ in \
-            color, dashes and markers, so that they can be distinguished in print. The exit status is 1 if a file \
+            color, dashes and markers, so that they can be distinguished in print. A run at a fixed --rate has no throughput. The exit status is 1 if a file \
             records wrong responses.
             """)
 
@@ -22,7 +22,8 @@ struct PlotCommand: ParsableCommand {
             }
             var reports: [Report] = []
             for file in files { reports.append(try Report.read(file)) }
-            let names = files.map { $0.split(separator: "/").last.map(String.init) ?? $0 }
+            let short = files.map { $0.split(separator: "/").last.map(String.init) ?? $0 }
+            let names = Set(short).count == short.count ? short : files
             let pictures = Plot.pictures(
                 reports, names: names.map { $0.hasSuffix(".json") ? String($0.dropLast(5)) : $0 })
             guard !pictures.isEmpty else {

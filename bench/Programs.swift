@@ -36,7 +36,7 @@ private func removeNodeSettings() {
     for name in names where name.hasPrefix("HEARSAY_") || name.hasPrefix("JAVA_OPT") { unsetenv(name) }
 }
 
-/// Runs a measurement; what went wrong is one line and exit status 2, or 1 for a wrong response.
+/// Runs a measurement; what went wrong is one line and exit status 2, or 1 for a wrong response, or that of a signal.
 func exiting(_ measure: () throws -> Void) throws {
     removeNodeSettings()
     do {
@@ -44,7 +44,12 @@ func exiting(_ measure: () throws -> Void) throws {
         defer { Progress.stop() }
         try measure()
     } catch let error as LoadError {
-        writeLine(2, "hearsay-bench: \(error)")
-        throw ExitCode(error.kind == .wrongAnswer ? 1 : 2)
+        if Interruption.exitStatus == nil {
+            writeLine(2, "hearsay-bench: \(error)")
+            throw ExitCode(error.kind == .wrongAnswer ? 1 : 2)
+        }
     }
+    guard let status = Interruption.exitStatus else { return }
+    writeLine(2, "hearsay-bench: interrupted")
+    throw ExitCode(status)
 }

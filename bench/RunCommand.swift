@@ -62,7 +62,7 @@ struct RunCommand: ParsableCommand {
             defer { server.stop() }
             var report = Report(of: server)
             printLine("server \(server.label) at \(server.address); load average \(report.machine.loadAverage)")
-            printText(report.versions)
+            printText(report.conditions)
             if let start = server.startMilliseconds { printLine("start to first answer: \(tenths(start)) ms") }
             let session = try pace.session(server, target.programs)
             var table = MeasurementTable()

@@ -34,7 +34,7 @@ struct SoakCommand: ParsableCommand {
             let server = try target.open()
             defer { server.stop() }
             printLine("server \(server.label) at \(server.address)")
-            printText(Report(of: server).versions)
+            printText(Report(of: server).conditions)
             var session = Session(
                 server: server, phases: Phases(warmUp: .zero, repetitions: 1, length: .seconds(seconds)))
             session.pinning = try target.programs.pinning

@@ -58,7 +58,7 @@ struct SweepCommand: ParsableCommand {
                 if report.measurements.isEmpty {
                     report = Report(of: server)
                     curve.server = report.server
-                    printText(report.versions)
+                    printText(report.conditions)
                 }
                 let plan = workload.plan(step.settings, for: [server], pinning: try target.programs.pinning)
                 try pace.session(server, target.programs).measure(plan, at: step.paces) {

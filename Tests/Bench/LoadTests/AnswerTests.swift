@@ -13,7 +13,7 @@ struct AnswerTests {
 
     @Test("a route in any order and either dialect is right, one with other brokers is not")
     func route() throws {
-        var check = BodyCheck(.route(["bench-broker-0", "bench-broker-1"]))
+        var check = BodyCheck(.route([0, 1].map(fleet.name(of:))))
         let body = Limits.routeBody(fleet)
         #expect(accepts(&check, body))
         #expect(accepts(&check, body))
@@ -25,7 +25,7 @@ struct AnswerTests {
         #expect(!accepts(&check, []))
         #expect(!accepts(&check, Array("{\"brokerDatas\":".utf8)))
         #expect(!accepts(&check, Limits.routeBody(Fleet(brokers: 1, topics: 1, spread: 1))))
-        #expect(check.fault == "a route that lacks bench-broker-1")
+        #expect(check.fault == "a route that lacks \(fleet.name(of: 1))")
         #expect(!accepts(&check, Limits.routeBody(Fleet(brokers: 3, topics: 1, spread: 3))))
         #expect(check.fault == "a route of 3 brokers instead of 2")
         #expect(accepts(&check, body))

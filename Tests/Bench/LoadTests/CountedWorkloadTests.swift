@@ -69,7 +69,7 @@ struct CountedWorkloadTests {
             let sizes = requests.filter { $0.code == requests.first?.code }.map(\.body.count)
             #expect(sizes.min() == found.bodyBytes && sizes.allSatisfy { $0 <= found.bodyBytes + 8 * changed })
             // The second set has two brokers, and the title promises routes of three.
-            #expect(!requests.contains { $0["topic"]?.hasPrefix("bench-topic-1-") == true })
+            #expect(!requests.contains { $0["topic"]?.hasPrefix("bench-\(Fleet.runName)-1-") == true })
             expectCleanup(counter)
         }
     }

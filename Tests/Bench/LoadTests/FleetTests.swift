@@ -39,7 +39,9 @@ struct FleetTests {
                 let body = try RegistrationBody.decode(
                     $0, version: RemotingVersion.v5_3_3, compressed: false, receivedAt: WallTime(milliseconds: 0))
                 #expect(body.dataVersion.counter == Int64(state.rawValue))
-                return body.topicConfigs.map { "\($0.topicName.dropFirst("bench-topic-0-".count)):\($0.readQueueNums)" }
+                return body.topicConfigs.map {
+                    "\($0.topicName.dropFirst("bench-\(Fleet.runName)-0-".count)):\($0.readQueueNums)"
+                }
             }
         }
         let table = ["0:8", "1:8", "2:9", "3:8", "4:8", "5:8", "6:8", "7:9", "8:8", "9:8"]

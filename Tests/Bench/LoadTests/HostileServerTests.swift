@@ -75,7 +75,7 @@ struct HostileServerTests {
         )
         .measure(Workload.hit.plan(settings), .closed(depth: 1)).measurement
         #expect(measured.wrong > 0 && measured.wrong <= measured.repetitions[0].due)
-        #expect(measured.reasons == ["code 0 with a route that lacks bench-broker-0"])
+        #expect(measured.reasons == ["code 0 with a route that lacks \(Fleet().name(of: 0))"])
     }
 
     @Test("a wrong code is reported with the expected one")

@@ -50,7 +50,7 @@ struct ReportTests {
         let left = report([measurement("a", rates: [10, 20, 30], cpu: 2), measurement("b", rates: [1], cpu: nil)])
         let right = report([measurement("a", rates: [20, 40, 60], cpu: 1), measurement("c", rates: [1], cpu: nil)])
         let lines = left.compared(with: right)
-        #expect(lines[1] == "  answers/s: A 20.0, B 40.0, B/A 2.00 (0.67 to 6.00), spreads overlap")
+        #expect(lines[1] == "  capacity, answers/s: A 20.0, B 40.0, B/A 2.00 (0.67 to 6.00), spreads overlap")
         #expect(lines[2] == "  server CPU µs: A 2.00, B 1.00, B/A 0.50 (0.50 to 0.50)")
         #expect(lines.suffix(2) == ["b: only in A", "c: only in B"])
     }
@@ -84,6 +84,30 @@ struct ReportTests {
         let isOpen = first == "open" && second == "open"
         #expect(svg.contains("open loop") == isOpen)
         #expect(svg.contains("closed loop") == !isOpen)
+    }
+
+    @Test("the throughput of a run at half of the capacity is the capacity, and a fixed rate has none")
+    func throughput() {
+        var (fixed, half) = (measurement("a", rates: [100], cpu: nil), measurement("a", rates: [100], cpu: nil))
+        half.capacityPerSecond = 200
+        fixed.capacityPerSecond = nil
+        #expect(Plot.pictures([report([fixed])], names: ["one"]).map(\.name) == ["latency-1"])
+        let svg = Plot.pictures([report([half]), report([fixed])], names: ["one", "two"])[1].svg
+        #expect(svg.contains(">200/s<") && !svg.contains(">100/s<") && svg.contains("the rate was fixed"))
+        #expect(Comparison(half, half).lines[1] == "  capacity, answers/s: A 200, B 200, B/A 1.00")
+        #expect(Comparison(half, fixed).lines[1].hasPrefix("  answers/s at the offered rate: A 100"))
+    }
+
+    @Test("files with one workload each are compared, and others only if they share one")
+    func differentWorkloads() {
+        let (a, b, c) = (
+            measurement("a", rates: [1], cpu: nil), measurement("b", rates: [1], cpu: nil),
+            measurement("c", rates: [1], cpu: nil)
+        )
+        #expect(report([a]).compared(with: report([b]))[1] == "  with a DIFFERENT workload in B: b")
+        #expect(
+            report([a]).hasAnythingInCommon(with: report([b])) && report([a, c]).hasAnythingInCommon(with: report([c])))
+        #expect(!report([a, c]).hasAnythingInCommon(with: report([b])))
     }
 
     @Test("a result near the generator's own ceiling says so")

@@ -17,7 +17,7 @@ public struct Capacity {
     public var length = Duration.milliseconds(1_500)
     /// The length of the first run that confirms the result.
     package var confirmationLength = Duration.seconds(20)
-    /// The shortest warm-up. It lasts up to six times as long while a server is getting faster.
+    /// The shortest warm-up. It lasts longer while a server is getting faster, and for a JVM; see `WarmUp`.
     public var warmUp = Duration.seconds(10)
     /// The number of threads that send.
     public var generators = 1
@@ -54,7 +54,7 @@ public struct Capacity {
         }
         if warmUp > .zero {
             Activity.enter("warm-up")
-            let warmUps = try warm(&crews)
+            let warmUps = try warm(&crews, servers)
             for index in results.indices { results[index].wasStillWarming = !warmUps[index].isSteady }
             let seconds = warmUp / .seconds(1) * Double(warmUps[0].rates.count) / Double(WarmUp.minimumSlices)
             progress("warm-up: \(seconds.short) s")
@@ -86,12 +86,11 @@ public struct Capacity {
     }
 
     /// All servers stay under load until all are warm, because the brokers of an idle server would expire.
-    private func warm(_ crews: inout [Crew]) throws(LoadError) -> [WarmUp] {
-        var warmUps = crews.map { _ in WarmUp() }
-        for _ in 0..<WarmUp.maximumSlices where !warmUps.allSatisfy(\.isSteady) {
-            for index in crews.indices {
-                warmUps[index].rates.append(try crews[index].throughput(for: warmUp / WarmUp.minimumSlices))
-            }
+    private func warm(_ crews: inout [Crew], _ servers: [ServerUnderTest]) throws(LoadError) -> [WarmUp] {
+        let slice = warmUp / WarmUp.minimumSlices
+        var warmUps = servers.map { WarmUp(slice: slice, isJava: $0.isJava) }
+        while !warmUps.allSatisfy(\.isOver) {
+            for index in crews.indices { warmUps[index].rates.append(try crews[index].throughput(for: slice)) }
         }
         return warmUps
     }

@@ -14,6 +14,7 @@ public struct CapacityResult {
     private enum Limit: Equatable {
         case server, generator
         case host(SharedHost)
+        case quota(cores: Double)
     }
 
     /// The result is a range if the last rate that failed is more than this multiple of the confirmed one.
@@ -119,6 +120,8 @@ public struct CapacityResult {
     /// The cause of the failures that decided the result: the last long run, or else most of the searches.
     private var limit: Limit {
         let failures = failedLongRuns.last.map { [$0.trial] } ?? runs.compactMap(\.failed)
+        let quotas = failures.compactMap(\.throttlingQuota)
+        if 2 * quotas.count > failures.count { return .quota(cores: quotas[0]) }
         if let sharedHost, 2 * failures.count(where: sharedHost.explains) > failures.count { return .host(sharedHost) }
         return 2 * failures.count(where: \.isGeneratorLimited) > failures.count ? .generator : .server
     }
@@ -161,6 +164,9 @@ public struct CapacityResult {
             let advice =
                 "Every node handles every registration, so measure one node with a core of its own (--pin 0,1)."
             return "This host is the limit: \(host.text). " + (isInconclusive ? idleHost : advice)
+        case .quota(let cores):
+            return "The benchmark and any node that it started were throttled by \(CPUQuota.text(cores)). "
+                + "Raise the CPU limit of the container or cgroup."
         case .generator:
             return "The load generator was the limit: it lacked CPU time, or sent late. "
                 + (isInconclusive ? idleHost : "Use idle cores (--pin), more --generators, or another host.")

@@ -8,6 +8,8 @@ struct CapacityTrial {
     var isGeneratorLimited = false
     /// Whether a response was wrong.
     var hasWrongAnswers = false
+    /// See `RunOutcome.throttlingQuota`. It is nil if a response was wrong, which no quota explains.
+    var throttlingQuota: Double?
     /// The cores that the generator and the nodes with a known pid used, on average.
     var busyCores = 0.0
     /// The p99 of the lookups.
@@ -36,6 +38,7 @@ extension CapacityTrial {
         let unanswered = heartbeats.unanswered + lookups.unanswered
         let delay = max(heartbeats.sendDelays.quantile(0.99), lookups.sendDelays.quantile(0.99))
         hasWrongAnswers = wrong > 0
+        throttlingQuota = hasWrongAnswers ? nil : outcome.throttlingQuota
         var isServersFault = wrong > 0
         if wrong > 0 {
             failure = "\(wrong.grouped) responses were wrong: \(outcome.complaints.first?.description ?? "unknown")"

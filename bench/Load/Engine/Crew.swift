@@ -82,7 +82,12 @@ struct Crew {
     }
 
     /// Unregisters the plan's brokers while their connections are still open.
-    func finish() { withExtendedLifetime(members) { server.unregisterBrokers(of: plan) } }
+    func finish() {
+        // Nothing was sent if a node could not be reached at the start.
+        guard reconnections > 0 || members.contains(where: { $0.generator.start != 0 }) else { return }
+        for member in members { member.generator.settle() }
+        withExtendedLifetime(members) { server.unregisterBrokers(of: plan) }
+    }
 
     /// A run of one repetition.
     func run(_ pacing: Pacing, warmUp: Duration, length: Duration) throws(LoadError) -> RunOutcome {
@@ -100,6 +105,7 @@ struct Crew {
             member.generator.courses[0].pacing =
                 if case .open(let rate) = pacing { .open(perSecond: rate * member.share) } else { pacing }
         }
+        let throttled = CPUQuota.own?.throttledPeriods
         let threads = members.dropFirst().compactMap { $0.start() }
         var readings: [[ServerUsage]] = []
         var probeCounts: [Int] = []
@@ -114,6 +120,7 @@ struct Crew {
             throw LoadError(.machine, "cannot start a thread for another generator")
         }
         var outcome = try members[0].result.get()
+        if let quota = CPUQuota.own, quota.throttledPeriods != throttled { outcome.throttlingQuota = quota.cores }
         outcome.probes = plan.ports.answers
         outcome.probes.answers = (probeCounts.last ?? 0) - (probeCounts.first ?? 0)
         outcome.nodeTimes = zip(readings, readings.dropFirst()).map {

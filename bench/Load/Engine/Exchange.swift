@@ -50,6 +50,7 @@ final class Exchange {
             let count = frame.withUnsafeBytes {
                 Glibc.send(descriptor, $0.baseAddress.map { $0 + sent }, frame.count - sent, Int32(MSG_NOSIGNAL))
             }
+            if count < 0, errno == EINTR { continue }
             guard count > 0 else { throw failure("does not accept the request") }
             sent += count
         }
@@ -69,11 +70,15 @@ final class Exchange {
     }
 
     private func receive(_ bytes: inout [UInt8], from start: Int) -> Bool {
-        let size = bytes.count - start
-        guard size > 0 else { return true }
-        return bytes.withUnsafeMutableBytes {
-            recv(descriptor, $0.baseAddress.map { $0 + start }, size, Int32(MSG_WAITALL))
-        } == size
+        var end = start
+        while end < bytes.count {
+            let count = bytes.withUnsafeMutableBytes {
+                recv(descriptor, $0.baseAddress.map { $0 + end }, $0.count - end, Int32(MSG_WAITALL))
+            }
+            guard count > 0 || count < 0 && errno == EINTR else { return false }
+            end += max(0, count)
+        }
+        return true
     }
 
     private func failure(_ what: String) -> LoadError {

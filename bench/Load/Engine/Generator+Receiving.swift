@@ -115,7 +115,7 @@ extension Generator {
     private mutating func advance(_ lane: Int, _ now: Int64) {
         let traffic = Int(lanes[lane].traffic)
         if traffic < 0 {
-            if !isSending { issue(lane, due: now) }
+            if !isSending, !isOver { issue(lane, due: now) }
             return
         }
         guard isSending else { return }
@@ -155,8 +155,16 @@ extension Generator {
         let why = located(why, socket: index)
         let abandoned = inFlight.abandon(socket: Int32(index))
         if abandoned.isEmpty { count(kind, why, traffic: -1, at: 0) }
-        for request in abandoned { count(kind, why, traffic: request.traffic, at: request.intended) }
+        for request in abandoned { countLost(kind, why, traffic: request.traffic, due: request.intended) }
         if isSending, lanes[lane(of: index)].traffic >= 0, !lanes[lane(of: index)].repeats { unfinishedLanes -= 1 }
+    }
+
+    /// Notes a request that can get no response. Its latency lasts until the end of the run, so that losing requests makes no
+    /// server look fast.
+    mutating func countLost(_ kind: LoadError.Kind, _ words: String, traffic: Int32, due: Int64) {
+        count(kind, words, traffic: traffic, at: due)
+        guard traffic >= 0, !outcome.intervals.isEmpty, let repetition = repetition(at: due) else { return }
+        record(measuring.begin + measuring.length * Int64(measuring.repetitions) - due, Int(traffic), repetition)
     }
 
     /// Notes something wrong; in a repetition it counts there, and in the warm-up for the first repetition.

@@ -83,12 +83,12 @@ extension Generator {
         _ request: RequestBook.RequestID, over socket: Int32, traffic: Int32, due: Int64, fanOut: Int
     ) {
         guard sockets[Int(socket)].isOpen else {
-            return count(.closed, "the connection was closed", traffic: traffic, at: due)
+            return countLost(.closed, "the connection was closed", traffic: traffic, due: due)
         }
         let entry = InFlight.Request(intended: due, request: request, socket: socket, traffic: traffic, fanOut: fanOut)
         guard let opaque = inFlight.begin(entry) else {
             outcome.isOverloaded = true
-            return count(.noAnswer, "more than \(InFlight.limit) requests waited", traffic: traffic, at: due)
+            return countLost(.noAnswer, "more than \(InFlight.limit) requests waited", traffic: traffic, due: due)
         }
         let stamp = entries[Int(request)].moment?.next(after: &moment)
         sockets[Int(socket)].enqueue(request, opaque: opaque, stamp: stamp)

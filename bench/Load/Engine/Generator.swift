@@ -85,6 +85,8 @@ public struct Generator: ~Copyable {
     /// When measuring begins, and the length of a repetition, in nanoseconds.
     var measuring: (begin: Int64, length: Int64, repetitions: Int) = (.max, 1, 1)
     var isSending = false
+    /// Whether `settle` was called. No further request is sent then.
+    var isOver = false
     /// The repetition that goes on; nil during the warm-up.
     var current: Int?
     var unfinishedLanes = 0
@@ -125,6 +127,7 @@ public struct Generator: ~Copyable {
         try getReady()
         try measure(phases, usage)
         drain()
+        try Interruption.check()
         return outcome
     }
 
@@ -181,6 +184,7 @@ public struct Generator: ~Copyable {
     private mutating func awaitAnswers() throws(LoadError) {
         var (progress, waiting) = (monotonicTime(), inFlight.count)
         while inFlight.count > 0 {
+            if plan.isInterruptible { try Interruption.check() }
             flushAll()
             poll(until: monotonicTime() + 100_000_000)
             let now = monotonicTime()
@@ -194,6 +198,18 @@ public struct Generator: ~Copyable {
                     "\(endpoint.address): no answer for \(Self.preparationLimit / 1_000_000_000) s while preparing '\(plan.name)'"
                 )
             }
+        }
+    }
+
+    /// Sends nothing new, and waits for the requests in flight: a registration among them could otherwise overtake the
+    /// unregistration of its broker. Gives up after `drainLimit` without an answer.
+    mutating func settle() {
+        (isSending, isOver, current) = (false, true, nil)
+        var (progress, waiting) = (monotonicTime(), inFlight.count)
+        while inFlight.count > 0, monotonicTime() - progress < Self.drainLimit {
+            flushAll()
+            poll(until: monotonicTime() + 50_000_000)
+            if inFlight.count != waiting { (progress, waiting) = (monotonicTime(), inFlight.count) }
         }
     }
 
@@ -238,7 +254,9 @@ public struct Generator: ~Copyable {
             }
             let nextDue = issueDue(now)
             flushAll()
-            poll(until: min(boundary, nextDue))
+            // A signal that another thread takes does not end this wait.
+            poll(until: min(boundary, nextDue, now + 200_000_000))
+            try Interruption.check()
             try checkReachable()
         }
         isSending = false
@@ -270,7 +288,7 @@ public struct Generator: ~Copyable {
 
     private mutating func drain() {
         let end = monotonicTime() + Self.drainLimit * Int64(measuring.repetitions)
-        while inFlight.count > 0, monotonicTime() < end {
+        while inFlight.count > 0, monotonicTime() < end, Interruption.exitStatus == nil {
             flushAll()
             poll(until: min(end, monotonicTime() + 50_000_000))
         }

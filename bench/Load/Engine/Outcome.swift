@@ -43,6 +43,8 @@ public struct RunOutcome {
     /// Whether the answers to the first traffic were level with its schedule at some time after the first quarter of the
     /// repetitions. That distinguishes a server that pauses from one that is too slow.
     var hasKeptUp = false
+    /// This program's CPU quota in cores, if it was used up at some time of the run.
+    var throttlingQuota: Double?
     /// The probes that the brokers answered during the repetitions.
     var probes = ProbeAnswers.notListening
     /// Connections that the server closed.

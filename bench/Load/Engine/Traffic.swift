@@ -46,6 +46,8 @@ public struct Plan {
     var notes: [String] = []
     /// False for a server that answers everything alike: to find all of that wrong would take the generator longer than its real work.
     var checksAnswers = true
+    /// False for the requests that clean up after an `Interruption`.
+    var isInterruptible = true
     /// Whether the generator busy-waits for a request that is due soon. That makes short latencies more exact, and costs a whole core.
     var spins = true
     /// Whether the preparation is sent again every minute, so that its brokers do not expire.

@@ -12,6 +12,8 @@ public struct MachineFacts: Hashable, Codable, Sendable {
     public var loadAverage: String
     /// `2026-11-25T23:00:00Z`.
     public var date: String
+    /// The CPU quota of this program and of the nodes that it starts, in cores; nil if there is none, and in older files.
+    package var cpuQuota: Double?
 
     /// Reads this machine's.
     public static func read() -> MachineFacts {
@@ -21,7 +23,7 @@ public struct MachineFacts: Hashable, Codable, Sendable {
             processor: processorName(in: TextFile.read("/proc/cpuinfo", limit: 65_536)),
             cores: sysconf(Int32(_SC_NPROCESSORS_ONLN)),
             system: "\(text(&name.sysname)) \(text(&name.release)) \(text(&name.machine))", loadAverage: loadAverage,
-            date: now)
+            date: now, cpuQuota: CPUQuota.own?.cores)
     }
 
     /// `0.42 1.40 2.44`.

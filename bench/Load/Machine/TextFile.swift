@@ -28,16 +28,25 @@ public enum TextFile {
         if isNew { unlink(path) }
     }
 
-    /// Replaces a file.
+    /// Replaces a file in place, because its reader may hold it open. The room is reserved first, so a full disk leaves it as it was.
     public static func write(_ path: String, _ bytes: [UInt8]) throws(LoadError) {
+        func failure(_ code: Int32) -> LoadError {
+            LoadError(.machine, "write \(path): \(String(cString: strerror(code)))")
+        }
         try prepare(path)
-        guard let file = fopen(path, "w") else {
-            throw LoadError(.machine, "write \(path): \(String(cString: strerror(errno)))")
+        let descriptor = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0o666)
+        guard descriptor >= 0 else { throw failure(errno) }
+        let (length, refusal) = (lseek(descriptor, 0, SEEK_END), posix_fallocate(descriptor, 0, bytes.count))
+        if refusal == ENOSPC || refusal == EDQUOT {
+            ftruncate(descriptor, length)
+            close(descriptor)
+            throw failure(refusal)
         }
+        lseek(descriptor, 0, SEEK_SET)
+        ftruncate(descriptor, bytes.count)
+        guard let file = fdopen(descriptor, "w") else { throw failure(errno) }
         let count = fwrite(bytes, 1, bytes.count, file)
-        guard fclose(file) == 0, count == bytes.count else {
-            throw LoadError(.machine, "write \(path): \(String(cString: strerror(errno)))")
-        }
+        guard fclose(file) == 0, count == bytes.count else { throw failure(errno) }
     }
 
     /// Replaces a file.
@@ -45,9 +54,10 @@ public enum TextFile {
 }
 
 extension TextFile {
-    /// Removes a folder of ours and the files and folders in it; one level of folders deep.
-    package static func removeFolder(_ path: String) {
-        guard let folder = opendir(path) else { return }
+    /// The entries of a directory; nil if it cannot be read.
+    static func names(in path: String) -> [String]? {
+        guard let folder = opendir(path) else { return nil }
+        defer { closedir(folder) }
         var names: [String] = []
         while let entry = readdir(folder) {
             let name = withUnsafePointer(to: &entry.pointee.d_name) {
@@ -55,7 +65,12 @@ extension TextFile {
             }
             if name != ".", name != ".." { names.append(name) }
         }
-        closedir(folder)
+        return names
+    }
+
+    /// Removes a folder of ours and the files and folders in it; one level of folders deep.
+    package static func removeFolder(_ path: String) {
+        guard let names = names(in: path) else { return }
         for name in names where unlink("\(path)/\(name)") != 0 { removeFolder("\(path)/\(name)") }
         rmdir(path)
     }

@@ -62,6 +62,7 @@ public struct Measured {
         if measurement.loop == "open", late > Self.lateLimit {
             note("\(Self.latePrefix) up to \((late / 1_000).short) ms late")
         }
+        if let quota = outcome.throttlingQuota { note("\(CPUQuota.warning) \(CPUQuota.text(quota))") }
         if outcome.isOverloaded { note("overloaded: more requests were pending than the generator can track") }
     }
 
@@ -84,7 +85,9 @@ public struct Measured {
         measurement.generatorLimited = isLimited || measurement.isNearCeiling || capacity?.isGeneratorLimited == true
         guard measurement.isGeneratorLimited else { return }
         let own = ceiling.map { " (its own ceiling is \($0.short)/s)" } ?? ""
-        note("\(GeneratorLoad.warning)\(own): try more --generators, idle cores or another host")
+        let isThrottled = measurement.notes.contains { $0.hasPrefix(CPUQuota.warning) }
+        let advice = isThrottled ? "raise the CPU quota" : "try more --generators, idle cores or another host"
+        note("\(GeneratorLoad.warning)\(own): \(advice)")
     }
 
     /// Counts the wrong responses of a phase without figures of its own for the first repetition.

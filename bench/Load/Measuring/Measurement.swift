@@ -112,8 +112,13 @@ public struct Measurement: Codable, Sendable {
     public var pacing: String { loop == "open" ? "open loop, \(pace.short)/s" : "closed loop, depth \(Int(pace))" }
     /// The notes that explain wrong or missing responses; empty if there were none.
     public var reasons: [String] {
-        wrong > 0 ? notes.filter { !$0.hasPrefix(GeneratorLoad.warning) && $0 != WarmUp.warning } : []
+        let others = [GeneratorLoad.warning, CPUQuota.warning, WarmUp.warning, WarmUp.roundsWarning]
+        return wrong > 0 ? notes.filter { !others.contains(where: $0.hasPrefix) } : []
     }
+    /// Whether the server was still getting faster in the repetitions, so that they are no result.
+    package var wasCold: Bool { notes.contains(WarmUp.roundsWarning) }
+    /// The answers per second that the server can give; nil if it only got a rate that it kept up with.
+    var throughput: Spread? { loop == "closed" || isSaturated ? perSecond : capacityPerSecond.map { Spread([$0]) } }
     /// Resident bytes of the server at the end; nil when unknown.
     public var residentBytes: Int? { repetitions.last?.residentBytes }
     /// Wrong answers and requests without one.

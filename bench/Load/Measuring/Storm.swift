@@ -65,7 +65,12 @@ public struct Storm {
         // The brokers live as long as this generator.
         var generator = try Generator(plan, to: server.address)
         // A node that was started for the storm ends with it.
-        defer { withExtendedLifetime(generator) { if !server.isStartedHere { server.unregisterBrokers(of: plan) } } }
+        defer {
+            if !server.isStartedHere {
+                generator.settle()
+                withExtendedLifetime(generator) { server.unregisterBrokers(of: plan) }
+            }
+        }
         let outcome = try generator.run(.once(limit: limit), usage: server.usage)
         guard outcome.isComplete else {
             throw LoadError(.noAnswer, "\(server.label): the registration storm did not finish within \(limit)")

@@ -36,6 +36,7 @@ public struct Visibility {
             var times = Histogram()
             let end = monotonicTime() + length.wholeNanoseconds
             repeat {
+                try Interruption.check()
                 let (start, before) = (monotonicTime(), shown)
                 try broker.send(tables[state % 2])
                 while shown == before {

@@ -16,7 +16,12 @@ public struct Comparison {
     /// For people.
     public var lines: [String] {
         var lines = ["\(first.name), \(first.pacing)"]
-        lines.append(line("answers/s", first.perSecond, second.perSecond))
+        if second.name != first.name { lines.append("  with a DIFFERENT workload in B: \(second.name)") }
+        if let left = first.throughput, let right = second.throughput {
+            lines.append(line(first.loop == "open" ? "capacity, answers/s" : "answers/s", left, right))
+        } else {
+            lines.append(line("answers/s at the offered rate", first.perSecond, second.perSecond))
+        }
         lines.append(line("server CPU µs", first.cpuMicroseconds, second.cpuMicroseconds))
         for percentile in [50.0, 99, 99.9] {
             let name = percentile == 99.9 ? "p99.9 µs" : "p\(Int(percentile)) µs"
@@ -36,7 +41,8 @@ public struct Comparison {
             if side.isGeneratorLimited {
                 lines.append("  \(label): \(GeneratorLoad.warning), so the true ratio may differ")
             }
-            if side.notes.contains(WarmUp.warning) { lines.append("  \(label): \(WarmUp.warning)") }
+            let doubts = [WarmUp.warning, WarmUp.roundsWarning, CPUQuota.warning]
+            lines += side.notes.filter { doubts.contains(where: $0.hasPrefix) }.map { "  \(label): \($0)" }
             if side.isSaturated {
                 lines.append("  \(label): saturated, so its latency only reflects the length of the run")
             }
@@ -108,12 +114,24 @@ public struct Comparison {
 }
 
 extension Report {
+    /// Whether `compared` finds a pair of measurements or figures.
+    package func hasAnythingInCommon(with other: Report) -> Bool {
+        measurements.contains { one in other.measurements.contains { matches(one, $0, of: other) } }
+            || !Set(figures.map(\.name)).isDisjoint(with: other.figures.map(\.name))
+    }
+
+    /// Files with one workload each are compared even if those differ, such as a plain and a compressed one.
+    private func matches(_ first: Measurement, _ second: Measurement, of other: Report) -> Bool {
+        first.loop == second.loop
+            && (first.name == second.name || measurements.count == 1 && other.measurements.count == 1)
+    }
+
     /// Line by line: what both files have, then what only one has.
     public func compared(with other: Report) -> [String] {
         var lines: [String] = []
         var others = other.measurements
         for measurement in measurements {
-            if let index = others.firstIndex(where: { $0.name == measurement.name && $0.loop == measurement.loop }) {
+            if let index = others.firstIndex(where: { matches(measurement, $0, of: other) }) {
                 let second = others.remove(at: index)
                 lines += Comparison(measurement, second).lines
                 if measurement.loop == "open", measurement.pace != second.pace {

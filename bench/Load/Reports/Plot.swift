@@ -13,7 +13,7 @@ public enum Plot {
     /// Lines that can be told apart by colour, dashes and marks.
     public static let seriesLimit = 6
 
-    /// One latency picture for each workload, and one of all rates.
+    /// One latency picture for each workload, and one of the throughput of those that have one.
     ///
     /// - Parameter names: one for each report, for the legend.
     public static func pictures(_ reports: [Report], names: [String]) -> [Picture] {
@@ -32,7 +32,11 @@ public enum Plot {
             }
             return Picture(name: "latency-\(index + 1)", svg: LatencyPlot(workload, series).svg)
         }
-        pictures.append(Picture(name: "throughput", svg: RatePlot(workloads, zip(names, reports).map { ($0, $1) }).svg))
+        let loaded = workloads.filter { name in
+            reports.contains { $0.measurements.contains { $0.name == name && $0.throughput != nil } }
+        }
+        guard !loaded.isEmpty else { return pictures }
+        pictures.append(Picture(name: "throughput", svg: RatePlot(loaded, zip(names, reports).map { ($0, $1) }).svg))
         return pictures
     }
 }

@@ -1,4 +1,4 @@
-/// Answers per second of all workloads: bars with the spread of the repetitions, each workload on its own scale, since a
+/// The throughput of all workloads: bars with the spread of the repetitions, each workload on its own scale, since a
 /// lookup and a registration of 10,000 topics have nothing in common.
 struct RatePlot {
     private static let (left, right, barHeight) = (360.0, 190.0, 20.0)
@@ -16,8 +16,8 @@ struct RatePlot {
         let height = 70 + Double(workloads.count) * group + Double(reports.count) * 18 + 20
         let isLimited = reports.contains { $0.report.measurements.contains(where: \.isGeneratorLimited) }
         var canvas = Canvas(
-            width: 960, height: height, title: "Answers per second",
-            subtitle: "Bar: median; line: lowest to highest repetition; each workload has its own scale"
+            width: 960, height: height, title: "Answers per second at full load",
+            subtitle: "Capacity, or median and range of the repetitions; each workload has its own scale"
                 + (isLimited ? "; * \(GeneratorLoad.warning)" : ""))
         for (row, workload) in workloads.enumerated() {
             let place = 70 + Double(row) * group
@@ -25,8 +25,11 @@ struct RatePlot {
                 Self.left - 10, place + group / 2 - 4,
                 workload.count > 52 ? String(workload.prefix(51)) + "…" : workload,
                 anchor: "end")
-            let found = reports.map { $0.report.measurements.first { $0.name == workload && !$0.repetitions.isEmpty } }
-            let largest = found.compactMap { $0?.perSecond.highest }.max() ?? 0
+            let found = reports.map { entry in
+                let all = entry.report.measurements.filter { $0.name == workload && !$0.repetitions.isEmpty }
+                return all.first { $0.throughput != nil } ?? all.first
+            }
+            let largest = found.compactMap { $0?.throughput?.highest }.max() ?? 0
             for case (let index, let value?) in found.enumerated() where largest > 0 {
                 bar(value, largest, SeriesStyle.of(index), place + Double(index) * Self.barHeight, &canvas)
             }
@@ -44,9 +47,11 @@ struct RatePlot {
     private func bar(
         _ found: Measurement, _ largest: Double, _ style: SeriesStyle, _ place: Double, _ canvas: inout Canvas
     ) {
-        let value = found.perSecond
         let scale = (960 - Self.left - Self.right) / largest
         let middle = place + (Self.barHeight - 4) / 2
+        guard let value = found.throughput else {
+            return canvas.text(Self.left, middle + 4, "not measured: the rate was fixed", color: style.color)
+        }
         canvas.add(
             "<rect x='\(Self.left.decimals(1))' y='\(place.decimals(1))' width='\((value.median * scale).decimals(1))' "
                 + "height='\((Self.barHeight - 4).decimals(1))' fill='\(style.color)' fill-opacity='0.75'/>")

@@ -15,6 +15,8 @@ public struct Report: Codable, Sendable {
     package var version: String?
     /// Of the server, or of a cluster's first node; nil unless it reported one, as Hearsay does.
     package var serverVersion: String?
+    /// The smallest CPU quota of a running server's processes, in cores; nil if there is none, or their pids are unknown.
+    package var serverCPUQuota: Double?
     /// Of `run`.
     public var measurements: [Measurement] = []
     /// Of `limits` and `micro`.
@@ -28,7 +30,15 @@ public struct Report: Codable, Sendable {
 
     /// For people: whom, when and where.
     public var summary: String {
-        "\(server.isEmpty ? "" : server + ", ")\(machine.date), \(machine.processor), \(machine.cores) cores, load average \(machine.loadAverage); \(versions)"
+        "\(server.isEmpty ? "" : server + ", ")\(machine.date), \(machine.processor), \(machine.cores) cores, load average \(machine.loadAverage); \(conditions)"
+    }
+
+    /// For people: `versions`, and any CPU quota.
+    package var conditions: String {
+        let quotas = [("the benchmark", machine.cpuQuota), ("the server", serverCPUQuota)].compactMap { name, cores in
+            cores.map { "\(name) has \(CPUQuota.text($0))" }
+        }
+        return ([versions] + quotas).joined(separator: "; ")
     }
 
     /// For people: which versions were measured, and measured with.

@@ -27,6 +27,11 @@ public struct Fleet: Hashable, Codable, Sendable {
     /// See `brokerLimit`.
     public static let topicLimit = 60_000
 
+    /// Distinguishes this process from others that load the same server.
+    private static let run = UInt32.random(in: 0..<36 * 36 * 36 * 36 * 36)
+    /// `run` as part of every name. It always has five characters, so that all runs send bodies of one size.
+    static let runName = String(("0000" + String(run, radix: 36)).suffix(5))
+
     /// The defaults above, with these numbers.
     public init(brokers: Int = 8, topics: Int = 1_000, spread: Int = 1, label: String = "bench") {
         self.brokers = brokers
@@ -57,14 +62,16 @@ public struct Fleet: Hashable, Codable, Sendable {
     public func members(of set: Int) -> Range<Int> { set * spread..<min(brokers, (set + 1) * spread) }
 
     /// A topic's name.
-    public func topic(_ index: Int, of set: Int) -> String { "\(label)-topic-\(set)-\(index)" }
+    public func topic(_ index: Int, of set: Int) -> String { "\(label)-\(Self.runName)-\(set)-\(index)" }
 
     /// A broker's name.
-    public func name(of broker: Int) -> String { "\(label)-broker-\(broker)" }
+    public func name(of broker: Int) -> String { "\(label)-\(Self.runName)-\(broker)" }
 
-    /// A broker's address. It is made up unless the broker listens.
+    /// A broker's address. Unless the broker listens, it is made up in the reserved network 240.0.0.0/4, with 14 bits of `run`:
+    /// a registration at the address of a real broker, or of another run's, would displace that one.
     public func address(of broker: Int) -> String {
-        listenAddresses?[broker] ?? "10.\(broker >> 16 & 255).\(broker >> 8 & 255).\(broker & 255):10911"
+        let host = 0xF000_0000 | (Self.run & 0x3FFF) << 14 | UInt32(broker)
+        return listenAddresses?[broker] ?? "\(host >> 24).\(host >> 16 & 255).\(host >> 8 & 255).\(host & 255):10911"
     }
 
     /// The DataVersion of the state with this counter.

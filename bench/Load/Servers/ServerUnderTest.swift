@@ -26,6 +26,17 @@ public final class ServerUnderTest {
     /// Whether this program started it.
     var isStartedHere: Bool { folder != nil }
 
+    /// Whether the process of a node is a JVM.
+    var isJava: Bool { !isStartedHere && knownProcesses.contains { ServerProcess(id: $0).isJava } }
+
+    /// See `Report.serverCPUQuota`.
+    package var cpuQuota: Double? { isStartedHere ? nil : knownProcesses.compactMap { CPUQuota(of: $0)?.cores }.min() }
+
+    private var knownProcesses: [pid_t] { processes.isEmpty ? process.map { [$0] } ?? [] : processes }
+
+    /// Gets a sentence for each node that may keep brokers of the benchmark.
+    package var onLeftovers: (String) -> Void = { _ in }
+
     /// Sends the load over TLS, and says so in the label.
     public func useTLS() { (usesTLS, label) = (true, label + ", TLS") }
 
@@ -62,6 +73,7 @@ public final class ServerUnderTest {
         if let process, ServerUsage.read(process) == nil {
             throw LoadError(.usage, "process \(process) does not exist, or this user may not inspect it")
         }
+        if let process { try ServerProcess(id: process).check(serves: address) }
         if let process, let pinning { try Pinning.pin(process: process, to: pinning.server) }
         return ServerUnderTest(
             address: address, label: text, process: process, startMilliseconds: nil, children: [], folder: nil)
@@ -195,9 +207,23 @@ public final class ServerUnderTest {
         var cleanup = Plan(plan.name, book: plan.book, preparation: [plan.cleanup])
         // One refusal must not stop the other requests.
         cleanup.checksAnswers = false
-        // The measurement is valid even if this fails.
-        guard var generator = try? generator(cleanup) else { return }
-        try? generator.getReady()
+        cleanup.isInterruptible = false
+        func failure(at nodes: [Address]) -> LoadError? {
+            do {
+                var generator = try Generator(cleanup, to: nodes[0], others: Array(nodes[1...]), usesTLS: usesTLS)
+                try generator.getReady()
+                return nil
+            } catch {
+                return error
+            }
+        }
+        // All nodes get it at once, so that none learns a broker back from a peer. If one fails, the others still need it.
+        if !others.isEmpty, failure(at: [address] + others) == nil { return }
+        for node in [address] + others {
+            // The measurement is valid even if this fails. A single server that is gone has been reported already.
+            guard let error = failure(at: [node]), !others.isEmpty || error.kind == .noAnswer else { continue }
+            onLeftovers("\(node) may keep the benchmark's brokers until they time out: \(error)")
+        }
     }
 
     /// Ends what was started here, waits for it, and removes what it wrote.
