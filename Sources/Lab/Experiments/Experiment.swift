@@ -50,9 +50,7 @@ public struct Experiment {
                 history.events.append(event)
                 onProgress(.event(arm, event))
             }
-            let result = ArmResult(
-                arm: arm, history: history.events,
-                figures: ArmFigures.compute(history.events, of: scenario, arm: arm))
+            let result = ArmFigures.result(history.events, of: scenario, arm: arm)
             onProgress(.finished(result))
             results.append(result)
         }
@@ -60,7 +58,7 @@ public struct Experiment {
             scenario: scenario, driver: kind, seed: scenario.seed, startedAt: startedAt, environment: environment,
             arms: results,
             verdicts: Verdicts.judge(
-                [Dictionary(uniqueKeysWithValues: results.map { ($0.arm, $0.figures) })], by: scenario))
+                [Dictionary(uniqueKeysWithValues: results.map { ($0.arm, $0.values) })], by: scenario))
     }
 
     /// Filled while a driver runs.

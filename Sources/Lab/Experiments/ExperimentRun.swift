@@ -13,6 +13,13 @@ public struct ExperimentRun: Hashable, Sendable {
     public var delay: Duration
     /// What came of it.
     public var figures: [Arm: [Figure: Double]]
+    /// See `ArmResult.lowerBounds`; only the arms that have any.
+    var lowerBounds: [Arm: [Figure: Double]] = [:]
+
+    /// `figures` with `lowerBounds`.
+    var values: Verdicts.Run {
+        Dictionary(uniqueKeysWithValues: figures.map { ($0, FigureValue.all($1, lowerBounds: lowerBounds[$0] ?? [:])) })
+    }
 
     init(number: Int, seed: UInt64, delay: Duration, figures: [Arm: [Figure: Double]]) {
         (self.number, self.seed, self.delay, self.figures) = (number, seed, delay, figures)
@@ -53,6 +60,7 @@ extension ExperimentResult {
         self.runs = zip(runs, results).map { run, result in
             var run = run
             run.figures = Dictionary(uniqueKeysWithValues: result.arms.map { ($0.arm, $0.figures) })
+            for arm in result.arms where !arm.lowerBounds.isEmpty { run.lowerBounds[arm.arm] = arm.lowerBounds }
             return run
         }
         // Only the first run's histories are kept, so they also get the stalls of the others.
@@ -63,17 +71,19 @@ extension ExperimentResult {
                     HistoryEvent(time: time, .note("\(StallWatch.note) in run \(run.number)")), at: 0)
             }
         }
-        verdicts = Verdicts.judge(self.runs.map(\.figures), by: scenario)
+        verdicts = Verdicts.judge(self.runs.map(\.values), by: scenario)
     }
 
     /// What the runs measured in an arm; of a single run just that.
     public func distribution(of figure: Figure, in arm: Arm) -> Distribution {
-        Distribution(sample(of: figure, in: arm).map(\.value))
+        Distribution(of: sample(of: figure, in: arm).map(\.value))
     }
 
     /// The same values in the order of the runs, each with its seed.
     func sample(of figure: Figure, in arm: Arm) -> Difference.Sample {
-        if runs.isEmpty { return arms.filter { $0.arm == arm }.map { (seed, $0.figures[figure]) } }
-        return runs.compactMap { run in run.figures[arm].map { (run.seed, $0[figure]) } }
+        if runs.isEmpty { return arms.filter { $0.arm == arm }.map { (seed, $0.values[figure]) } }
+        return runs.compactMap { run in
+            run.figures[arm].map { (run.seed, FigureValue.all($0, lowerBounds: run.lowerBounds[arm] ?? [:])[figure]) }
+        }
     }
 }

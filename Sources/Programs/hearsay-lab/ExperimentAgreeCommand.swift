@@ -119,8 +119,8 @@ struct ExperimentAgreeCommand: ParsableCommand {
         printLine("\(scenario.name): \(all.count(where: \.holds)) of \(all.count) figures agree")
         for one in all where !one.holds {
             let (live, least, worst) = (
-                one.figure.text(one.live), one.figure.text(one.simulated.quantile(0)),
-                one.figure.text(one.simulated.worst)
+                one.figure.text(one.live), one.figure.words(one.simulated.value(at: 0)),
+                one.figure.words(one.simulated.value(at: 1))
             )
             printLine("  \(one.figure.title) in \(one.arm.rawValue): \(live), simulated \(least) to \(worst)")
         }

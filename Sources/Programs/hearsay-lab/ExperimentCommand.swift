@@ -12,7 +12,7 @@ struct ExperimentCommand: ParsableCommand {
             A scenario file describes a cluster, its faults and the checks that must pass; see docs/lab/experiments.md. Shipped \
             scenarios can be run by name, from the repository or from an installed package.
 
-              hearsay experiment run consumer-group-cut --driver simulated
+              hearsay experiment run consumer-group-cut
               hearsay experiment sweep partition-heals --vary nodes=3,9,25
               hearsay experiment survey
               hearsay experiment list

@@ -87,11 +87,15 @@ private struct ComparedFigure: Encodable {
     var difference: Double?, low: Double?, high: Double?
     var paired: Bool?, differs: Bool?
     var distortion: String?
+    /// Only if true: the run ended first, and the true median is higher.
+    var baselineMedianIsLowerBound: Bool?, medianIsLowerBound: Bool?
 
     init(_ row: ResultComparison.Row, of comparison: ResultComparison) {
         (figure, arm, baseline, side) = (row.figure, row.arm.rawValue, comparison.firstName, comparison.secondName)
         (baselineMedian, median, distortion) = (row.first, row.second, row.distortion)
         (difference, paired, differs) = (row.difference?.size, row.difference?.isPaired, row.differs)
+        baselineMedianIsLowerBound = row.firstIsLowerBound ? true : nil
+        medianIsLowerBound = row.secondIsLowerBound ? true : nil
         (low, high) = (row.difference?.interval?.lowerBound, row.difference?.interval?.upperBound)
     }
 }

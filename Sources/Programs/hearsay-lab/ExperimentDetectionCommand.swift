@@ -86,6 +86,7 @@ struct ExperimentDetectionCommand: ParsableCommand {
 
     func run() throws {
         do {
+            if let html { try OutputFiles.prepare(html.lastIndex(of: "/").map { String(html[...$0]) } ?? ".") }
             let log = try RunLog<DetectionRecord>(records)
             let table = try tableJobs()
             let listed = Set(table)

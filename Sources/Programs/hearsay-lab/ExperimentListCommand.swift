@@ -78,14 +78,11 @@ struct ExperimentNewCommand: ParsableCommand {
     }
 }
 
-/// Writes a whole file.
+/// Writes a whole file, or leaves things as they were.
 func writeFile(_ path: String, _ text: String, overwrites: Bool = true) throws(ExperimentError) {
-    let descriptor = open(path, O_WRONLY | O_CREAT | O_CLOEXEC | (overwrites ? O_TRUNC : O_EXCL), 0o644)
-    guard descriptor >= 0 else {
-        throw ExperimentError("\(path): \(errno == EEXIST ? "already exists" : String(cString: strerror(errno)))")
-    }
-    writeAll(descriptor, text)
-    guard close(descriptor) == 0 else { throw ExperimentError("\(path): \(String(cString: strerror(errno)))") }
+    var status = stat()
+    guard overwrites || lstat(path, &status) != 0 else { throw ExperimentError("\(path): already exists") }
+    try OutputFiles.replace(path, with: Array(text.utf8))
 }
 
 /// `hearsay 0.1.0, commit e762a6d`.

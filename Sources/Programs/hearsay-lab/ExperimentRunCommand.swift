@@ -2,6 +2,7 @@ import Arguments
 import ClusterConfiguration
 import Commands
 import Experiments
+import Glibc
 import Platform
 import TerminalText
 
@@ -12,14 +13,14 @@ struct ExperimentRunCommand: ParsableCommand {
         abstract:
             "Run scenarios, check the results and write a report for each.",
         discussion: """
-            Writes report.html, results.json and each arm's history to DIR/NAME. Exits with 0 if every check passed, with 1 if \
-            one failed, and with 2 if a scenario could not be run.
+            Writes report.html, results.json, and each arm's history and timeline (SVG) to DIR/NAME. Exits with 0 if every check \
+            passed, with 1 if one failed or is unknown, and with 2 if a scenario could not be run or saved.
 
-            Results depend on when a fault starts between two heartbeats. With --runs, each run has its own seed and start \
-            time. Figures are then distributions, and a check must pass in every run unless it names a quantile.
+            Results depend on when a fault starts between two heartbeats. With --runs, each run has its own seed, and its \
+            faults and its end come up to one heartbeat later. Figures are then distributions, and a check must pass in every run unless it names a quantile.
 
-              hearsay experiment run consumer-group-cut --driver simulated --runs 20
-              hearsay experiment run consumer-group-cut --driver simulated --run 17
+              hearsay experiment run consumer-group-cut --runs 20
+              hearsay experiment run consumer-group-cut --run 17
 
             With --rocketmq, brokers and clients are Apache's own. That needs root and a JDK, and runs in real time.
 
@@ -31,11 +32,14 @@ struct ExperimentRunCommand: ParsableCommand {
         completion: .file)
     var scenarios: [String]
     @OptionGroup var directory: ScenarioDirectory
-    @Option(help: "How the cluster is run. Default: live, and simulated for a scenario with elections or reject.")
+    @Option(help: "How the cluster is run. Default: simulated; live for the arm apache, or with --set timeScale.")
     var driver: DriverKind?
     @OptionGroup var changes: ScenarioChanges
     @Option(help: "Run each scenario this many times, with random fault times.") var runs: Int?
-    @Option(name: .customLong("run"), help: "Repeat only the run with this number.") var number: Int?
+    @Option(
+        name: .customLong("run"),
+        help: "Repeat only the run with this number. Beside a result of --runs, it goes to DIR/NAME/run-N.") var number:
+        Int?
     @Option(help: "Simulated runs in parallel. Default: one per CPU.") var jobs: Int?
 
     @Option(help: ArgumentHelp("The directory for results.", valueName: "dir"), completion: .directory)
@@ -84,10 +88,12 @@ struct ExperimentRunCommand: ParsableCommand {
             prepared = prepared.map { $0.running(on: installation.versions, arms: try? changes.chosenArms()) }
             try announce(prepared, on: installation)
         }
+        // A reader such as `head` must not end the program between printing and saving.
+        signal(SIGPIPE, SIG_IGN)
         var worst: Int32 = 0
         for scenario in prepared {
             do {
-                if try !run(scenario, parts(of: scenario, installation)) { worst = max(worst, 1) }
+                worst = max(worst, try run(scenario, parts(of: scenario, installation)))
             } catch let error as ExperimentError {
                 printError("hearsay: \(scenario.name) could not be run: \(error)")
                 worst = 2
@@ -97,8 +103,11 @@ struct ExperimentRunCommand: ParsableCommand {
     }
 
     private func parts(of scenario: Scenario, _ installation: RocketMQInstallation?) -> ExperimentParts {
-        ExperimentParts(
-            kind: installation == nil ? driver ?? scenario.usualDriver : .netns, folder: "\(output)/\(scenario.name)",
+        let usual = scenario.usualDriver(setsTimeScale: changes.set.contains { $0.key == "timeScale" })
+        var folder = "\(output)/\(scenario.name)"
+        if let number, ResultFiles.hasSeveralRuns(in: folder) { folder += "/run-\(number)" }
+        return ExperimentParts(
+            kind: installation == nil ? driver ?? usual : .netns, folder: folder,
             apacheCommand: apacheCommand, rocketMQ: installation, showsProgress: !quiet)
     }
 
@@ -154,26 +163,27 @@ struct ExperimentRunCommand: ParsableCommand {
         }
     }
 
-    /// Runs one scenario; answers whether all checks held.
-    private func run(_ scenario: Scenario, _ parts: ExperimentParts) throws -> Bool {
+    /// Runs one scenario; returns the exit status.
+    private func run(_ scenario: Scenario, _ parts: ExperimentParts) throws -> Int32 {
         let folder = parts.folder
-        do {
-            try makeDirectories(folder)
-        } catch {
-            throw ExperimentError("\(error)")
-        }
+        try OutputFiles.prepare(folder)
         let shortcomings = parts.driver(seed: 0).shortcomings(of: scenario) + scenario.shortcomings
         var result = try result(of: scenario, parts)
         result.command = parts.command("run", changes.words + option("--runs", runs) + option("--run", number))
-        try ResultFiles.write(result, into: folder)
         if json {
             printJSON(ExperimentSummary(result, folder: folder, shortcomings: shortcomings))
         } else {
             for line in ExperimentTable(result, showsAll: allFigures).lines { printLine(line) }
             for sentence in shortcomings { printLine("note: \(sentence)") }
             for sentence in result.warnings { printLine("warning: \(sentence)") }
-            printLine("report: \(folder)/report.html")
         }
-        return result.held
+        do {
+            try ResultFiles.write(result, into: folder)
+        } catch {
+            printError("hearsay: the result of \(scenario.name) was not saved: \(error)")
+            return 2
+        }
+        if !json { printLine("report: \(folder)/report.html") }
+        return result.held ? 0 : 1
     }
 }

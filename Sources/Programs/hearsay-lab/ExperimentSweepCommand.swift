@@ -2,6 +2,7 @@ import Arguments
 import ClusterConfiguration
 import Commands
 import Experiments
+import Glibc
 import TerminalText
 
 /// `hearsay experiment sweep`: one scenario over a grid of values.
@@ -11,7 +12,7 @@ struct ExperimentSweepCommand: ParsableCommand {
         abstract: "Run a scenario for every combination of the given values, and draw curves and heat maps.",
         discussion: """
             An axis is a path in the scenario file and a list of values. Paths use dots, and list entries count from 1. \
-            Without --vary, the file's section vary is used. Writes sweep.html and sweep.csv to DIR/NAME-sweep. Finished runs \
+            Without --vary, the file's section vary is used. Writes sweep.html, sweep.csv and charts/*.svg to DIR/NAME-sweep. Finished runs \
             are saved there, so the same command resumes an interrupted sweep. Checks are not evaluated. Exits with 0, or \
             with 2 if a run failed.
 
@@ -51,7 +52,7 @@ struct ExperimentSweepCommand: ParsableCommand {
             // All of them before anything runs: the last value may be the wrong one.
             let grid = try sweep.points.map { (point: $0, scenario: try changes.load(path, at: $0)) }
             let parts = ExperimentParts(kind: driver, folder: "\(output)/\(written.name)-sweep")
-            try makeDirectories(parts.folder)
+            try OutputFiles.prepare(parts.folder)
             try SweepRunner(parts: parts, logName: "sweep.jsonl", changes: changes.words, jobs: jobs)
                 .fill(&sweep, grid, isQuiet: quiet)
             try report(sweep, of: written, grid, parts)
@@ -77,11 +78,8 @@ struct ExperimentSweepCommand: ParsableCommand {
                 + written.shortcomings,
             command: parts.command("sweep", axes + changes.words + option("--runs", runs)), remarks: remarks,
             distortion: distortion)
-        for (name, text) in [
-            (ResultFiles.scenarioName, written.yaml ?? ""), ("sweep.csv", sweep.csv), ("sweep.html", page),
-        ] {
-            try writeFile("\(parts.folder)/\(name)", text)
-        }
+        // A reader such as `head` must not end the program between printing and saving.
+        signal(SIGPIPE, SIG_IGN)
         let main = sweep.mainFigures(of: written)
         let others = sweep.measuredFigures.filter { !main.contains($0) }
         for line in table(sweep, main + (allFigures ? others : []), arms: written.arms, distortion) { printLine(line) }
@@ -90,7 +88,20 @@ struct ExperimentSweepCommand: ParsableCommand {
         printLine(written.realism(of: written.arms, driver: driver))
         for sentence in written.shortcomings { printLine("note: \(sentence)") }
         for sentence in remarks.warnings { printLine("warning: \(sentence)") }
+        try save(
+            [(ResultFiles.scenarioName, written.yaml ?? ""), ("sweep.csv", sweep.csv), ("sweep.html", page)],
+            in: parts.folder
+        ) { _ in false }
+        let charts = SweepCharts(sweep, of: written).files(facts: "\(written.name), \(driver.rawValue)")
+        try save(charts, in: "\(parts.folder)/\(SweepCharts.directory)") { $0.hasSuffix(".svg") }
         printLine("report: \(parts.folder)/sweep.html")
+    }
+
+    private func save(
+        _ files: [(name: String, text: String)], in directory: String, removing isEarlier: (String) -> Bool
+    ) throws {
+        try OutputFiles.replace(
+            in: directory, with: files.map { name, text in (name, { Array(text.utf8) }) }, removing: isEarlier)
     }
 
     /// The medians, and below them what the marks mean and which figures are distorted.

@@ -14,7 +14,7 @@ struct ExperimentTable {
 
     var lines: [String] {
         let (answer, selection) = (ExperimentAnswer(result), FigureSelection(result))
-        let table = result.runs.isEmpty ? values : distributions
+        let table = result.runs.count < 2 ? values : distributions
         let folded = "\(selection.others.count) other figures are in the report; --all-figures prints them."
         let shown =
             answer.figures + selection.clients + (showsAll ? selection.others : [])
@@ -42,7 +42,7 @@ struct ExperimentTable {
     private func values(_ title: String, _ figures: [Figure]) -> TextTable {
         var table = TextTable([.left(title)] + result.arms.map { .right($0.arm.rawValue) } + [.left("")])
         for (figure, note) in zip(figures, notes(figures)) {
-            table.add([figure.title] + result.arms.map { figure.text($0.figures[figure]) } + [note])
+            table.add([figure.title] + result.arms.map { figure.words($0.values[figure]) } + [note])
         }
         return table
     }
@@ -50,15 +50,17 @@ struct ExperimentTable {
     /// A line per figure and arm, or one line for a figure that is equal in all arms.
     private func distributions(_ title: String, _ figures: [Figure]) -> TextTable {
         let interval = result.runs.count < Difference.minimumRuns ? "" : " (95 % INTERVAL)"
-        var table = TextTable([
-            .left(title), .left("ARM"), .right("MEDIAN"), .right("P5"), .right("P95"), .right("WORST"), .right("MEAN"),
-            .left(result.arms.count > 1 ? "MEAN DIFFERENCE\(interval)" : ""),
-        ])
+        let quantiles: KeyValuePairs<String, Double> =
+            result.runs.count < Distribution.runsForPercentiles
+            ? ["MEDIAN": 0.5, "BEST": 0, "WORST": 1] : ["MEDIAN": 0.5, "P5": 0.05, "P95": 0.95, "WORST": 1]
+        var columns: [TextTable.Column] = [.left(title), .left("ARM")] + quantiles.map { .right($0.key) }
+        columns += [.right("MEAN"), .left(result.arms.count > 1 ? "MEAN DIFFERENCE\(interval)" : "")]
+        var table = TextTable(columns)
         for (figure, note) in zip(figures, notes(figures)) {
             let isEqual = result.isEqualInAllArms(figure)
             for (place, arm) in result.arms.map(\.arm).enumerated() where place == 0 || !isEqual {
                 let runs = result.distribution(of: figure, in: arm)
-                let shares = [0.5, 0.05, 0.95, 1].map { figure.text(runs.quantile($0)) }
+                let shares = quantiles.map { figure.words(runs.value(at: $0.value)) }
                 let mean = runs.mean.map { figure.unit == .count ? meanText($0) : figure.text($0) } ?? "–"
                 // The first arm has no difference, which leaves room for the note.
                 let last = place == 0 ? note : result.difference(of: figure, in: arm)?.text
@@ -69,8 +71,13 @@ struct ExperimentTable {
         return table
     }
 
-    /// One line for all checks that passed in each of their arms, then one for each failure and each skipped check.
+    /// One line for all checks that passed in each of their arms, then one for each verdict that failed or is unknown.
     private var verdicts: [String] {
+        if result.isUnchecked {
+            return [
+                "unknown  no check applies to \(result.arms.map(\.arm.rawValue).joined(separator: ", ")), so nothing was checked"
+            ]
+        }
         let checks = result.scenario.checks
         let failures = result.verdicts.filter { !$0.held }
         let judged = Set(result.verdicts.map(\.check))
@@ -79,16 +86,15 @@ struct ExperimentTable {
         let doubts = zip(doubtful, notes(doubtful)).map { "\($0.rawValue) \($1)" }.joined(separator: "; ")
         let summary =
             "passed   \(passed.count) of \(judged.count) \(judged.count == 1 ? "check" : "checks")"
+            + (judged.count < checks.count ? "; \(checks.count - judged.count) more for arms that did not run" : "")
             + (doubts.isEmpty ? "" : " (\(doubts))")
         let failed = failures.map { verdict in
             let check = checks[verdict.check]
-            return "failed   \(check.text), in \(verdict.arm.rawValue): \(check.figure.text(verdict.value))"
-                + (note(check.figure).map { " (\($0))" } ?? "")
+            let (word, remark) = (verdict.hasFailed ? "failed " : "unknown", verdict.unknown ?? note(check.figure))
+            return "\(word)  \(check.text), in \(verdict.arm.rawValue): \(check.figure.words(verdict.measured))"
+                + (remark.map { " (\($0))" } ?? "")
         }
-        let skipped = checks.compactMap { check in
-            result.scenario.reasonNotMeasured(check.figure).map { "skipped  \(check.text): \($0)" }
-        }
-        return (passed.isEmpty ? [] : [summary]) + failed + skipped
+        return (passed.isEmpty ? [] : [summary]) + failed
     }
 
     /// One table for each comparison: both medians, and the difference with its interval.
@@ -103,7 +109,7 @@ struct ExperimentTable {
         var table = TextTable(columns + [.left("")])
         for row in comparison.rows {
             var cells = showsArms ? [row.figure.title, row.arm.rawValue] : [row.figure.title]
-            cells += [row.figure.text(row.first), row.figure.text(row.second)]
+            cells += row.texts
             if isJudged { cells.append(row.differs.map { $0 ? "yes" : "no" } ?? "–") }
             table.add(cells + [row.difference?.text ?? "–", row.distortion ?? ""])
         }
@@ -119,6 +125,10 @@ struct ExperimentSummary: Encodable {
         var arm: String
         var value: Double?
         var held: Bool
+        /// Only if true.
+        var isLowerBound: Bool?
+        /// Only if it has neither passed nor failed: the reason.
+        var unknown: String?
     }
 
     private var name: String
@@ -136,6 +146,8 @@ struct ExperimentSummary: Encodable {
     /// By figure, how a model distorts it.
     private var distortions: [String: String] = [:]
     private var figures: [String: [String: Double]]
+    /// By arm, then figure: the times that were still running at the end.
+    private var lowerBounds: [String: [String: Double]] = [:]
     private var verdicts: [Outcome]
     /// What the driver shows otherwise than real machines do it.
     private var shortcomings: [String]
@@ -159,12 +171,16 @@ struct ExperimentSummary: Encodable {
         }
         figures = [:]
         for arm in result.arms {
+            for (figure, value) in arm.lowerBounds {
+                lowerBounds[arm.arm.rawValue, default: [:]][figure.rawValue] = value
+            }
             figures[arm.arm.rawValue] = Dictionary(
                 uniqueKeysWithValues: arm.figures.map { ($0.key.rawValue, $0.value) })
         }
         verdicts = result.verdicts.map {
             Outcome(
-                check: result.scenario.checks[$0.check].text, arm: $0.arm.rawValue, value: $0.value, held: $0.held)
+                check: result.scenario.checks[$0.check].text, arm: $0.arm.rawValue, value: $0.value, held: $0.held,
+                isLowerBound: $0.isLowerBound ? true : nil, unknown: $0.unknown)
         }
     }
 }

@@ -48,11 +48,14 @@ struct SweepRunner {
 
     private func record(of job: Job) throws -> Sweep.Record {
         let (point, scenario, run) = job
-        var arms = try parts.experiment(ExperimentRun(run, of: scenario).scenario(of: scenario)).run { _ in }.arms
+        let drawn = ExperimentRun(run, of: scenario).scenario(of: scenario)
+        var arms = try parts.experiment(drawn).run { _ in }.arms
         for arm in arms.indices where !parts.watchesNodes {
             arms[arm].figures = arms[arm].figures.filter { scenario.clientFigures.contains($0.key) }
+            arms[arm].lowerBounds = [:]
         }
         var record = Sweep.Record(study: study(of: scenario), point: point, run: run, arms: arms)
+        (record.seed, record.duration) = (drawn.seed, drawn.duration.seconds)
         if !parts.watchesNodes { record.sends = arms[0].sends(in: scenario) }
         return record
     }

@@ -52,7 +52,9 @@ import Testing
     @Test(.slow) func realProcessesRunTheSameDeployment() throws {
         let directory = TemporaryDirectory()
         let file = try directory.write(Self.yaml + "timeScale: 3\nfaults: [{at: 5s, for: 5s, kill: m2}]", to: "s.yaml")
-        #expect(try experiment(["run", file, "--set", "duration=15s", "--output", directory.path]).ending == .exit(0))
+        #expect(
+            try experiment(["run", file, "--driver", "live", "--set", "duration=15s", "--output", directory.path])
+                .ending == .exit(0))
         let history = try ResultFiles.read(directory.file("sites")).arms[0].history
         expectEachClientAsksItsNode(history)
         for party in [Party.node(1), .broker(1), .client(2)] {

@@ -9,7 +9,7 @@ import Testing
 @Suite struct DifferenceTests {
     /// Runs with the seeds from `firstSeed` on.
     private func runs(_ values: [Double?], firstSeed: UInt64 = 1) -> Difference.Sample {
-        values.enumerated().map { (firstSeed + UInt64($0), $1) }
+        values.enumerated().map { (firstSeed + UInt64($0), $1.map { FigureValue(number: $0) }) }
     }
 
     /// Student's sleep data, for which R's `t.test` gives 0.700 to 2.460 paired, and -0.205 to 3.365 unpaired.
@@ -80,7 +80,9 @@ import Testing
                 ArmResult(arm: .protect, history: [], figures: [.brokerMissing: 20, .sendsFailed: failed]),
             ], verdicts: [])
         #expect(ExperimentAnswer(result).figures == [.sendsFailed, .brokerMissing])
-        #expect(HTMLReport.page(result).contains("Fault 1 is the partition bridge of nodes: ns-1 | ns-2 | ns-3."))
+        #expect(
+            HTMLReport.page(result).contains(
+                "Fault 1 is the partition bridge of nodes: ns-1 | ns-2 | ns-3 (the middle side reaches both others)."))
     }
 
     @Test(.slow) func oneDirectoryComparesItsArms() throws {

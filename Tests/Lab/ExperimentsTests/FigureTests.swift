@@ -189,14 +189,13 @@ import Testing
             FigureTests.compute(FigureTests.cut + flaps + [(590, FigureTests.absent(0, 0))])[.timeToConverge] == nil)
     }
 
-    /// A broker that is served counts as agreed, even while the node reports that its heartbeats are missing.
-    @Test(arguments: [("keyValue", 25.0), ("permission", 25), ("missingHere", 0), ("lateHere", 0)])
-    func onlyDivergencesOfContentDelayAgreement(kind: String, seconds: Double) {
+    @Test(arguments: ["keyValue", "permission", "missingHere", "lateHere"])
+    func whatNodesReportDoesNotDecideAgreement(kind: String) {
         let told: [Event] = [
             (350, .divergences(node: 0, count: 1)), (350, .divergence(node: 0, kind: kind, text: "")),
             (385, .divergences(node: 0, count: 0)),
         ]
-        #expect(FigureTests.compute(FigureTests.cut + told, arm: .protect)[.timeToConverge] == seconds)
+        #expect(FigureTests.compute(FigureTests.cut + told, arm: .protect)[.timeToConverge] == 0)
     }
 
     @Test func valuesThatRoundAlikeReadAlike() {

@@ -14,13 +14,13 @@ import Testing
         return Verdicts.judge([figures(values)], by: scenario)
     }
 
-    private static func figures(_ values: [Arm: Double?]) -> [Arm: [Figure: Double]] {
-        values.mapValues { $0.map { [.sendsFailed: $0] } ?? [:] }
+    private static func figures(_ values: [Arm: Double?]) -> Verdicts.Run {
+        values.mapValues { $0.map { [.sendsFailed: FigureValue(number: $0)] } ?? [:] }
     }
 
     @Test func ofSeveralRunsEachMustHoldOrTheQuantileNamed() {
         var scenario = Scenario.sample
-        let runs: [Double?] = [1, 2, 3, 4, nil]
+        let runs: [Double?] = [1, 2, 3, 4, 2_000]
         scenario.checks = [(nil, 3.0), (0.5, 3), (0.5, 2.9), (0.8, 4), (0.9, 1_000)].map { share, limit in
             Check(figure: .sendsFailed, arms: [.protect], bound: .atMost(limit), text: "", quantile: share)
         }
@@ -29,8 +29,8 @@ import Testing
         scenario.checks.append(FigureVerdictTests.check(.atMostOf(.off, factor: 2)))
         let verdicts = Verdicts.judge(
             runs.map { FigureVerdictTests.figures([.protect: $0, .off: $0.map { $0 / 2 }]) }, by: scenario)
-        #expect(verdicts.map(\.value) == [nil, 3, 3, 4, nil, 1, nil])
-        #expect(verdicts.map(\.held) == [false, true, false, true, false, false, false])
+        #expect(verdicts.map(\.value) == [2_000, 3, 3, 4, 2_000, 1, 2_000])
+        #expect(verdicts.map(\.held) == [false, true, false, true, false, false, true])
     }
 
     @Test func aCheckOnTheMedianOfTwoRunsDoesNotTakeTheBetterOne() {
@@ -40,16 +40,30 @@ import Testing
         #expect(verdicts == [Verdict(check: 0, arm: .protect, value: 18.5, held: false)])
     }
 
+    /// Rows: the bound, the value in protect and in off, and the outcome. `>3` is a lower bound, and `-` no value.
     @Test(
         arguments: [
-            (Check.Bound.atMost(3), 3.0, nil, true), (.atMost(3), 3.1, nil, false), (.atMost(3), nil, nil, false),
-            (.atLeast(3), 3, nil, true), (.atLeast(3), 2.9, nil, false), (.atLeast(3), nil, nil, true),
-            (.atMostOf(.off, factor: 0.5), 5, 10, true), (.atMostOf(.off, factor: 0.5), 6, 10, false),
-            (.atMostOf(.off, factor: 0.5), nil, 10, false), (.atMostOf(.off, factor: 0.5), 5, nil, true),
-        ] as [(Check.Bound, Double?, Double?, Bool)])
-    func bounds(bound: Check.Bound, value: Double?, other: Double?, held: Bool) {
-        let verdicts = FigureVerdictTests.judge([FigureVerdictTests.check(bound)], [.protect: value, .off: other])
-        #expect(verdicts == [Verdict(check: 0, arm: .protect, value: value, held: held)])
+            (Check.Bound.atMost(3), "3", "-", "passed"), (.atMost(3), "3.1", "-", "failed"),
+            (.atMost(3), "-", "-", "unknown"), (.atMost(3), ">2", "-", "unknown"), (.atMost(3), ">3", "-", "failed"),
+            (.atLeast(3), "3", "-", "passed"), (.atLeast(3), "2.9", "-", "failed"), (.atLeast(3), "-", "-", "unknown"),
+            (.atLeast(3), ">2", "-", "unknown"), (.atLeast(3), ">3", "-", "passed"),
+            (.atMostOf(.off, factor: 0.5), "5", "10", "passed"), (.atMostOf(.off, factor: 0.5), "6", "10", "failed"),
+            (.atMostOf(.off, factor: 0.5), "-", "10", "unknown"), (.atMostOf(.off, factor: 0.5), "5", "-", "unknown"),
+            (.atMostOf(.off, factor: 0.5), "5", ">10", "passed"), (.atMostOf(.off, factor: 0.5), "6", ">10", "unknown"),
+            (.atMostOf(.off, factor: 0.5), ">5", "10", "failed"), (.atMostOf(.off, factor: 1), ">5", ">10", "unknown"),
+            (.atMostOf(.stock, factor: 1), "0", "0", "unknown"),
+        ] as [(Check.Bound, String, String, String)])
+    func bounds(bound: Check.Bound, value: String, other: String, outcome: String) throws {
+        func read(_ text: String) -> [Figure: FigureValue] {
+            Double(text.drop { $0 == ">" }).map {
+                [.sendsFailed: FigureValue(number: $0, isLowerBound: text.hasPrefix(">"))]
+            } ?? [:]
+        }
+        var scenario = Scenario.sample
+        scenario.checks = [FigureVerdictTests.check(bound)]
+        let verdict = try #require(Verdicts.judge([[.protect: read(value), .off: read(other)]], by: scenario).first)
+        #expect((verdict.held ? "passed" : verdict.hasFailed ? "failed" : "unknown") == outcome)
+        #expect(verdict.measured == read(value)[.sendsFailed])
     }
 
     @Test func everyCheckIsJudgedInEachOfItsArmsThatRan() {

@@ -79,7 +79,7 @@ import Testing
                 "fault 1 (reject): the proxies of the live driver cannot reject packets; "
                     + "use --driver simulated or --driver netns"
             ])
-        #expect(Self.scenario.usualDriver == .simulated)
+        #expect(Self.scenario.usualDriver(setsTimeScale: true) == .simulated)
     }
 }
 

@@ -320,6 +320,22 @@ import Testing
         }
     }
 
+    /// The signal comes from outside, at the beginning of a fault that does nothing. The scenario would last ten real minutes.
+    @Test(.slow, arguments: [(SIGKILL, "ns-2 exited unexpectedly"), (SIGSTOP, "ns-2 has not answered for 10 s")])
+    func aNodeThatIsLostWithoutAFaultFailsTheArm(signal: Int32, message: String) throws {
+        let directory = TemporaryDirectory()
+        let scenario = scenario([fault(1, nil, .reset([]))], duration: .seconds(18_000), arm: .off)
+        let error = #expect(throws: ExperimentError.self) {
+            try driver(directory).run(.off, of: scenario) { event in
+                guard event.kind == .faultBegan(0) else { return }
+                let file = directory.file("work/off/ns-2.yaml")
+                for process in WorkDirectory.names(in: "/proc").compactMap({ pid_t($0) })
+                where WorkDirectory.text(of: "/proc/\(process)/cmdline").contains(file) { kill(process, signal) }
+            }
+        }
+        #expect(error?.description.hasPrefix(message) == true, "\(String(describing: error))")
+    }
+
     /// The schedule does what ends before what begins at the same time, and nothing after the end.
     @Test func scheduleOrder() {
         let scenario = scenario(

@@ -49,7 +49,7 @@ struct ReportBrowserTests {
         #expect(try page.evaluate("document.querySelector('#figures').checkVisibility()") == .boolean(false))
         for figure in Figure.allCases where result.arms.contains(where: { $0.figures[figure] != nil }) {
             let cells = try texts(page, "#f-\(figure.rawValue) td")
-            #expect(cells == result.arms.map { FigureTable.cell(figure, $0.figures[figure]) })
+            #expect(cells == result.arms.map { FigureTable.cell(figure, $0.values[figure]) })
             let best = try texts(page, "#f-\(figure.rawValue) td.best[title=best]").count
             #expect(best == result.bestArms(figure).count)
             let title = try page.text("document.querySelector('#f-\(figure.rawValue) a').title")

@@ -33,7 +33,7 @@ import Testing
         return ExperimentResult(
             scenario: scenario, driver: driver, seed: 1, startedAt: "", environment: [],
             arms: arms.map { ArmResult(arm: $0, history: [], figures: figures[$0] ?? [:]) },
-            verdicts: Verdicts.judge([figures], by: scenario))
+            verdicts: Verdicts.judge([figures.mapValues { FigureValue.all($0, lowerBounds: [:]) }], by: scenario))
     }
 
     @Test func aMessageIsLateAfterTenSeconds() throws {
@@ -81,7 +81,6 @@ import Testing
     @Test(
         arguments: [
             ("cut: consumers <-> a", .longestWait), ("pause: a", .deadServed),
-            ("wipeWritePermission: a", .timeToConverge),
         ] as [(String, Figure)])
     func aScenarioCanHidePartOfAFigure(fault: String, figure: Figure) throws {
         let result = try result(read(Self.yaml("{at: 5s, \(fault)}")), .netns, arms: [.off])
@@ -92,7 +91,8 @@ import Testing
         let directory = TemporaryDirectory()
         let file = try directory.write(Self.yaml(""), to: "s.yaml")
         let run = try experiment([
-            "run", file, "--quiet", "--arms", "off", "--all-figures", "--output", directory.path, "--set",
+            "run", file, "--driver", "live", "--quiet", "--arms", "off", "--all-figures", "--output", directory.path,
+            "--set",
             "checks=[{zombies: 0}, {gossipBytes: 0}, {zombies: at least 1s}]",
         ])
         let lines = run.process.outputLines
@@ -111,6 +111,34 @@ import Testing
         #expect(result.distortion(of: .sendsFailed) == nil)
     }
 
+    @Test(arguments: ["cut: a <-> ns-1", "powerLoss: a"]) func theProxiesAreBlamedBeforeTheTimeScale(fault: String)
+        throws
+    {
+        var result = try result(read(Self.yaml("{at: 5s, for: 5s, \(fault)}")), .live, arms: [.off])
+        result.environment = ["timeScale 10 distorts timeToConverge"]
+        #expect(result.distortion(of: .timeToConverge)?.hasPrefix("may be distorted by the proxies") == true)
+        #expect(result.distortion(of: .gossipBytes) == nil)
+        (result.driver, result.environment) = (.netns, [])
+        #expect(result.distortion(of: .timeToConverge) == nil)
+    }
+
+    @Test(
+        arguments: [
+            ("0.8.0", "0.9.0", "", true), ("0.9.0", "0.10.0", "", false), ("0.7.0", "0.8.0", "", false),
+            ("0.9.0", "0.10.0", "{at: 5s, wipeWritePermission: a}", true),
+        ])
+    func aComparisonNamesAChangedDefinition(old: String, new: String, fault: String, isChanged: Bool) throws {
+        let results = try [old, new].map { version in
+            var result = try result(read(Self.yaml(fault)), .simulated, arms: [.off])
+            result.environment = ["hearsay \(version), commit 0"]
+            return result
+        }
+        let marked = ResultComparison(results[0], results[1]).rows.filter {
+            $0.distortion?.contains("definition") == true
+        }
+        #expect(marked.map(\.figure) == (isChanged ? [.timeToConverge] : []))
+    }
+
     @Test func oneLineSaysWhatWasAModel() throws {
         let scenario = try read(Self.yaml(""))
         #expect(
@@ -124,8 +152,7 @@ import Testing
     }
 
     @Test func realProgramsAreNamedAndCannotMeasureUnansweredLookups() throws {
-        var scenario = try read(Self.yaml(""))
-        scenario.realPrograms = Self.programs
+        let scenario = try read(Self.yaml("")).running(on: Self.programs, arms: [.apache, .off])
         let once = result(scenario, .netns, arms: [.apache, .off])
         let runs = (1...5).map { ExperimentRun($0, of: scenario) }
         let directory = TemporaryDirectory()
@@ -133,11 +160,12 @@ import Testing
         let result = try ResultFiles.read(directory.path)
         #expect(result.realism.hasSuffix("RocketMQ 5.5.1 on Java 17.0.15, the kernel's network. Nothing was a model."))
         #expect(result.arms.allSatisfy { $0.figures[.unanswered] == nil && $0.figures[.wrongAnswers] == 0 })
-        #expect(text(of: directory.file("runs.csv"))?.contains(",apache,unanswered,\n") == true)
-        #expect(result.held && result.verdicts.map(\.check) == [1])
+        #expect(text(of: directory.file("runs.csv"))?.contains(",apache,unanswered,,\n") == true)
+        #expect(!result.held && result.verdicts.map(\.held) == [false, false, true, true])
+        #expect(result.verdicts[0].unknown?.hasPrefix("unanswered needs modelled clients") == true)
         let page = try #require(text(of: directory.file("report.html")))
         for part in [
-            "Nothing was a model.", ">not checked</td>", "Passed: the check that this run can judge.",
+            "Nothing was a model.", ">? unknown</td>", "Unknown: 1 of 2 checks.",
             "mean difference from apache with",
         ] { #expect(page.contains(part), "\(part)") }
         #expect(!page.contains("f-unanswered") && !ExperimentAnswer(result).figures.contains(.unanswered))

@@ -26,9 +26,9 @@ import Testing
         try ResultFiles.write(result, into: directory.file("runs"))
         #expect(try ResultFiles.read(directory.file("runs")) == result)
         let lines = try #require(text(of: directory.file("runs/runs.csv"))).split(separator: "\n")
-        #expect(lines[0] == "run,seed,delay,arm,figure,value")
+        #expect(lines[0] == "run,seed,delay,arm,figure,value,isLowerBound")
         #expect(lines.count == 1 + runs.count * sample.arms.count * Figure.allCases.count)
-        #expect(lines.contains { $0.hasPrefix("2,\(runs[1].seed),") && $0.hasSuffix(",off,timeToNotice,") })
+        #expect(lines.contains { $0.hasPrefix("2,\(runs[1].seed),") && $0.hasSuffix(",off,timeToNotice,,") })
         // Where there was one run, nothing is left of them.
         try ResultFiles.write(sample, into: directory.file("runs"))
         #expect(text(of: directory.file("runs/runs.csv")) == nil)
@@ -267,7 +267,7 @@ import Testing
         #expect(missing?.description == "cannot open \(directory.path)/none/results.json: No such file or directory")
         let file = try directory.write("", to: "file")
         let refused = #expect(throws: ExperimentError.self) { try ResultFiles.write(ReportSample.standard, into: file) }
-        #expect(refused?.description.hasPrefix("cannot create the directory \(file): ") == true)
+        #expect(refused?.description == "cannot write to \(file): Not a directory")
         try directory.write(String(repeating: " ", count: ResultFiles.maximumResultBytes + 1), to: "results.json")
         let large = #expect(throws: ExperimentError.self) { try ResultFiles.read(directory.path) }
         #expect(large?.description == "\(directory.path)/results.json is larger than 16777216 bytes")

@@ -115,9 +115,12 @@ import Testing
     @Test func apacheTakesThePlaceOfStock() throws {
         let scenario = try scenario([], arms: [.stock, .apache, .off])
         #expect(scenario.arms == [.apache, .off])
-        #expect(scenario.checks.map(\.arms) == [[.apache, .off], [.protect], [.apache, .off, .protect]])
+        #expect(
+            scenario.checks.map(\.arms) == [
+                [.apache, .off], [.protect], [.apache, .off, .observe, .protect, .replicate],
+            ])
         #expect(
             scenario.checks[1].bound == .atMostOf(.apache, factor: 1) && scenario.checks[1].text.hasSuffix("of apache"))
-        expect(scenario.warnings, "is skipped: unanswered")
+        expect(scenario.warnings, "cannot pass: unanswered")
     }
 }

@@ -6,7 +6,7 @@ import Testing
 /// The section `checks`.
 @Suite struct ScenarioCheckTests {
     private static let gossiping: [Arm] = [.observe, .protect, .replicate]
-    private static let all = [.stock, .off] + gossiping
+    private static let all = [.stock, .off] + gossiping + [.apache]
 
     @Test(
         arguments: [

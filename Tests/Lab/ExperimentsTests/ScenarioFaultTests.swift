@@ -249,7 +249,8 @@ import Testing
         #expect(
             texts == [
                 "partition halves: ns-1, broker-a:0, broker-a:1, producer-1 | ns-2, ns-3, broker-b:0, producer-2, consumer-1",
-                "partition ring of nodes: ns-1 | ns-2 | ns-3", "partition ns-1, broker-a:0, broker-a:1 | ns-3",
+                "partition ring of nodes: ns-1 | ns-2 | ns-3 (each side receives from the 1 before it)",
+                "partition ns-1, broker-a:0, broker-a:1 | ns-3",
                 "isolate ns-2, one way",
             ])
     }

@@ -104,9 +104,11 @@ func experiment(_ arguments: [String]) throws -> (ending: NodeProcess.Ending, pr
         }
         let page = try #require(text(of: folder + "sweep.html"))
         for part in [
-            "id=\"trade-off\"", "id=\"deadServed\"", "class=\"heat\"", "Medians and differences",
+            "id=\"deadServed\"", "class=\"heat\"", "Medians and differences",
             "sweep scenario.yaml --driver simulated --runs 2",
         ] { #expect(page.contains(part)) }
+        #expect(!page.contains("id=\"trade-off\""), "no broker was evicted falsely")
+        #expect(text(of: folder + "charts/deadServed-2.svg")?.contains("nodes=2") == true)
     }
 
     @Test func armsAtAPointArePairedByRun() throws {

@@ -40,7 +40,7 @@ public struct DetectionStudy: Sendable {
         guard obstacles.isEmpty else { throw ExperimentError(obstacles.joined(separator: "\n")) }
         let tally = Tally(scenario)
         try driver.run(job.mode, of: scenario) { tally.take($0) }
-        if self.driver != .simulated { WorkDirectory.remove(folder) }
+        (driver as? LiveDriver)?.removeWorkDirectory()
         var record = DetectionRecord(
             driver: self.driver, mode: job.mode, timeout: Int(job.setting.timeout.components.seconds),
             heartbeat: Int(job.setting.heartbeat.components.seconds), fault: job.fault, run: job.run,

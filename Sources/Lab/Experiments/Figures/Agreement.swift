@@ -6,7 +6,7 @@ public struct Agreement: Hashable, Sendable {
     public var figure: Figure
     /// Where.
     public var arm: Arm
-    /// Nil for never.
+    /// Nil if the run has no value. A lower bound counts as the value.
     public var live: Double?
     /// Of all runs.
     public var simulated: Distribution
@@ -24,7 +24,7 @@ public struct Agreement: Hashable, Sendable {
         live.arms.flatMap { arm in
             Figure.allCases.filter { !unjudged.contains($0) }.map {
                 Agreement(
-                    figure: $0, arm: arm.arm, live: arm.figures[$0],
+                    figure: $0, arm: arm.arm, live: arm.values[$0]?.number,
                     simulated: simulated.distribution(of: $0, in: arm.arm))
             }
         }.filter { $0.live != nil || $0.simulated.quantile(0) != nil }
@@ -34,6 +34,7 @@ public struct Agreement: Hashable, Sendable {
     public var holds: Bool {
         guard let live else { return simulated.worst == nil }
         guard let least = simulated.quantile(0) else { return false }
-        return live >= least - Self.allowance(least) && simulated.worst.map { live <= $0 + Self.allowance($0) } ?? true
+        let most = simulated.value(at: 1)?.exact ?? .infinity
+        return live >= least - Self.allowance(least) && live <= most + Self.allowance(most)
     }
 }

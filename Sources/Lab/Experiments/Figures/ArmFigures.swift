@@ -7,6 +7,11 @@ public enum ArmFigures {
     /// - Parameter history: in the order of time. What it does not tell is as it was when everybody was up and agreed:
     ///   processes run, nodes list all brokers.
     public static func compute(_ history: [HistoryEvent], of scenario: Scenario, arm: Arm) -> [Figure: Double] {
+        result(history, of: scenario, arm: arm).figures
+    }
+
+    /// The same with the lower bounds.
+    static func result(_ history: [HistoryEvent], of scenario: Scenario, arm: Arm) -> ArmResult {
         var end = scenario.duration.inSeconds
         if let ended = history.last(where: { $0.kind == .ended }) { end = ended.time }
         var registry = RegistryFigures(scenario, comparesNodes: arm.gossips)
@@ -27,7 +32,10 @@ public enum ArmFigures {
         for group in GroupStory.all(in: history, of: scenario) where group.members.contains(where: measured.contains) {
             values.merge(group.figures(until: end), uniquingKeysWith: max)
         }
-        return values.filter { scenario.reasonNotMeasured($0.key) == nil }
+        var result = ArmResult(
+            arm: arm, history: history, figures: values.filter { scenario.reasonNotMeasured($0.key) == nil })
+        result.lowerBounds = registry.lowerBounds
+        return result
     }
 }
 

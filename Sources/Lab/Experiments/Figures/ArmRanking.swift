@@ -1,7 +1,7 @@
 extension ExperimentResult {
     /// Whether there are several arms, and every run has the same value in all of them.
     package func isEqualInAllArms(_ figure: Figure) -> Bool {
-        arms.count > 1 && Set(arms.map { sample(of: figure, in: $0.arm).map { figure.text($0.value) } }).count == 1
+        arms.count > 1 && Set(arms.map { sample(of: figure, in: $0.arm).map { figure.words($0.value) } }).count == 1
     }
 
     /// The arm that reports compare the others with: the first one to which the figure applies.
@@ -19,7 +19,7 @@ extension ExperimentResult {
     func bestArms(_ figure: Figure) -> Set<Arm> {
         // The cost and the warnings of gossip are not judged: the arm that does nothing would always win.
         if figure == .gossipBytes || figure.needsGossip { return [] }
-        let judged = arms.map(\.arm).filter { distribution(of: figure, in: $0).worst != nil }
+        let judged = arms.map(\.arm).filter { distribution(of: figure, in: $0).isExact }
         let best = judged.filter { arm in
             !judged.compactMap { difference(of: figure, in: arm, from: $0) }
                 .contains { $0.size > 0 && $0.isMoreThanChance == true }

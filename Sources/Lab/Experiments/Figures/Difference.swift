@@ -4,7 +4,7 @@
 /// sides have different seeds, it is Welch's interval. If one side has more runs of the same seeds, its further runs are left out.
 public struct Difference: Hashable, Sendable {
     /// One value for each run; nil if the run has none.
-    typealias Sample = [(seed: UInt64, value: Double?)]
+    typealias Sample = [(seed: UInt64, value: FigureValue?)]
 
     /// Fewer runs too often agree by chance, which would give an interval without width.
     package static let minimumRuns = 5
@@ -16,9 +16,9 @@ public struct Difference: Hashable, Sendable {
     /// The 95 % confidence interval; nil if a side has fewer than `minimumRuns`.
     public let interval: ClosedRange<Double>?
 
-    /// Nil if a run has no value.
+    /// Nil if a run has no value, or only a lower bound.
     init?(_ figure: Figure, _ side: Sample, from baseline: Sample) {
-        let (own, others) = (side.compactMap(\.value), baseline.compactMap(\.value))
+        let (own, others) = (side.compactMap { $0.value?.exact }, baseline.compactMap { $0.value?.exact })
         guard own.count == side.count, others.count == baseline.count, !own.isEmpty, !others.isEmpty else { return nil }
         self.figure = figure
         isPaired = zip(side, baseline).allSatisfy { $0.seed == $1.seed }

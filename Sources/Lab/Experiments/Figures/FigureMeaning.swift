@@ -46,15 +46,15 @@ extension Figure {
     public var definition: String { meaning.definition }
     /// The subject of a sentence that gives its values: `The number of failed sends`.
     var subject: String { meaning.subject }
-    /// Whether a missing value means that the awaited event never happened. Otherwise the figure does not apply.
+    /// Whether reports show it even without a value. Otherwise a missing value means that the figure does not apply.
     var awaitsEvent: Bool { self == .timeToNotice || self == .timeToConverge }
 
     /// Whether only nodes that gossip have it: others report no differences because they do not look for any.
     public var needsGossip: Bool { self == .divergence || self == .alarms }
 
-    /// A value as people read it: `12.5 s`, `3`, `1.2 MB`; without one `never` where something was waited for, else `–`.
+    /// A value as people read it: `12.5 s`, `3`, `1.2 MB`; without one `never`, `unknown` or `–`.
     public func text(_ value: Double?) -> String {
-        guard let value else { return awaitsEvent ? "never" : "–" }
+        guard let value else { return self == .timeToNotice ? "never" : awaitsEvent ? "unknown" : "–" }
         switch unit {
         case .count: return Figure.decimal(value, places: value == value.rounded() ? 0 : 1)
         case .bytes:
@@ -165,9 +165,9 @@ extension Figure {
             Meaning(
                 "Time to converge", .seconds, "The time until all nodes agreed again",
                 "Time from the end of the last fault (its start, if it never ends) until all running nodes "
-                    + "serve every live broker that one of them reaches or serves, have the same topics and key-values, "
-                    + "and stay that way. A learned or protected broker counts as served. Only gossip shows "
-                    + "permissions that differ.")
+                    + "serve every live broker that one of them reaches or serves, give the same answers for the "
+                    + "topics, key-values, permissions and addresses that faults changed, and stay that way. A learned or "
+                    + "protected broker counts as served.")
         case .gossipBytes:
             Meaning(
                 "Gossip traffic", .bytes, "The gossip traffic",

@@ -37,13 +37,17 @@ struct RegistryFigures {
     private var lastFault = 0.0
     private var openFaults: Set<Int> = []
     private var lastDisagreement = 0.0
+    /// The longest times of a kind of which one was still running at `clock`.
+    private var unfinished: Set<Figure> = []
+    /// See `ArmResult.lowerBounds`. `values` sets it.
+    private(set) var lowerBounds: [Figure: Double] = [:]
 
     init(_ scenario: Scenario, comparesNodes: Bool) {
         truth = GroundTruth(scenario)
         self.comparesNodes = comparesNodes
         measured = scenario.nodes.indices.filter { scenario.measures(.node($0)) }
         patience = (scenario.timings.expiry + scenario.timings.scan).inSeconds + truth.observation + 1
-        contents = TableContents(scenario, comparesNodes: comparesNodes)
+        contents = TableContents(scenario)
         let brokers = scenario.replicas.count
         let nodes = scenario.nodes.count
         sights = Array(repeating: Array(repeating: .registered, count: brokers), count: nodes)
@@ -69,7 +73,7 @@ struct RegistryFigures {
         default: sum(until: event.time)
         }
         _ = truth.take(event)
-        contents.take(event.kind, truth)
+        contents.take(event.kind)
         switch event.kind {
         case .divergence: notice(event.time)
         case .process(.broker, let state) where state != .up && event.time >= 0: deadServed = deadServed ?? 0
@@ -104,22 +108,25 @@ struct RegistryFigures {
 
     private mutating func sum(until time: Double) {
         guard time > clock else { return }
-        var (isAgreed, areAllHeard) = (true, true)
+        var isAgreed = true
+        unfinished = []
         for broker in sights.first?.indices ?? 0..<0 {
             let isHeard = truth.isHeard(broker)
             let isReachable = isHeard || truth.isReachable(broker)
-            areAllHeard = areAllHeard && isHeard && truth.brokers[broker] == .up
             let isListed = measured.contains { truth.nodes[$0] == .up && sights[$0][broker].isServed }
             if let since = truth.deadSince(broker), since >= 0 {
                 if measured.contains(where: { truth.nodes[$0] == .up && sights[$0][broker] != .absent }) {
                     deadListed = max(deadListed, time - since)
+                    unfinished.insert(.deadListed)
                 }
+                if isListed { unfinished.insert(.deadServed) }
                 deadServed = max(deadServed ?? 0, isListed ? time - since : 0)
             }
             for node in measured {
                 let lack = lackingSpan(node, broker, until: time)
                 gaps[node][broker] = lack > 0 && hasListed[node][broker] ? gaps[node][broker] + lack : 0
                 routeGap = max(routeGap, gaps[node][broker])
+                if gaps[node][broker] > 0 { unfinished.insert(.routeGap) }
                 if isHeard { falseEvictions += lack }
                 if isReachable { brokerMissing += lack }
                 if lack > 0, isHeard || isListed { isAgreed = false }
@@ -130,7 +137,9 @@ struct RegistryFigures {
             divergence += Double(divergences[node]) * (time - clock)
         }
         let running = measured.filter { truth.nodes[$0] == .up }
-        if contents.differ(among: running, comparesTopics: areAllHeard) { isAgreed = false }
+        if contents.differ(among: running, serves: { truth.brokers[$1] == .up && sights[$0][$1].isServed }) {
+            isAgreed = false
+        }
         clock = time
         if !isAgreed { lastDisagreement = time }
     }
@@ -160,12 +169,19 @@ struct RegistryFigures {
         ]
         values[.deadServed] = deadServed
         values[.deadListed] = deadServed.map { _ in deadListed }
+        lowerBounds = values.filter { unfinished.contains($0.key) }
         if comparesNodes {
             values[.divergence] = divergence
             values[.alarms] = Double(alarms)
             if let noticed, let firstFault { values[.timeToNotice] = noticed - firstFault }
+            if noticed == nil, let firstFault { lowerBounds[.timeToNotice] = end - firstFault }
         }
-        if openFaults.isEmpty, lastDisagreement < end { values[.timeToConverge] = max(0, lastDisagreement - lastFault) }
+        guard openFaults.isEmpty else { return values }
+        if lastDisagreement < end {
+            values[.timeToConverge] = max(0, lastDisagreement - lastFault)
+        } else {
+            lowerBounds[.timeToConverge] = end - lastFault
+        }
         return values
     }
 }

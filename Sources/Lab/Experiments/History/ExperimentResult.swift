@@ -4,8 +4,13 @@ public struct ArmResult: Hashable, Sendable {
     public var arm: Arm
     /// Everything that happened, in the order of time.
     public var history: [HistoryEvent]
-    /// What it comes to; a figure without value was not reached (never noticed, never converged) or does not apply.
+    /// What it comes to; a figure without value was not reached (not noticed, not converged) or does not apply.
     public var figures: [Figure: Double]
+    /// For each time that was still running at the end, how long it had lasted by then.
+    package var lowerBounds: [Figure: Double] = [:]
+
+    /// `figures` with `lowerBounds`.
+    package var values: [Figure: FigureValue] { FigureValue.all(figures, lowerBounds: lowerBounds) }
 
     /// An arm's result.
     public init(arm: Arm, history: [HistoryEvent], figures: [Figure: Double]) {
@@ -34,8 +39,11 @@ public struct ExperimentResult: Hashable, Sendable {
     /// What runs it again, in the folder of its files; nil where that was not written down.
     public var command: String?
 
-    /// Whether every check held.
-    public var held: Bool { verdicts.allSatisfy(\.held) }
+    /// Whether every check of the arms that ran has passed, and the run was not left unchecked.
+    public var held: Bool { verdicts.allSatisfy(\.held) && !isUnchecked }
+
+    /// Whether the scenario has checks, but none for the arms that ran.
+    package var isUnchecked: Bool { verdicts.isEmpty && !scenario.checks.isEmpty }
 
     /// A result.
     public init(
@@ -65,8 +73,17 @@ public struct Verdict: Hashable, Sendable {
     public var arm: Arm
     /// What was measured; nil when the figure has no value.
     public var value: Double?
-    /// Whether it held.
+    /// Whether it passed.
     public var held: Bool
+    /// See `FigureValue.isLowerBound`.
+    package var isLowerBound = false
+    /// Why it has neither passed nor failed; nil if it has.
+    package var unknown: String?
+
+    /// `value` with `isLowerBound`.
+    package var measured: FigureValue? { value.map { FigureValue(number: $0, isLowerBound: isLowerBound) } }
+    /// Whether the figure is known to violate the bound.
+    package var hasFailed: Bool { !held && unknown == nil }
 
     /// A verdict.
     public init(check: Int, arm: Arm, value: Double?, held: Bool) {

@@ -24,6 +24,8 @@ public struct HistoryEvent: Hashable, Sendable {
         case sight(node: Int, broker: Int, Sight)
         /// How many topics a node has routes for.
         case topics(node: Int, count: Int)
+        /// What a node answers for a `TableItem`, by its name; nil if the node does not have it.
+        case holds(node: Int, item: String, value: String?)
         /// How many differences a node reports, of all kinds.
         case divergences(node: Int, count: Int)
         /// A node's first report of a difference: the kind (`lateHere`, …) and its text.

@@ -10,10 +10,13 @@ import Platform
 /// within two seconds, and a killed runner's processes end themselves.
 public final class LiveDriver: ExperimentDriver {
     private var setting: LiveSetting
+    /// Taken by the first arm, and kept for the others.
+    private var claim: WorkDirectory.Claim?
 
     /// - Parameters:
     ///   - executable: the path of `hearsay`.
-    ///   - workDirectory: where files and outputs of each arm go, in a directory of its own that is emptied first.
+    ///   - workDirectory: where files and outputs of each arm go, in a directory of its own that is emptied first. While
+    ///     another driver uses it, this one takes the same name with `-2`, `-3` and so on.
     ///   - seed: decides what chance decides here; processes keep their own clocks, so no two runs are alike.
     ///   - apacheCommand: for a shell: how an Apache NameServer is started, with `{port}` (or `%p`) and `{config}`, a
     ///     properties file with port and scan interval, filled in. Nil = there is none.
@@ -48,6 +51,8 @@ public final class LiveDriver: ExperimentDriver {
     ) throws(ExperimentError) {
         if let obstacle = obstacles(to: scenario).first { throw ExperimentError(obstacle) }
         allowOpenFiles()
+        if claim == nil { claim = try WorkDirectory.Claim(setting.workDirectory) }
+        setting.workDirectory = claim?.path ?? setting.workDirectory
         do {
             let loop = try EventLoop()
             let run = LiveRun(loop, setting, arm, scenario, onEvent)
@@ -62,6 +67,9 @@ public final class LiveDriver: ExperimentDriver {
             throw ExperimentError("\(error)")
         }
     }
+
+    /// Removes the files and outputs of its arms.
+    func removeWorkDirectory() { if let claim { WorkDirectory.remove(claim.path) } }
 
     /// Every proxy needs descriptors of its own; as many as the system lets us.
     private func allowOpenFiles() {
@@ -82,7 +90,7 @@ public final class LiveDriver: ExperimentDriver {
 /// What a driver was told.
 struct LiveSetting {
     let executable: String
-    let workDirectory: String
+    var workDirectory: String
     let seed: UInt64
     let apacheCommand: String?
     let usesNamespaces: Bool

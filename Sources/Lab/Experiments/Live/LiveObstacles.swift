@@ -80,7 +80,7 @@ extension LiveSetting {
         if hasCuts {
             found.append(
                 "a cut in a proxy is not a silent link: the proxy acknowledges the data, so TCP does not retransmit, "
-                    + "and no data or close arrives late")
+                    + "and what was sent during the cut arrives at its very end")
         }
         if hasPowerLoss {
             found.append(
@@ -138,9 +138,13 @@ extension Party {
 }
 
 extension Scenario {
-    /// Only the simulator has elections, and only it rejects packets without root.
-    package var usualDriver: DriverKind {
-        rejectsPackets || replicas.contains { $0.elections != nil } ? .simulated : .live
+    /// The driver of a command that names none: the simulator, unless real processes are needed.
+    ///
+    /// - Parameter setsTimeScale: whether the command line sets `timeScale`, which only real processes have. Only the simulator has
+    ///   elections, and only it rejects packets without root.
+    package func usualDriver(setsTimeScale: Bool = false) -> DriverKind {
+        let needsSimulator = rejectsPackets || replicas.contains { $0.elections != nil }
+        return arms.contains(.apache) || setsTimeScale && !needsSimulator ? .live : .simulated
     }
 
     var rejectsPackets: Bool { faults.contains { if case .reject = $0.fault { true } else { false } } }

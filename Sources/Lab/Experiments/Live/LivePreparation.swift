@@ -107,7 +107,6 @@ extension LiveRun {
         let (program, all) = ground.command(
             party, tricks.isEmpty ? launch.executable : "/usr/bin/env",
             tricks.isEmpty ? launch.arguments : tricks + [launch.executable] + launch.arguments)
-        if launch.isEssential { essential.insert(party) }
         states.willStart(party, readiness: launch.readiness)
         do {
             try processes.start(

@@ -43,6 +43,4 @@ struct Launch {
     var executable: String
     var arguments: [String]
     var readiness = Readiness.atOnce
-    /// Whether the run fails if it exits by itself after time 0. Otherwise the history gets a note.
-    var isEssential = false
 }

@@ -38,8 +38,6 @@ final class LiveRun {
     private(set) lazy var states = ProcessStates(platform: loop) { [processes] in
         processes.outputs[$0].map(WorkDirectory.tail) ?? ""
     }
-    /// Those whose unexpected exit makes the run fail, also after time 0.
-    var essential: Set<Party> = []
     /// Links of somebody who has left without a word; they are cut for good.
     var abandoned: [Link] = []
 
@@ -48,6 +46,8 @@ final class LiveRun {
     private var lost = Duration.zero
     private var observer: Observer?
     private var routes: RouteWatch?
+    private var contents: [ContentWatch] = []
+    private var silence: SilenceWatch?
     private var schedule: LiveSchedule
     /// Time 0.
     private var origin: Instant?
@@ -113,7 +113,7 @@ final class LiveRun {
         states.onTimeout = { [weak self] party in
             self?.fail(party, "is not ready \(ProcessStates.startLimit.components.seconds) s after its start")
         }
-        processes.onSurprise = { [weak self] party, ending in self?.surprised(party, ending) }
+        processes.onSurprise = { [weak self] party, ending in self?.fail(party, "exited unexpectedly: \(ending)") }
         calls.onTrouble = { [weak self] in self?.record(.note($0)) }
     }
 
@@ -136,6 +136,7 @@ final class LiveRun {
     /// Tells that something happened now.
     func record(_ kind: HistoryEvent.Kind) {
         let now = loop.now
+        if case .process(.node(let node), _) = kind { silence?.forget(node) }
         guard let origin else { return early.append((now, kind)) }
         onEvent(HistoryEvent(time: seconds(now - origin), kind))
     }
@@ -150,7 +151,20 @@ final class LiveRun {
         for (at, kind) in early { onEvent(HistoryEvent(time: seconds(at - now), kind)) }
         early = []
         stalls.start()
-        if let interval = setting.routeInterval { watchRoutes(every: interval) }
+        if let interval = setting.routeInterval { return watchRoutes(every: interval) }
+        contents = ContentWatch.start(
+            on: ground.platform(of: nil), scenario: scenario, nodes: cluster.nodes, interval: observationInterval
+        ) { [weak self] in self?.record($0) }
+        silence = SilenceWatch(platform: loop, nodes: scenario.nodes.count) { [weak self] in
+            self?.isAnswering($0)
+        } onSilence: { [weak self] node in
+            self?.fail(.node(node), "has not answered for \(SilenceWatch.limit) s, although no fault stops it")
+        }
+    }
+
+    /// Nil while a fault stops the node.
+    private func isAnswering(_ node: Int) -> Bool? {
+        holds[.node(node), default: 0] + pauses[.node(node), default: 0] > 0 ? nil : observer?.isAnswered(by: node)
     }
 
     // MARK: Getting ready
@@ -158,11 +172,14 @@ final class LiveRun {
     /// With more nodes, overload is a likely cause of a timeout: the cost of gossip grows with the square of their number.
     private static let lightNodeCount = 9
 
+    private var observationInterval: Duration {
+        max(min(.milliseconds(250), cluster.real(scenario.timings.scan) / Self.observations), .milliseconds(20))
+    }
+
     private func startObserver() {
-        let interval = min(.milliseconds(250), cluster.real(scenario.timings.scan) / Self.observations)
         let observer = Observer(
             platform: ground.platform(of: nil), scenario: scenario, nodes: cluster.nodes, areApache: arm == .apache,
-            interval: max(interval, .milliseconds(20)),
+            interval: observationInterval,
             time: { 0 }, onEvent: { [weak self] in self?.observed($0.kind) })
         self.observer = observer
         observer.start()
@@ -271,12 +288,6 @@ final class LiveRun {
         (loop.now - origin - lost + .microseconds(1)) * scenario.timeScale
     }
 
-    private func surprised(_ party: Party, _ ending: ChildProcess.Ending) {
-        let problem = "exited unexpectedly: \(ending)"
-        if phase != .faults || essential.contains(party) { return fail(party, problem) }
-        record(.note("\(scenario.name(of: party)) \(problem); its output is in \(processes.outputs[party] ?? "")"))
-    }
-
     private func fail(_ party: Party, _ problem: String) {
         fail("\(scenario.name(of: party)) \(problem). \(WorkDirectory.lastLines(of: processes.outputs[party] ?? ""))")
     }
@@ -316,6 +327,9 @@ final class LiveRun {
         observer = nil
         routes?.stop()
         routes = nil
+        for watch in contents { watch.stop() }
+        contents = []
+        silence?.stop()
         programs.stopClients()
     }
 }

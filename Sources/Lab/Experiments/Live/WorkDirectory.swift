@@ -5,6 +5,32 @@ import TerminalText
 
 /// Files of an experiment.
 enum WorkDirectory {
+    /// A directory that no other run uses as long as this object exists.
+    final class Claim {
+        let path: String
+        private let lock: Int32
+
+        /// Takes the first of `base`, `base-2`, … that is free, and makes it if it is missing.
+        init(_ base: String) throws(ExperimentError) {
+            var number = 1
+            while true {
+                let path = number == 1 ? base : "\(base)-\(number)"
+                try WorkDirectory.makeIfMissing(path)
+                let lock = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+                guard lock >= 0 else { throw WorkDirectory.failure("open \(path)") }
+                // A file system without locks fails in another way, and is used as it is.
+                if flock(lock, LOCK_EX | LOCK_NB) == 0 || errno != EWOULDBLOCK {
+                    (self.path, self.lock) = (path, lock)
+                    return
+                }
+                close(lock)
+                number += 1
+            }
+        }
+
+        deinit { close(lock) }
+    }
+
     /// The path from the root: cluster.yaml takes relative ones as seen from its own folder.
     static func absolute(_ path: String) -> String {
         guard !path.hasPrefix("/"), let current = getcwd(nil, 0) else { return path }
@@ -15,6 +41,11 @@ enum WorkDirectory {
     /// Makes an empty directory, and those above it.
     static func make(_ path: String) throws(ExperimentError) {
         remove(path)
+        try makeIfMissing(path)
+    }
+
+    /// Makes a directory and those above it, and keeps what is in them.
+    static func makeIfMissing(_ path: String) throws(ExperimentError) {
         var prefix = path.hasPrefix("/") ? "/" : ""
         for part in path.split(separator: "/") {
             prefix += part
@@ -25,13 +56,7 @@ enum WorkDirectory {
 
     /// Writes a file at once, in place: who reads it may hold it open.
     static func write(_ text: String, to path: String) throws(ExperimentError) {
-        let descriptor = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o644)
-        guard descriptor >= 0 else { throw failure("write \(path)") }
-        defer { close(descriptor) }
-        var text = text
-        let count = text.utf8.count
-        let written = text.withUTF8 { Glibc.write(descriptor, $0.baseAddress, $0.count) }
-        guard written == count else { throw failure("write \(path)") }
+        try OutputFiles.writeInPlace(Array(text.utf8), to: path)
     }
 
     /// Removes a file or a directory with all that is in it, not following links; what is not there is removed already.

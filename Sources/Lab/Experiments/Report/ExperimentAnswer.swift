@@ -27,8 +27,8 @@ public struct ExperimentAnswer {
     package func sentences(noting note: (Figure) -> String?) -> [String] {
         figures.map { figure in
             let groups = Self.groups(of: figure, in: result)
-            let values = groups.filter { $0.text != figure.text(nil) }.map { "\($0.text) in \(names($0.arms))" }
-            let never = groups.first { $0.text == figure.text(nil) }.map { "that never happened in \(names($0.arms))" }
+            let values = groups.filter { $0.text != "never" }.map { "\($0.text) in \(names($0.arms))" }
+            let never = groups.first { $0.text == "never" }.map { "that never happened in \(names($0.arms))" }
             let basis = result.runs.count > 1 ? " (median of \(result.runs.count) runs)" : ""
             let clauses = values.isEmpty ? ["unbounded: that never happened"] : values + (never.map { [$0] } ?? [])
             let distortion = note(figure).map { " (\($0))" } ?? ""
@@ -60,12 +60,12 @@ public struct ExperimentAnswer {
         guard result.scenario.reasonNotMeasured(figure) == nil else { return [] }
         var groups: [(text: String, arms: [Arm])] = []
         for arm in result.arms.map(\.arm) {
-            let median = result.distribution(of: figure, in: arm).median
+            let median = result.distribution(of: figure, in: arm).value(at: 0.5)
             guard median != nil || figure.awaitsEvent else { continue }
-            if let index = groups.firstIndex(where: { $0.text == figure.text(median) }) {
+            if let index = groups.firstIndex(where: { $0.text == figure.words(median) }) {
                 groups[index].arms.append(arm)
             } else {
-                groups.append((figure.text(median), [arm]))
+                groups.append((figure.words(median), [arm]))
             }
         }
         return groups
@@ -89,7 +89,7 @@ public struct ExperimentAnswer {
             return """
                 <span>\(arm.rawValue)</span><svg height="20" aria-hidden="true">\
                 <rect width="\((runs.median ?? 0) / top * 100)%" y="3" height="14"/>\(ticks)</svg>\
-                <b>\(figure.text(runs.median))</b>
+                <b>\(figure.words(runs.value(at: 0.5)))</b>
 
                 """
         }

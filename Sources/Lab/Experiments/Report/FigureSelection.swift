@@ -2,7 +2,7 @@
 package struct FigureSelection {
     package let clients: [Figure]
     package let others: [Figure]
-    /// Why the result lacks figures of clients, one sentence for each reason.
+    /// Why the result lacks figures of clients, one sentence for each reason; none if there were no clients.
     package let gaps: [String]
 
     package init(_ result: ExperimentResult) {
@@ -10,7 +10,7 @@ package struct FigureSelection {
         let present = Figure.allCases.filter { result.baseline(of: $0) != nil && reason($0) == nil }
         clients = Figure.ofClients.filter(present.contains)
         others = present.filter { !Figure.ofClients.contains($0) }
-        gaps = Self.gaps(in: result.scenario, present: present)
+        gaps = result.scenario.clients.isEmpty ? [] : Self.gaps(in: result.scenario, present: present)
     }
 
     static func gaps(in scenario: Scenario, present: [Figure]) -> [String] {

@@ -3,7 +3,9 @@ import CAssets
 /// The report as one HTML file that needs nothing else: no network, no library. Every browser of the last two years shows it.
 public enum HTMLReport {
     /// The page of one result.
-    public static func page(_ result: ExperimentResult) -> String {
+    public static func page(_ result: ExperimentResult) -> String { page(result, TimelineSection(result)) }
+
+    static func page(_ result: ExperimentResult, _ timeline: TimelineSection) -> String {
         let table = FigureTable(result: result)
         let warnings = result.warnings.map { text -> HTML in "\n<p class=\"unused\">Warning: \(text).</p>" }
         let notes = result.scenario.shortcomings.map { text -> HTML in "\n<p class=\"note\">Note: \(text).</p>" }
@@ -23,7 +25,7 @@ public enum HTMLReport {
             </header>
             <main>
             \(table.checks)\(table.others)\
-            \(TimelineSection(result).html)\(SettingSection(result: result).html)\
+            \(timeline.html)\(SettingSection(result: result).html)\
             \(EvidenceSection(result).html)\(table.definitions)</main>
             """
         ).text
@@ -43,8 +45,15 @@ public enum HTMLReport {
     private static func answer(_ result: ExperimentResult) -> HTML {
         if result.scenario.checks.isEmpty { return "<p id=\"answer\" class=\"answer\">The scenario has no checks.</p>" }
         let checks = Set(result.verdicts.map(\.check)).count
-        if checks == 0 { return "<p id=\"answer\" class=\"answer\">No check applies to this run.</p>" }
-        let violated = Set(result.verdicts.filter { !$0.held }.map(\.check)).count
+        if checks == 0 {
+            return "<p id=\"answer\" class=\"answer violated\">? Unknown: no check applies to the arms that ran.</p>"
+        }
+        let violated = Set(result.verdicts.filter(\.hasFailed).map(\.check)).count
+        if violated == 0, !result.held {
+            let unknown = Set(result.verdicts.filter { !$0.held }.map(\.check)).count
+            return
+                "<p id=\"answer\" class=\"answer violated\">? Unknown: \(unknown) of \(checks) \(checks == 1 ? "check" : "checks").</p>"
+        }
         if violated == 0 {
             return
                 "<p id=\"answer\" class=\"answer held\">✓ Passed: \(checks == 1 ? "the check" : "all \(checks) checks")\(checks < result.scenario.checks.count ? " that this run can judge" : "").</p>"

@@ -53,6 +53,9 @@ extension Scenario {
             if driver == .simulated { return "too low: the simulator has no CPU time" }
         default: break
         }
+        if driver == .live, silencesLinks, figure.growsWithPacketLoss, figure.unit != .milliseconds {
+            return "may be distorted by the proxies: TCP does not notice their cuts"
+        }
         let scaled = environment.first { $0.hasPrefix("timeScale ") }?.split { !$0.isLetter && !$0.isNumber }
         if scaled?.contains(figure.rawValue[...]) == true { return timeScaleDistortion }
         guard losesPackets, figure.growsWithPacketLoss, driver != .netns else { return nil }
@@ -78,10 +81,17 @@ extension Scenario {
             return isCutShort ? "may be too low: the run ends before the broker's timeout" : nil
         case .longestWait where endless.contains(where: { !$0.cutLinks.isEmpty }):
             return "may be too low: the run ends during a cut"
-        case .timeToConverge where !arms.allSatisfy(\.gossips):
-            let wipes = faults.contains { if case .wipeWritePermission = $0.fault { true } else { false } }
-            return wipes ? "may be too low: only gossip shows permissions that differ" : nil
         default: return nil
+        }
+    }
+
+    /// Whether a fault drops all packets of a link.
+    private var silencesLinks: Bool {
+        faults.contains {
+            switch $0.fault {
+            case .cut, .halfOpen, .powerLoss: true
+            default: false
+            }
         }
     }
 

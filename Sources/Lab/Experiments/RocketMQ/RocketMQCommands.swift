@@ -115,7 +115,6 @@ struct RocketMQCommands {
             "-Drocketmq.home.dir=\(home(of: party))", "-cp", classPath,
         ]
         return Launch(
-            executable: launcher, arguments: BoundChild.arguments(options + main), readiness: readiness,
-            isEssential: true)
+            executable: launcher, arguments: BoundChild.arguments(options + main), readiness: readiness)
     }
 }

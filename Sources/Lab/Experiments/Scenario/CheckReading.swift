@@ -54,18 +54,17 @@ struct CheckReading {
         }
     }
 
-    /// Those given, or all that have the figure.
+    /// Those given, or all that have the figure. These include arms that only the command line adds.
     private func arms(of entry: MappingReader<CheckKey>, _ figure: Figure) -> [Arm]? {
-        let able = scenario.arms.filter { $0.gossips || !(figure.needsGossip || figure == .timeToNotice) }
+        let able = Arm.allCases.filter { $0.gossips || !(figure.needsGossip || figure == .timeToNotice) }
         if let reason = scenario.reasonNotMeasured(figure) {
             entry.report(CheckKey(figure), reason)
             return nil
         }
         guard entry.isGiven(.arms) else {
-            if able.isEmpty {
-                entry.report(CheckKey(figure), "needs gossip, but no arm of this file uses gossip")
-            }
-            return able.isEmpty ? nil : able
+            if scenario.arms.contains(where: able.contains) { return able }
+            entry.report(CheckKey(figure), "needs gossip, but no arm of this file uses gossip")
+            return nil
         }
         let given: [Arm] = entry.choices(.arms, limit: Arm.allCases.count)
         for arm in given {

@@ -90,7 +90,7 @@ public struct Check: Hashable, Sendable {
 
     /// What the figure must be.
     public enum Bound: Hashable, Sendable {
-        /// Not more; a figure that has no value (never converged, never noticed) violates it.
+        /// Not more.
         case atMost(Double)
         /// Not less.
         case atLeast(Double)

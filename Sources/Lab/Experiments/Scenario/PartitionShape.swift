@@ -78,7 +78,20 @@ struct PartitionShape {
             let sides = PartitionShape.sides(of: shape, places).map { side in
                 scenario.names(of: words.everybody.filter(side.contains))
             }.joined(separator: isOneWay ? " → " : " | ")
-            text = "partition \(shape.rawValue)\(isNodesOnly ? " of nodes" : "")\(way): \(sides)"
+            text =
+                "partition \(shape.rawValue)\(isNodesOnly ? " of nodes" : "")\(way): \(sides)"
+                + PartitionShape.remainingLinks(of: shape, count)
+        }
+    }
+
+    /// Which sides still reach each other, in brackets; empty if none do.
+    private static func remainingLinks(of shape: ShapeWord, _ count: Int) -> String {
+        switch shape {
+        case .one, .halves: return ""
+        case .bridge: return " (the middle side reaches both others)"
+        case .ring:
+            let (before, after) = ((count / 2 + 1) / 2, count / 4)
+            return " (each side receives from the \(before) before it\(after > 0 ? " and the \(after) after it" : ""))"
         }
     }
 

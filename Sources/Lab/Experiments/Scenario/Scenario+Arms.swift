@@ -8,7 +8,7 @@ extension Scenario {
         scenario.replace(.stock, with: .apache)
         for check in scenario.checks {
             guard let reason = scenario.reasonNotMeasured(check.figure) else { continue }
-            scenario.warnings.append("the check \"\(check.text)\" is skipped: \(check.figure.rawValue) \(reason)")
+            scenario.warnings.append("the check \"\(check.text)\" cannot pass: \(check.figure.rawValue) \(reason)")
         }
         return scenario
     }

@@ -5,8 +5,8 @@ public enum ScenarioTemplate {
         """
         # A scenario describes a cluster, its faults and the checks that must pass. See docs/lab/experiments.md.
         #
-        #   hearsay experiment run \(name).yaml                        on real processes
-        #   hearsay experiment run \(name).yaml --driver simulated     in virtual time, within seconds
+        #   hearsay experiment run \(name).yaml                   in virtual time, within seconds
+        #   hearsay experiment run \(name).yaml --driver live     on real processes
         #
         # Only name, title, brokers and topics are required. Values shown here are the defaults unless a comment gives one.
         # A duration is a whole number and ms, s, m, h or d (300ms, 2m). Durations are in scenario time, which uses
@@ -137,7 +137,7 @@ public enum ScenarioTemplate {
         # --- Checks -------------------------------------------------------------------------------------------------
         #
         # A check is a figure and a bound: `12` or `at most 12`, `at least 12`, or `at most 50% of stock` (another arm).
-        # `in` names the arms; default: all arms that have the figure. docs/lab/experiments.md defines the figures:
+        # `in` names the arms; default: all arms that run and have it. docs/lab/experiments.md defines the figures:
         #   brokerMissing, falseEvictions, deadServed, zombies, routeGap, timeToNotice, timeToConverge, gossipBytes,
         #   divergence, alarms, wrongAnswers, unanswered, sendsFailed, sendFailureRate, sendsRetried, sendLatencyMedian,
         #   sendLatencyP99, longestSendOutage, unread, routeLacking, routeStale, sendTimeLost, deadListed,

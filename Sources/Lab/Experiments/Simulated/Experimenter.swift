@@ -9,7 +9,9 @@ final class Experimenter {
     let calls: OperatorCalls
     private let platform: SimulatedPlatform
     private unowned let testbed: SimulatedTestbed
+    private let interval: Duration
     private var routes: RouteWatch?
+    private var contents: [ContentWatch] = []
 
     /// Looks this often between two scans, and never less often than every half second.
     private static let looksPerScan = 10
@@ -25,7 +27,7 @@ final class Experimenter {
         calls = OperatorCalls(
             platform: platform, name: { [unowned testbed] in testbed.name(of: $0) },
             refusal: { "code \($0.code) \($0.remark ?? "")" })
-        let interval =
+        interval =
             looksSeldom
             ? Self.idleInterval : min(testbed.scenario.timings.scan / Self.looksPerScan, Self.longestInterval)
         observer = Observer(
@@ -35,6 +37,13 @@ final class Experimenter {
                 }
             })
         calls.onTrouble = { [unowned testbed] in testbed.tell(.note($0)) }
+    }
+
+    /// From now on also asks for what the scenario's faults change in the tables.
+    func watchContents() {
+        contents = ContentWatch.start(
+            on: platform, scenario: testbed.scenario, nodes: testbed.nodes.map(\.address), interval: interval
+        ) { [unowned testbed] in testbed.tell($0) }
     }
 
     /// From now on looks at nothing but routes.

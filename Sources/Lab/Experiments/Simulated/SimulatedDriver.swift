@@ -62,6 +62,7 @@ public final class SimulatedDriver: ExperimentDriver {
         history.begin(at: zero)
         if !watchesNodes { testbed.experimenter.observer.stop() }
         if let routeInterval { testbed.experimenter.watchRoutes(every: routeInterval) }
+        if !looksSeldom { testbed.experimenter.watchContents() }
         let faults = SimulatedFaults(testbed)
         faults.plan(from: zero)
         let earlierBytes = testbed.controlBytes

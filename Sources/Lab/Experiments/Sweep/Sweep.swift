@@ -14,6 +14,10 @@ public struct Sweep: Sendable {
         public var figures: [String: [String: Double]] = [:]
         /// In a survey, how many sends the measured producers made in the first arm.
         package var sends: Int?
+        /// `ArmResult.lowerBounds` by arm, then figure; nil if there are none.
+        var lowerBounds: [String: [String: Double]]?
+        /// The seed and the length in seconds of the run as it was drawn.
+        package var seed: UInt64?, duration: Double?
 
         /// Of a run that has ended.
         public init(study: String, point: [Scenario.Setting], run: Int, arms: [ArmResult]) {
@@ -21,6 +25,15 @@ public struct Sweep: Sendable {
             for arm in arms {
                 figures[arm.arm.rawValue] = Dictionary(uniqueKeysWithValues: arm.figures.map { ($0.rawValue, $1) })
             }
+            let bounds = arms.filter { !$0.lowerBounds.isEmpty }.map { arm in
+                (arm.arm.rawValue, Dictionary(uniqueKeysWithValues: arm.lowerBounds.map { ($0.rawValue, $1) }))
+            }
+            if !bounds.isEmpty { lowerBounds = Dictionary(bounds) { $1 } }
+        }
+
+        func value(of figure: Figure, in arm: Arm) -> FigureValue? {
+            lowerBounds?[arm.rawValue]?[figure.rawValue].map { FigureValue(number: $0, isLowerBound: true) }
+                ?? figures[arm.rawValue]?[figure.rawValue].map { FigureValue(number: $0) }
         }
     }
 
@@ -70,12 +83,12 @@ public struct Sweep: Sendable {
 
     /// What the runs at a point measured.
     public func distribution(of figure: Figure, in arm: Arm, at point: [Scenario.Setting]) -> Distribution {
-        Distribution(sample(of: figure, in: arm, at: point).map(\.value))
+        Distribution(of: sample(of: figure, in: arm, at: point).map(\.value))
     }
 
     /// At one point, all arms of a run have the same seed, so the run's number stands for it.
     private func sample(of figure: Figure, in arm: Arm, at point: [Scenario.Setting]) -> Difference.Sample {
-        records(at: point).map { (UInt64($0.run), $0.figures[arm.rawValue]?[figure.rawValue]) }
+        records(at: point).map { (UInt64($0.run), $0.value(of: figure, in: arm)) }
     }
 
     /// By how much an arm exceeds the first one at a point.
@@ -91,7 +104,7 @@ public struct Sweep: Sendable {
     /// A row for each point: its values, the median of each arm, and each arm's difference from the first, without units.
     package func rows(of figure: Figure) -> [[String]] {
         points.map { point in
-            let medians = arms.map { figure.text(distribution(of: figure, in: $0, at: point).median) }
+            let medians = arms.map { figure.words(distribution(of: figure, in: $0, at: point).value(at: 0.5)) }
             let differences = arms.dropFirst().map { difference(of: figure, in: $0, at: point)?.text ?? "–" }
             return point.map(\.value) + (medians + differences).map(figure.withoutUnit)
         }
@@ -102,7 +115,8 @@ public struct Sweep: Sendable {
         points.map { point in
             point.map(\.value)
                 + arms.map { arm in
-                    let median = figure.withoutUnit(figure.text(distribution(of: figure, in: arm, at: point).median))
+                    let median = figure.withoutUnit(
+                        figure.words(distribution(of: figure, in: arm, at: point).value(at: 0.5)))
                     return (difference(of: figure, in: arm, at: point)?.isMoreThanChance == true ? "*" : "") + median
                 }
         }
@@ -110,8 +124,10 @@ public struct Sweep: Sendable {
 
     /// The figures that have a value in some run.
     package var measuredFigures: [Figure] {
-        let names = Set(points.flatMap(records).flatMap(\.figures.values).flatMap(\.keys))
-        return Figure.allCases.filter { names.contains($0.rawValue) }
+        let all = points.flatMap(records)
+        return Figure.allCases.filter { figure in
+            all.contains { record in arms.contains { record.value(of: figure, in: $0) != nil } }
+        }
     }
 
     /// The scenario's answer, and what clients got. If there is neither, whether nodes lacked live brokers or served dead ones.
@@ -126,22 +142,35 @@ public struct Sweep: Sendable {
         Figure.allCases.filter { figure in
             Set(
                 points.flatMap { point in
-                    arms.compactMap { distribution(of: figure, in: $0, at: point).median.map(figure.text) }
+                    arms.compactMap { distribution(of: figure, in: $0, at: point).value(at: 0.5).map(figure.words) }
                 }
             ).count > 1
         }
     }
 
-    /// A line for each point, run and arm; a column for each axis and each figure.
-    public var csv: String { csv(of: Figure.allCases) }
+    /// A line for each point, run and arm; a column for each axis and each figure, then the run's seed and length, and the
+    /// figures whose cell is a lower bound.
+    public var csv: String {
+        csv(of: Figure.allCases, more: ["seed", "duration", "lowerBounds"]) { record, arm in
+            let bounds = Figure.allCases.filter { record.value(of: $0, in: arm)?.isLowerBound == true }
+            return [
+                record.seed?.description ?? "", record.duration?.description ?? "",
+                bounds.map(\.rawValue).joined(separator: " "),
+            ]
+        }
+    }
 
-    package func csv(of figures: [Figure]) -> String {
-        var lines = [axes.map { csvCell($0.place) } + ["run", "arm"] + figures.map(\.rawValue)]
+    /// Only the axes, run, arm and these figures.
+    package func csv(of figures: [Figure]) -> String { csv(of: figures, more: []) { _, _ in [] } }
+
+    private func csv(of figures: [Figure], more: [String], cells: (Record, Arm) -> [String]) -> String {
+        var lines: [[String]] = [axes.map { csvCell($0.place) } + ["run", "arm"] + figures.map(\.rawValue) + more]
         for point in points {
             for record in records(at: point) {
-                for arm in arms.map(\.rawValue) {
-                    let values = figures.map { record.figures[arm]?[$0.rawValue]?.description ?? "" }
-                    lines.append(point.map { csvCell($0.value) } + ["\(record.run)", arm] + values)
+                for arm in arms {
+                    let values = figures.map { record.value(of: $0, in: arm)?.number.description ?? "" }
+                    let start = point.map { csvCell($0.value) } + ["\(record.run)", arm.rawValue]
+                    lines.append(start + values + cells(record, arm))
                 }
             }
         }

@@ -52,6 +52,9 @@ public final class Observer {
     /// Whether every node's last question was answered.
     public var isAnswered: Bool { watches.allSatisfy(\.isAnswered) }
 
+    /// The same for one node.
+    func isAnswered(by node: Int) -> Bool { watches[node].isAnswered }
+
     /// Whether every node's last question was answered and says that it heard all of these replicas itself, and, with
     /// gossip, that it is ready and agrees with every peer.
     public func agrees(on replicas: some Sequence<Int>) -> Bool {

@@ -64,7 +64,8 @@ struct ComparisonPage {
     private static func side(_ name: String, _ result: ExperimentResult) -> HTML {
         let word: HTML =
             result.scenario.checks.isEmpty
-            ? "" : "<b class=\"\(ResultComparison.word(result.held))\">\(result.held ? "✓ passed" : "✗ failed")</b> · "
+            ? ""
+            : "<b class=\"\(ResultComparison.word(result.held))\">\(result.held ? "✓ passed" : result.verdicts.contains(where: \.hasFailed) ? "✗ failed" : "? unknown")</b> · "
         return "<p class=\"side\"><b>\(name)</b> · \(word)\(SettingSection.facts(result)) · \(result.realism)</p>\n"
     }
 
@@ -75,7 +76,7 @@ struct ComparisonPage {
         let rows = comparison.verdicts.map { verdict -> HTML in
             """
             <tr><td class="left"><code>\(verdict.check)</code></td><td class="left">\(verdict.arm.rawValue)</td>\
-            \(cell(verdict.first))\(cell(verdict.second))</tr>
+            \(cell(verdict.first, verdict.isUnknown))\(cell(verdict.second, verdict.isUnknown))</tr>
 
             """
         }
@@ -88,8 +89,8 @@ struct ComparisonPage {
             """
     }
 
-    private func cell(_ held: Bool) -> HTML {
-        "<td class=\"left \(ResultComparison.word(held))\">\(held ? "✓ passed" : "✗ failed")</td>"
+    private func cell(_ held: Bool, _ isUnknown: Bool) -> HTML {
+        "<td class=\"left \(ResultComparison.word(held))\">\(held ? "✓ passed" : isUnknown ? "? unknown" : "✗ failed")</td>"
     }
 
     private var settings: HTML {
@@ -134,8 +135,8 @@ struct ComparisonPage {
                 """
             rows += """
                 <tr class="\(row.figure == last ? "more" : "")" data-figure="\(row.figure.rawValue)" data-arm="\(row.arm.rawValue)">\
-                \(head)<td class="left">\(row.arm.rawValue)</td><td>\(row.figure.text(row.first))</td>\
-                <td>\(row.figure.text(row.second))</td><td class="\(row.first == row.second ? "none" : "")">\(row.ratioText)</td>\
+                \(head)<td class="left">\(row.arm.rawValue)</td><td>\(row.texts[0])</td>\
+                <td>\(row.texts[1])</td><td class="\(row.first == row.second ? "none" : "")">\(row.ratioText)</td>\
                 <td class="left">\(bar(row))</td><td>\(row.difference?.text ?? "–")</td></tr>
 
                 """

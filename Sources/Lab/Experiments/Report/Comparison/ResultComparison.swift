@@ -12,25 +12,34 @@ public struct ResultComparison: Sendable {
         public var second: Double?
         /// By how much the second exceeds the first; nil if a run has no value.
         public var difference: Difference?
-        /// How a model distorts the figure in one of the results.
+        /// How a model distorts the figure in one of the results, or that their releases define it differently.
         package var distortion: String?
+        /// See `FigureValue.isLowerBound`.
+        package var firstIsLowerBound = false, secondIsLowerBound = false
+
+        /// The two values for people.
+        package var texts: [String] {
+            [(first, firstIsLowerBound), (second, secondIsLowerBound)].map { number, isLowerBound in
+                figure.words(number.map { FigureValue(number: $0, isLowerBound: isLowerBound) })
+            }
+        }
 
         /// Whether the runs of both differ by more than chance; nil where the difference has no interval.
         public var differs: Bool? { difference?.isMoreThanChance }
 
         /// Whether both values are shown alike, and their difference may be chance.
-        var looksEqual: Bool { figure.text(first) == figure.text(second) && differs != true }
+        var looksEqual: Bool { texts[0] == texts[1] && differs != true }
 
-        /// How many times the first value the second is; nil where one is missing, or only the first is nothing. 1 where both are 0.
+        /// How many times the first value the second is; nil where one is missing or a lower bound, or only the first is nothing. 1 where both are 0.
         public var ratio: Double? {
-            guard let first, let second else { return nil }
+            guard let first, let second, !firstIsLowerBound, !secondIsLowerBound else { return nil }
             if first == second { return 1 }
             return first == 0 ? nil : second / first
         }
 
         /// `×1.25`; `=` where nothing differs, `≈` where that may be chance, `–` where there is no ratio.
         public var ratioText: String {
-            if first == second { return "=" }
+            if ratio == 1 { return "=" }
             return (differs == false ? "≈ " : "") + (ratio.map { "×" + ReportText.number($0) } ?? "–")
         }
     }
@@ -45,6 +54,8 @@ public struct ResultComparison: Sendable {
         public var first: Bool
         /// And in the second.
         public var second: Bool
+        /// Whether the one that did not pass is unknown.
+        var isUnknown = false
     }
 
     /// Something about the runs themselves that is not the same.
@@ -83,9 +94,13 @@ public struct ResultComparison: Sendable {
         rows = figures.flatMap { figure in pairs.compactMap { Row(figure, $0, of: first, $1, of: second) } }
         verdicts = first.verdicts.compactMap { verdict in
             let check = first.scenario.checks[verdict.check]
-            let other = second.verdicts.first { $0.arm == verdict.arm && second.scenario.checks[$0.check] == check }
+            let other = second.verdicts.first {
+                $0.arm == verdict.arm && second.scenario.checks[$0.check].text == check.text
+            }
             guard let other, other.held != verdict.held else { return nil }
-            return VerdictDifference(check: check.text, arm: verdict.arm, first: verdict.held, second: other.held)
+            return VerdictDifference(
+                check: check.text, arm: verdict.arm, first: verdict.held, second: other.held,
+                isUnknown: verdict.unknown != nil || other.unknown != nil)
         }
         settings = Self.facts(first, second).filter { $0.first != $0.second }
     }
@@ -146,12 +161,15 @@ extension ResultComparison.Row {
     fileprivate init?(
         _ figure: Figure, _ one: Arm, of first: ExperimentResult, _ other: Arm, of second: ExperimentResult
     ) {
+        let a = first.distribution(of: figure, in: one).value(at: 0.5)
+        let b = second.distribution(of: figure, in: other).value(at: 0.5)
         self.init(
-            figure: figure, arm: other, first: first.distribution(of: figure, in: one).median,
-            second: second.distribution(of: figure, in: other).median,
+            figure: figure, arm: other, first: a?.number, second: b?.number,
             difference: Difference(
                 figure, second.sample(of: figure, in: other), from: first.sample(of: figure, in: one)),
-            distortion: first.distortion(of: figure) ?? second.distortion(of: figure))
+            distortion: figure.redefinition(between: first, second) ?? first.distortion(of: figure)
+                ?? second.distortion(of: figure),
+            firstIsLowerBound: a?.isLowerBound ?? false, secondIsLowerBound: b?.isLowerBound ?? false)
         if self.first == nil, self.second == nil { return nil }
     }
 }

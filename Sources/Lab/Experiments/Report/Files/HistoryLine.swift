@@ -19,6 +19,8 @@ struct HistoryLine: Codable {
     var attempts: Int?
     var latencyMillis: Double?
     var failure: String??
+    var item: String?
+    var value: String??
     var kind: String?
     var text: String?
     var count: Int?
@@ -40,6 +42,8 @@ struct HistoryLine: Codable {
             (self.event, self.node) = ("sight", names.node(node))
             (self.broker, self.sight) = (names.broker(broker), sight.rawValue)
         case .topics(let node, let count): (self.event, self.node, self.count) = ("topics", names.node(node), count)
+        case .holds(let node, let item, let value):
+            (self.event, self.node, self.item, self.value) = ("holds", names.node(node), item, .some(value))
         case .divergences(let node, let count):
             (self.event, self.node, self.count) = ("divergences", names.node(node), count)
         case .divergence(let node, let kind, let text):
@@ -104,6 +108,10 @@ struct HistoryLine: Codable {
                 broker: try names.broker(text(broker.flatMap { $0 }, "broker")),
                 try text(sight, "sight").word("broker state"))
         case "topics": return .topics(node: try names.node(text(node, "node")), count: try number(count, "count"))
+        case "holds":
+            return .holds(
+                node: try names.node(text(node, "node")), item: try text(item, "item").value,
+                value: value.flatMap { $0 })
         case "divergences":
             return .divergences(node: try names.node(text(node, "node")), count: try number(count, "count"))
         case "divergence":

@@ -1,20 +1,19 @@
 import Basics
-import FoundationEssentials
 import Glibc
 import Remoting
 
 /// An experiment's result as files of one directory:
 ///
 /// - `results.json`: `format` (2), `experiment`, `held`, `driver`, `seed`, `startedAt`, `environment`, `verdicts` (a check's
-///   number from 1 and text, arm, value, whether it held), `arms` (each with its `figures`, null where it has none, and how
-///   many `events` its history has), and the whole `scenario` with its file's text, `yaml`. Durations are seconds of scenario
+///   number from 1 and text, arm, value, whether it held, and any `isLowerBound` and `unknown`), `arms` (each with its `figures`,
+///   null where it has none, any `lowerBounds`, and how many `events` its history has), and the whole `scenario` with its file's text, `yaml`. Durations are seconds of scenario
 ///   time.
 /// - `history-ARM.jsonl`: an arm's events in the order of time, one JSON object a line: `time`, `event`, and what the event
 ///   needs. Nodes, brokers, clients and faults stand by name; a fault's is its number, or `3/2` for the second time of one
 ///   that repeats.
-/// - `runs.csv`, where there were several runs: a line for each run, arm and figure, with no value where it was not reached; the same
+/// - `runs.csv`, where there were several runs: a line for each run, arm and figure, with no value where it does not apply; the same
 ///   stands under `runs` in results.json.
-/// - `scenario.yaml`, the file as it was written, and `report.html`.
+/// - `scenario.yaml`, the file as it was written, `report.html`, and `timeline-ARM.svg`.
 public enum ResultFiles {
     /// What a results.json may hold: a hundred times what the largest scenario gives.
     static let maximumResultBytes = 16 << 20
@@ -27,56 +26,54 @@ public enum ResultFiles {
     /// The copy of the scenario.
     public static let scenarioName = "scenario.yaml"
     static func historyName(_ arm: Arm) -> String { "history-\(arm.rawValue).jsonl" }
+    static func timelineName(_ arm: Arm) -> String { "timeline-\(arm.rawValue).svg" }
 
-    /// Writes all files, results.json last, and makes the directory where it is missing. What an earlier result left there
-    /// under the same names is replaced.
+    /// Writes all files, and makes the directory where it is missing. An earlier result is replaced only by a whole new one.
     ///
     /// - Throws: with the file's path and what the system said.
     public static func write(_ result: ExperimentResult, into directory: String) throws(ExperimentError) {
-        do {
-            try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
-        } catch {
-            throw ExperimentError("cannot create the directory \(directory): \(error)")
-        }
-        // First: a directory with results.json is whole.
-        for name in [resultName, reportName, runsName] + Arm.allCases.map(historyName) {
-            unlink(directory + "/" + name)
-        }
-        let names = PartyNames(result.scenario)
+        let (names, timeline) = (PartyNames(result.scenario), TimelineSection(result))
+        var files: [OutputFiles.File] = []
         for arm in result.arms {
-            var lines = ByteWriter(capacity: 1 << 20)
-            for event in arm.history {
-                HistoryLine(event, names).append(to: &lines)
-                lines.append(UInt8(ascii: "\n"))
-            }
-            try write(lines.array(), to: directory + "/" + historyName(arm.arm))
+            files.append((historyName(arm.arm), { lines(of: arm.history, names) }))
+            files.append((timelineName(arm.arm), { Array(TimelineFile(timeline, arm: arm.arm).text.utf8) }))
         }
-        if !result.runs.isEmpty { try write(Array(table(result.runs).utf8), to: directory + "/" + runsName) }
-        if let yaml = result.scenario.yaml { try write(Array(yaml.utf8), to: directory + "/" + scenarioName) }
-        try write(Array(HTMLReport.page(result).utf8), to: directory + "/" + reportName)
-        try write(ResultRecord(result).text, to: directory + "/" + resultName)
+        if !result.runs.isEmpty { files.append((runsName, { Array(table(result.runs).utf8) })) }
+        if let yaml = result.scenario.yaml { files.append((scenarioName, { Array(yaml.utf8) })) }
+        files.append((reportName, { Array(HTMLReport.page(result, timeline).utf8) }))
+        files.append((resultName, { ResultRecord(result).text }))
+        let earlier = [runsName] + Arm.allCases.map(historyName) + Arm.allCases.map(timelineName)
+        try OutputFiles.replace(in: directory, with: files) { earlier.contains($0) }
+    }
+
+    /// Whether the directory has a result of more than one run.
+    package static func hasSeveralRuns(in directory: String) -> Bool {
+        let record = try? ResultRecord(contents(of: directory + "/" + resultName, atMost: maximumResultBytes))
+        return record?.runs?.count ?? 0 > 1
+    }
+
+    private static func lines(of history: [HistoryEvent], _ names: PartyNames) -> [UInt8] {
+        var lines = ByteWriter(capacity: 1 << 20)
+        for event in history {
+            HistoryLine(event, names).append(to: &lines)
+            lines.append(UInt8(ascii: "\n"))
+        }
+        return lines.array()
     }
 
     private static func table(_ runs: [ExperimentRun]) -> String {
-        var text = "run,seed,delay,arm,figure,value\n"
+        var text = "run,seed,delay,arm,figure,value,isLowerBound\n"
         for run in runs {
-            let start = "\(run.number),\(run.seed),\(run.delay.inSeconds)"
+            let (start, all) = ("\(run.number),\(run.seed),\(run.delay.inSeconds)", run.values)
             for arm in Arm.allCases {
-                guard let figures = run.figures[arm] else { continue }
+                guard let values = all[arm] else { continue }
                 for figure in Figure.allCases {
-                    text += "\(start),\(arm.rawValue),\(figure.rawValue),\(figures[figure].map { "\($0)" } ?? "")\n"
+                    let cells = values[figure].map { "\($0.number),\($0.isLowerBound ? 1 : 0)" } ?? ","
+                    text += "\(start),\(arm.rawValue),\(figure.rawValue),\(cells)\n"
                 }
             }
         }
         return text
-    }
-
-    private static func write(_ bytes: [UInt8], to path: String) throws(ExperimentError) {
-        do {
-            try Data(bytes).write(to: URL(filePath: path), options: .atomic)
-        } catch {
-            throw ExperimentError("cannot write \(path): \(error)")
-        }
     }
 
     /// Reads what `write` wrote.

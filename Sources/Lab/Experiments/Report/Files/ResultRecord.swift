@@ -18,6 +18,10 @@ struct ResultRecord: Codable {
         /// `null` when the figure has no value.
         var value: Double??
         var held: Bool
+        /// Only if true.
+        var isLowerBound: Bool?
+        /// Only if it has neither passed nor failed: the reason.
+        var unknown: String?
     }
 
     struct ArmRecord: Codable {
@@ -25,12 +29,14 @@ struct ResultRecord: Codable {
         /// How many the arm's history has.
         var events: Int
         var figures: FigureRecord
+        var lowerBounds: FigureRecord?
     }
 
     struct RunRecord: Codable {
         struct ArmRecord: Codable {
             var arm: Word
             var figures: FigureRecord
+            var lowerBounds: FigureRecord?
         }
 
         var run: Int
@@ -58,7 +64,15 @@ struct ResultRecord: Codable {
 struct FigureRecord: Codable {
     var values: [Figure: Double]
 
+    private var writesNull = true
+
     init(_ values: [Figure: Double]) { self.values = values }
+
+    /// Only the figures that have a value; nil if none has.
+    init?(some values: [Figure: Double]) {
+        if values.isEmpty { return nil }
+        (self.values, writesNull) = (values, false)
+    }
 
     init(from decoder: any Decoder) throws {
         values = [:]
@@ -71,7 +85,9 @@ struct FigureRecord: Codable {
 
     func encode(to encoder: any Encoder) throws {
         var members = encoder.container(keyedBy: Name.self)
-        for figure in Figure.allCases { try members.encode(values[figure], forKey: Name(stringValue: figure.rawValue)) }
+        for figure in Figure.allCases where writesNull || values[figure] != nil {
+            try members.encode(values[figure], forKey: Name(stringValue: figure.rawValue))
+        }
     }
 
     private struct Name: CodingKey {
@@ -90,10 +106,13 @@ extension ResultRecord {
             verdicts: result.verdicts.map {
                 VerdictRecord(
                     check: Placed($0.check + 1), text: result.scenario.checks[$0.check].text,
-                    arm: Word($0.arm.rawValue), value: .some($0.value), held: $0.held)
+                    arm: Word($0.arm.rawValue), value: .some($0.value), held: $0.held,
+                    isLowerBound: $0.isLowerBound ? true : nil, unknown: $0.unknown)
             },
             arms: result.arms.map {
-                ArmRecord(arm: Word($0.arm.rawValue), events: $0.history.count, figures: FigureRecord($0.figures))
+                ArmRecord(
+                    arm: Word($0.arm.rawValue), events: $0.history.count, figures: FigureRecord($0.figures),
+                    lowerBounds: FigureRecord(some: $0.lowerBounds))
             }, runs: result.runs.isEmpty ? nil : result.runs.map(RunRecord.init),
             scenario: ScenarioRecord(result.scenario))
     }
@@ -122,15 +141,19 @@ extension ResultRecord {
             arms: try arms.converted { (record: ArmRecord) throws(JSONFault) in
                 let arm: Arm = try record.arm.word("arm")
                 if !seen.insert(arm).inserted { throw record.arm.fault("the arm \(arm.rawValue) appears twice") }
-                return ArmResult(arm: arm, history: [], figures: record.figures.values)
+                var result = ArmResult(arm: arm, history: [], figures: record.figures.values)
+                result.lowerBounds = record.lowerBounds?.values ?? [:]
+                return result
             },
             verdicts: try verdicts.converted { (record: VerdictRecord) throws(JSONFault) in
                 guard scenario.checks.indices.contains(record.check.value - 1) else {
                     throw record.check.fault("expected an integer from 1 to \(scenario.checks.count)")
                 }
-                return Verdict(
+                var verdict = Verdict(
                     check: record.check.value - 1, arm: try record.arm.word("arm"), value: record.value.flatMap { $0 },
                     held: record.held)
+                (verdict.isLowerBound, verdict.unknown) = (record.isLowerBound ?? false, record.unknown)
+                return verdict
             })
         result.command = command
         result.runs = try (runs ?? []).converted { (record: RunRecord) throws(JSONFault) in try record.told() }
@@ -143,14 +166,21 @@ extension ResultRecord.RunRecord {
         self.init(
             run: run.number, seed: run.seed, delay: run.delay,
             arms: Arm.allCases.compactMap { arm in
-                run.figures[arm].map { ArmRecord(arm: Word(arm.rawValue), figures: FigureRecord($0)) }
+                run.figures[arm].map {
+                    ArmRecord(
+                        arm: Word(arm.rawValue), figures: FigureRecord($0),
+                        lowerBounds: FigureRecord(some: run.lowerBounds[arm] ?? [:]))
+                }
             })
     }
 
     func told() throws(JSONFault) -> ExperimentRun {
-        var figures: [Arm: [Figure: Double]] = [:]
-        for record in arms { figures[try record.arm.word("arm")] = record.figures.values }
-        return ExperimentRun(number: run, seed: seed, delay: delay, figures: figures)
+        var told = ExperimentRun(number: run, seed: seed, delay: delay, figures: [:])
+        for record in arms {
+            let arm: Arm = try record.arm.word("arm")
+            (told.figures[arm], told.lowerBounds[arm]) = (record.figures.values, record.lowerBounds?.values)
+        }
+        return told
     }
 }
 

@@ -30,8 +30,12 @@ extension EvidenceSection {
                 (
                     "history-ARM.jsonl",
                     "All events of an arm\(result.runs.first.map { " of run \($0.number)" } ?? ""); every figure is computed from them. One JSON object per line: time (seconds since the cluster was "
-                        + "ready), event (faultBegan, faultEnded, process, sight, topics, divergence, divergences, alarm, gossipBytes, asks, "
+                        + "ready), event (faultBegan, faultEnded, process, sight, topics, holds, divergence, divergences, alarm, gossipBytes, asks, "
                         + "route, send, received, note, ended) and its subject. pandas: read_json(lines=True); R: jsonlite::stream_in."
+                ),
+                (
+                    "timeline-ARM.svg",
+                    "The timeline of an arm as a picture of its own, with the lanes in which something happens."
                 ),
             ])
         if result.runs.isEmpty { return }
@@ -39,7 +43,7 @@ extension EvidenceSection {
             (
                 ResultFiles.runsName,
                 "One line for each run, arm and figure: run, seed, delay (seconds added to all fault times), arm, "
-                    + "figure, value (empty: never, or does not apply)."
+                    + "figure, value (empty: does not apply), isLowerBound (1: the run ended first, and the true value is higher)."
             ))
     }
 }

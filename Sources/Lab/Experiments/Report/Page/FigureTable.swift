@@ -15,14 +15,19 @@ struct FigureTable {
             let outcomes = verdicts.map { verdict -> HTML in
                 """
                 <span data-arm="\(verdict.arm.rawValue)">\(verdict.arm.rawValue) \
-                <b>\(checks[index].figure.text(verdict.value))</b>\(Self.sign(verdict.held))</span>
+                <b>\(checks[index].figure.words(verdict.measured))</b>\(Self.sign(verdict))</span>
                 """
             }
             let held = verdicts.allSatisfy(\.held)
             let (style, word) =
-                verdicts.isEmpty ? ("none", "not checked") : held ? ("held", "✓ passed") : ("violated", "✗ failed")
+                verdicts.isEmpty
+                ? ("none", "not checked")
+                : held
+                    ? ("held", "✓ passed")
+                    : ("violated", verdicts.contains(where: \.hasFailed) ? "✗ failed" : "? unknown")
             let note =
-                result.scenario.reasonNotMeasured(checks[index].figure) ?? result.distortion(of: checks[index].figure)
+                verdicts.compactMap(\.unknown).first ?? result.scenario.reasonNotMeasured(checks[index].figure)
+                ?? result.distortion(of: checks[index].figure)
             return """
                 <tr><td class="\(style)">\(word)</td>\
                 <td class="left"><code>\(checks[index].text)</code><div class="outcomes">\(outcomes)</div>\(Self.caveat(note))</td></tr>
@@ -38,20 +43,23 @@ struct FigureTable {
             """
     }
 
-    static func sign(_ held: Bool) -> HTML {
-        held
+    private static func sign(_ verdict: Verdict) -> HTML {
+        if verdict.unknown != nil {
+            return "<span class=\"sign violated\" title=\"unknown\" aria-label=\"unknown\">?</span>"
+        }
+        return verdict.held
             ? "<span class=\"sign held\" title=\"passed\" aria-label=\"passed\">✓</span>"
             : "<span class=\"sign violated\" title=\"failed\" aria-label=\"failed\">✗</span>"
     }
 
     // MARK: Figures
 
-    /// Of several runs: where nine of ten lie, and the worst.
+    /// Of several runs: where most lie, and the worst.
     private func spread(_ figure: Figure, _ arm: Arm) -> HTML {
         let runs = result.distribution(of: figure, in: arm)
-        let least = Self.cell(figure, runs.quantile(0))
-        let (low, high) = (Self.cell(figure, runs.quantile(0.05)), Self.cell(figure, runs.quantile(0.95)))
-        let worst = Self.cell(figure, runs.worst)
+        let (least, band) = (Self.cell(figure, runs.value(at: 0)), Distribution.band(runs: runs.count))
+        let (low, high) = (Self.cell(figure, runs.value(at: band.low)), Self.cell(figure, runs.value(at: band.high)))
+        let worst = Self.cell(figure, runs.value(at: 1))
         let beyond = worst == high ? "" : ", worst \(worst)"
         return HTML.when(least != worst, "<div class=\"spread\">\(low) to \(high)\(beyond)</div>")
     }
@@ -59,6 +67,9 @@ struct FigureTable {
     /// What clients got, and how to read the cells.
     var clients: HTML {
         let selection = FigureSelection(result)
+        if result.scenario.clients.isEmpty {
+            return "<p class=\"note\">Times are in scenario time.\(runsNote)\(differenceNote)</p>"
+        }
         return """
             <section id="clients"><h2>What clients got</h2>
             \(table("client-figures", selection.clients))
@@ -92,7 +103,7 @@ struct FigureTable {
     private func row(_ figure: Figure) -> HTML {
         let best = result.bestArms(figure)
         let cells = arms.map { arm -> HTML in
-            let value = result.distribution(of: figure, in: arm).median
+            let value = result.distribution(of: figure, in: arm).value(at: 0.5)
             let isBest = best.contains(arm)
             let difference = result.runs.count > 1 ? result.difference(of: figure, in: arm) : nil
             return """
@@ -118,10 +129,10 @@ struct FigureTable {
     }
 
     private var runsNote: String {
-        guard let first = result.runs.first else { return "" }
+        guard let first = result.runs.first, result.runs.count > 1 else { return "" }
         return
-            " Values are medians of \(result.runs.count) runs, each with its own seed and fault time. Below them are the 5th to "
-            + "95th percentile, and the worst run if it is beyond that. The timeline shows run \(first.number)."
+            " Values are medians of \(result.runs.count) runs, each with its own seed and fault time. Below them is the range from "
+            + "\(Distribution.band(runs: result.runs.count).name). The timeline shows run \(first.number)."
     }
 
     /// Long units stand once, beside the figure's name.
@@ -130,8 +141,8 @@ struct FigureTable {
     }
 
     /// What the table says of a value.
-    static func cell(_ figure: Figure, _ value: Double?) -> String {
-        let text = figure.text(value)
+    static func cell(_ figure: Figure, _ value: FigureValue?) -> String {
+        let text = figure.words(value)
         let suffix = figure.unit.suffix
         return suffix.contains("·") && text.hasSuffix(suffix) ? String(text.dropLast(suffix.count)) : text
     }

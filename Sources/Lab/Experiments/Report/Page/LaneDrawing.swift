@@ -59,9 +59,12 @@ struct LaneDrawing {
         let label = "\(lane.arm.rawValue), \(lane.subject.title): \(description(lane))"
         return """
             <svg class="plot" height="\(height(lane))" role="img" aria-label="\(label)">\
-            <use href="#shade-\(lane.arm.rawValue)"/>\(marks(lane))</svg>
+            \(content(lane))</svg>
             """
     }
+
+    /// What is inside the picture.
+    func content(_ lane: Lane) -> HTML { "<use href=\"#shade-\(lane.arm.rawValue)\"/>\(marks(lane))" }
 
     /// For who cannot see it: the spans while they are few, and what they come to.
     private func description(_ lane: Lane) -> String {

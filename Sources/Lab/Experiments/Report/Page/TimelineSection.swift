@@ -1,12 +1,12 @@
 /// The timeline of the page: the axis, the faults, then the lanes of each arm.
 struct TimelineSection {
-    private let result: ExperimentResult
-    private let span: TimeSpan
-    private let lanes: [Lane]
+    let result: ExperimentResult
+    let span: TimeSpan
+    let lanes: [Lane]
     private let faults: [(arm: Arm, windows: FaultWindows)]
-    private let drawing: LaneDrawing
+    let drawing: LaneDrawing
     /// Subjects to which nothing happens in any arm.
-    private let quiet: Set<Lane.Subject>
+    let quiet: Set<Lane.Subject>
 
     init(_ result: ExperimentResult) {
         self.result = result
@@ -25,7 +25,7 @@ struct TimelineSection {
         """
         <section id="timeline" aria-labelledby="timeline-title">
         <h2 id="timeline-title">Timeline</h2>
-        \(definitions)
+        <svg class="defs" aria-hidden="true">\(definitions)</svg>
         \(legend)
         \(tools)
         <div id="board" class="by-arm" tabindex="0" role="group" aria-label="Timeline. Left and right arrow move the \
@@ -68,7 +68,8 @@ struct TimelineSection {
         """
     }
 
-    private func axis(again: Bool) -> HTML {
+    /// The ticks of the axis, 26 pixels high.
+    var ruler: HTML {
         let times = span.ticks()
         let step = times.count > 1 ? times[1] - times[0] : span.end - span.start
         var marks: HTML = ""
@@ -80,26 +81,40 @@ struct TimelineSection {
                 <text x="\(place)%" y="15" text-anchor="\(anchor)">\(ReportText.tick(time, step: step))</text>
                 """
         }
-        return row(
+        return marks
+    }
+
+    private func axis(again: Bool) -> HTML {
+        row(
             again ? "again" : "axis", label: "scenario time",
-            plot: "<svg class=\"plot ruler\" height=\"26\" aria-hidden=\"true\">\(marks)</svg>",
+            plot: "<svg class=\"plot ruler\" height=\"26\" aria-hidden=\"true\">\(ruler)</svg>",
             value: again ? "" : "<output id=\"now\" aria-live=\"polite\"></output>")
     }
 
-    /// One row for each fault of the file, as planned; its repetitions share it.
     private var faultRows: HTML {
+        let rows = plannedFaults.map { number, text, times, marks in
+            row(
+                "faults", label: "fault \(number)",
+                plot:
+                    "<svg class=\"plot\" height=\"24\" role=\"img\" aria-label=\"fault \(number): \(text), \(times)\">\(marks)</svg>",
+                value: "<span>\(times)</span>")
+        }
+        return "\(rows)"
+    }
+
+    /// One row for each fault of the file, as planned; its repetitions share it. The marks are 24 pixels high.
+    var plannedFaults: [(number: Int, text: String, times: String, marks: HTML)] {
         let planned = FaultWindows(planned: result.scenario, in: span)
         let numbers = result.scenario.faults.map(\.number).reduce(into: [Int]()) { numbers, number in
             if !numbers.contains(number) { numbers.append(number) }
         }
-        var html: HTML = ""
-        for number in numbers {
+        return numbers.compactMap { number in
             let windows = planned.windows.filter { result.scenario.faults[$0.fault].number == number }
-            guard let first = windows.first else { continue }
+            guard let first = windows.first else { return nil }
             let times = Self.times(of: windows)
             // The sides of a partition can be longer than the lane. The header and the cursor have them all.
             let whole = result.scenario.faults[first.fault].text
-            let text = whole.count > 70 ? whole.prefix(69) + "…" : whole
+            let text: String = whole.count > 70 ? whole.prefix(69) + "…" : whole
             let place = span.percent(first.from)
             let isRight = place > 60
             var marks: HTML = ""
@@ -110,16 +125,13 @@ struct TimelineSection {
             for time in FaultWindows(windows).moments(in: span) {
                 marks += "<use href=\"#mark-once\" x=\"\(span.percent(time))%\" y=\"19\"/>"
             }
-            html += row(
-                "faults", label: "fault \(number)",
-                plot: """
-                    <svg class="plot" height="24" role="img" aria-label="fault \(number): \(text), \(times)">\
-                    <use href="#grid"/>\(marks)\
-                    <text x="\(isRight ? span.percent(windows.last!.to) : place)%" y="12" \
-                    text-anchor="\(isRight ? "end" : "start")">\(text)</text></svg>
-                    """, value: "<span>\(times)</span>")
+            let drawn: HTML = """
+                <use href="#grid"/>\(marks)\
+                <text x="\(isRight ? span.percent(windows.last!.to) : place)%" y="12" \
+                text-anchor="\(isRight ? "end" : "start")">\(text)</text>
+                """
+            return (number, text, times, drawn)
         }
-        return html
     }
 
     /// `60 to 360 s`, `60 s`, `12 times, 60 to 360 s`.
@@ -173,7 +185,7 @@ struct TimelineSection {
 
     private func violations(_ arm: Arm) -> [HTML] {
         result.verdicts.filter { $0.arm == arm && !$0.held }.map { verdict in
-            " · <span class=\"violated\">✗ \(result.scenario.checks[verdict.check].text)</span>"
+            " · <span class=\"violated\">\(verdict.hasFailed ? "✗" : "?") \(result.scenario.checks[verdict.check].text)</span>"
         }
     }
 
@@ -196,12 +208,10 @@ struct TimelineSection {
 
     // MARK: Legend and patterns
 
-    private var legend: HTML {
-        func swatch(_ style: String, _ title: String, _ meaning: String) -> HTML {
-            """
-            <li><svg width="28" height="14" aria-hidden="true"><rect class="\(style)" width="28" height="12" y="1"/></svg>\
-            <span><b>\(title)</b> \(meaning)</span></li>
-            """
+    /// The entries of the legend: the class of the style sheet that each explains, and a sample of 28 by 14 pixels.
+    var keys: [(style: String, sample: HTML, title: String, meaning: String)] {
+        func swatch(_ style: String, _ title: String, _ meaning: String) -> (String, HTML, String, String) {
+            (style, "<rect class=\"\(style)\" width=\"28\" height=\"12\" y=\"1\"/>", title, meaning)
         }
         let used = Set(
             lanes.flatMap { lane -> [LaneState] in
@@ -210,23 +220,34 @@ struct TimelineSection {
         let states = LaneState.allCases.filter { used.contains($0) && $0 != .up }.map {
             swatch($0.rawValue, $0.title, $0.meaning)
         }
-        return """
-            <ul class="legend">\(states)\
-            <li><svg width="28" height="14" aria-hidden="true"><rect class="gone" width="28" height="3" y="10"/></svg>\
-            <span><b>bar below</b> the broker itself is down or paused</span></li>\
-            \(swatch("shade", "shaded", "a fault is active"))\
-            \(swatch("good", "first attempt", "sent at the first attempt, or answered"))\
-            \(swatch("late", "retried", "sent at a later attempt, or “not ready”"))\
-            \(swatch("bad", "failed", "failed in every attempt, or “no such topic”"))\
-            \(swatch("odd", "unanswered", "no node answered"))\
-            <li><svg width="28" height="14" aria-hidden="true"><rect class="range" width="28" height="9" y="1"/>\
-            <rect class="median" width="28" height="2" y="9"/></svg>\
-            <span><b>latency</b> median, and up to the 99th percentile</span></li></ul>
-            """
+        let gone: HTML = "<rect class=\"gone\" width=\"28\" height=\"3\" y=\"10\"/>"
+        let latency: HTML =
+            "<rect class=\"range\" width=\"28\" height=\"9\" y=\"1\"/><rect class=\"median\" width=\"28\" height=\"2\" y=\"9\"/>"
+        let others: [(String, HTML, String, String)] = [
+            ("gone", gone, "bar below", "the broker itself is down or paused"),
+            swatch("shade", "shaded", "a fault is active"),
+            swatch("good", "first attempt", "sent at the first attempt, or answered"),
+            swatch("late", "retried", "sent at a later attempt, or “not ready”"),
+            swatch("bad", "failed", "failed in every attempt, or “no such topic”"),
+            swatch("odd", "unanswered", "no node answered"),
+            ("median", latency, "latency", "median, and up to the 99th percentile"),
+        ]
+        return (states + others).map { (style: $0.0, sample: $0.1, title: $0.2, meaning: $0.3) }
     }
 
-    private var definitions: HTML {
-        var html: HTML = "<svg class=\"defs\" aria-hidden=\"true\"><defs>"
+    private var legend: HTML {
+        let items = keys.map { key -> HTML in
+            """
+            <li><svg width="28" height="14" aria-hidden="true">\(key.sample)</svg>\
+            <span><b>\(key.title)</b> \(key.meaning)</span></li>
+            """
+        }
+        return "<ul class=\"legend\">\(items)</ul>"
+    }
+
+    /// The patterns, symbols and backgrounds that lanes refer to.
+    var definitions: HTML {
+        var html: HTML = "<defs>"
         for (name, body) in ReportStyle.patterns {
             html += """
                 <pattern id="\(name)" width="\(body.size)" height="\(body.size)" patternUnits="userSpaceOnUse">\
@@ -252,7 +273,7 @@ struct TimelineSection {
             }
             html += "</g>"
         }
-        return "\(html)</defs></svg>"
+        return "\(html)</defs>"
     }
 }
 
