@@ -192,10 +192,10 @@ public struct Generator: ~Copyable {
                 throw LoadError(complaint.kind, "\(endpoint.address): prepare '\(plan.name)': \(complaint)")
             }
             if inFlight.count != waiting { (progress, waiting) = (now, inFlight.count) }
-            guard now - progress < Self.preparationLimit else {
+            guard now - progress < plan.preparationLimit else {
                 throw LoadError(
                     .noAnswer,
-                    "\(endpoint.address): no answer for \(Self.preparationLimit / 1_000_000_000) s while preparing '\(plan.name)'"
+                    "\(endpoint.address): no answer for \(plan.preparationLimit / 1_000_000_000) s while preparing '\(plan.name)'"
                 )
             }
         }

@@ -46,6 +46,8 @@ public struct Plan {
     var notes: [String] = []
     /// False for a server that answers everything alike: to find all of that wrong would take the generator longer than its real work.
     var checksAnswers = true
+    /// Nanoseconds without any answer after which preparing fails.
+    var preparationLimit = Generator.preparationLimit
     /// False for the requests that clean up after an `Interruption`.
     var isInterruptible = true
     /// Whether the generator busy-waits for a request that is due soon. That makes short latencies more exact, and costs a whole core.

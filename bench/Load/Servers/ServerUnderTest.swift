@@ -208,6 +208,8 @@ public final class ServerUnderTest {
         // One refusal must not stop the other requests.
         cleanup.checksAnswers = false
         cleanup.isInterruptible = false
+        // A node that hangs must not delay the others for long: `docker stop` kills this program after 10 s.
+        if !others.isEmpty { cleanup.preparationLimit = Generator.drainLimit }
         func failure(at nodes: [Address]) -> LoadError? {
             do {
                 var generator = try Generator(cleanup, to: nodes[0], others: Array(nodes[1...]), usesTLS: usesTLS)
