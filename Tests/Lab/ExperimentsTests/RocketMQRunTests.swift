@@ -11,7 +11,8 @@ import Testing
     @Test func aScenarioWithARestartRunsInBothArms() throws {
         let rocketMQ = try SubstituteRocketMQ()
         let process = try rocketMQ.start()
-        try #require(try process.waitForExit(within: .seconds(580)) == .exit(0), "\(process.errorText)")
+        // Real clients cannot measure the third check.
+        try #require(try process.waitForExit(within: .seconds(580)) == .exit(1), "\(process.errorText)")
         #expect(process.errorText.contains("This takes about 7 minutes (apache, protect)"))
         #expect(process.errorText.contains("restart: protect: waiting until "))
 
@@ -19,7 +20,8 @@ import Testing
         #expect(result.arms.map(\.arm) == [.apache, .protect] && result.driver == .netns)
         #expect(result.scenario.timeScale == 1)
         #expect(result.scenario.realPrograms == .init(rocketMQ: "5.5.1", java: "17.0.99"))
-        #expect(result.verdicts.map(\.arm) == [.apache, .protect])
+        #expect(result.verdicts.filter(\.held).map(\.arm) == [.apache, .protect])
+        #expect(result.verdicts.filter { $0.unknown != nil }.map(\.check) == [2, 2] && result.verdicts.count == 4)
         #expect(result.command?.hasSuffix("--rocketmq '\(rocketMQ.home)'") == true)
         let report = try #require(text(of: "\(rocketMQ.results)/report.html"))
         #expect(report.contains("Nothing was a model."))
@@ -108,7 +110,7 @@ import Testing
             ProductsDirectory.executable("hearsay"),
             arguments: [
                 "experiment", "run", SubstituteRocketMQ.scenario, "--rocketmq", Self.home, "--arms", arm.rawValue,
-                "--set", "duration=90s", "--output", directory.path,
+                "--set", "duration=90s", "--set", "checks=[{zombies: 0}]", "--output", directory.path,
             ])
         try #require(try process.waitForExit(within: .seconds(1_800)) == .exit(0), "\(process.errorText)")
         let history = try ResultFiles.read(directory.file("restart")).arms[0].history
