@@ -58,11 +58,8 @@ struct Observations {
         let last = max(portAnswer, portExpectedAt)
         guard step.policy.isWatching, last != .never else { return .distantFuture }
         let shouldAnswer = port.mayAnswer && port.status(lastSign: .never) != .accessControl
-        return shouldAnswer || isExpectedAtPeers ? last : .distantFuture
+        return shouldAnswer ? last : .distantFuture
     }
-
-    /// Whether only the peers can show that its port still works. A peer gives no probe target for a port that does not answer it.
-    private var isExpectedAtPeers: Bool { id.isLearned && port.target == nil && portExpectedAt != .never }
 
     /// Since when a port that answered before a restart has answered no node, if it has yet to answer here.
     var portAwaitedSince: Instant? {

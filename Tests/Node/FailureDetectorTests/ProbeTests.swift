@@ -65,29 +65,16 @@ import Testing
         #expect(bench.detector.failed == [])
     }
 
-    /// A peer gives no probe target for a port that does not answer it.
-    @Test(arguments: [false, true]) func aLearnedBrokerWithoutATargetDependsOnThePeers(isRemembered: Bool) {
-        // One silent host would be an outage.
-        let (bench, learned) = (Bench(.protect, outageShare: 10), BrokerID.learned(ReplicaToken(number: 0)))
-        func pass(seconds: Int, answersPeer: Bool) {
-            bench.wait(.seconds(seconds)) {
-                bench.heartbeat()
-                bench.answer()
-                let isConsulted = exchange(&bench.effects, with: []).contains(.consultPeers(learned, nil))
-                let answer = answersPeer && isConsulted ? bench.now : nil
-                bench.handle(.broker(learned, .peer(.sign(bench.now, portAnswer: answer))))
-            }
-        }
+    /// A peer gives no probe target if its probes are off, and the broker may register only a minute later.
+    @Test func aPortThatThisNodeDoesNotProbeHasNotFailed() {
+        let (bench, learned) = (Bench(.protect), BrokerID.learned(ReplicaToken(number: 0)))
         bench.handle(.added(learned, host: "10.0.0.9"))
         bench.handle(.broker(learned, .target(nil)))
-        if isRemembered { bench.handle(.broker(learned, .portExpected)) }
-        pass(seconds: 33, answersPeer: false)
-        #expect(bench.detector.failed == [])
-        pass(seconds: 2, answersPeer: false)
-        #expect(bench.detector.failed == (isRemembered ? [learned] : []))
-        #expect(bench.detector.isOutage == false)
-        for seconds in [3, 100] {
-            pass(seconds: seconds, answersPeer: true)
+        bench.handle(.broker(learned, .portExpected))
+        bench.wait(.seconds(100)) {
+            bench.heartbeat()
+            bench.answer()
+            bench.handle(.broker(learned, .peer(.sign(bench.now, portAnswer: nil))))
             #expect(bench.detector.failed == [])
         }
     }
