@@ -23,6 +23,19 @@ struct GossipRefusalTests {
         #expect(isShutOut(cluster) == [false, false, false])
     }
 
+    /// A node that was removed from the list dials until it is stopped.
+    @Test func aRemovedNodeIsLoggedOnceInEachOfItsRuns() {
+        let cluster = CoreCluster(["a", "b"])
+        let a = cluster["a"]
+        cluster.run(.seconds(10))
+        cluster.input(a) { $0.unlist(peer: "b", contact: 0, now: cluster.clock(a)) }
+        cluster.run(.seconds(120))
+        #expect(a.core.counters.refusedLinks > 1 && a.events.count { $0.kind == .refused } == 1)
+        cluster.restart(cluster["b"], incarnation: 9)
+        cluster.run(.seconds(120))
+        #expect(a.events.count { $0.kind == .refused } == 2)
+    }
+
     /// Where the channel is refused, the shell says so; and it is a difference like that of labels, over when a link is there.
     @Test func byItsCertificate() {
         let cluster = CoreCluster(["a", "b"])
