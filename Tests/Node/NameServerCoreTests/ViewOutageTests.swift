@@ -2,6 +2,7 @@ import Basics
 import FailureDetector
 import NodeReport
 import Remoting
+import TestTraits
 import Testing
 
 @testable import NameServerCore
@@ -39,6 +40,7 @@ import Testing
     private func outages(after seconds: Int = 2) -> [String] {
         node.pass(.seconds(seconds))
         _ = node.core.watchTopics(now: node.now)
+        while node.core.scanTopics(now: node.now, wallTime: node.wallTime) {}
         return node.core.viewOutages(now: node.now).map { "\($0.view) \($0.outage.topics) \($0.outage.brokers)" }
     }
 
@@ -58,20 +60,71 @@ import Testing
         #expect(outages(after: 110) == [])
     }
 
-    enum Loss: CaseIterable { case unregistered, excluded, wiped, drainedByForce, drained }
+    enum Step { case stop, crash, exclude, wipe, makeReadOnly, drainByForce, drain, undrain }
+
+    private func take(_ step: Step) {
+        switch step {
+        case .stop: node.unregister()
+        case .crash: node.close(1)
+        case .exclude: node.exclude(node.core.brokerID(of: Self.a.identity)!)
+        case .wipe: _ = node.call(RequestCode.wipeWritePermOfBroker, ["brokerName": "broker-a"])
+        case .makeReadOnly:
+            node.register(Self.a.with { ($0.topics, $0.version.counter) = ([Registration.topic("both", perm: 4)], 9) })
+        case .drainByForce, .drain:
+            node.setMark(DrainMark(since: node.wallTime, isForced: step == .drainByForce).value, of: "broker-a")
+        case .undrain: _ = node.call(RequestCode.deleteKVConfig, ["namespace": DrainMark.namespace, "key": "broker-a"])
+        }
+    }
 
     /// A drain without force leaves the view its last writable broker.
-    @Test(arguments: Loss.allCases) func theViewLosesItsOnlyMaster(_ loss: Loss) {
-        ask(["both", "only-a"])
-        #expect(outages() == [])
-        switch loss {
-        case .unregistered: node.unregister()
-        case .excluded: node.exclude(node.core.brokerID(of: Self.a.identity)!)
-        case .wiped: _ = node.call(RequestCode.wipeWritePermOfBroker, ["brokerName": "broker-a"])
-        case .drainedByForce, .drained:
-            node.setMark(DrainMark(since: node.wallTime, isForced: loss == .drainedByForce).value, of: "broker-a")
+    @Test(
+        arguments: [
+            ([.stop], true), ([.crash], true), ([.exclude], true), ([.drain], false), ([.drain, .stop], true),
+            ([.wipe], false), ([.makeReadOnly], false), ([.drainByForce], false), ([.wipe, .stop], false),
+            ([.drainByForce, .stop], false), ([.crash, .drainByForce], false),
+            ([.drainByForce, .stop, .undrain], true),
+        ] as [([Step], Bool)])
+    func theViewLosesItsOnlyMaster(steps: [Step], isOutage: Bool) {
+        ask(["both"])
+        var found = outages()
+        #expect(found == [])
+        for step in steps {
+            take(step)
+            found = outages()
         }
-        #expect(outages() == (loss == .drained ? [] : [#"outside ["both"] ["broker-b"]"#]))
+        #expect(found == (isOutage ? [#"outside ["both"] ["broker-b"]"#] : []))
+    }
+
+    @Test(arguments: [[.drainByForce], [.drainByForce, .stop]] as [[Step]])
+    func anOrderDoesNotCoverTheTopicsOfOtherGroups(steps: [Step]) {
+        ask(["both", "only-b"])
+        steps.forEach(take)
+        #expect(outages() == [#"outside ["only-b"] ["broker-b"]"#])
+    }
+
+    @Test func anOrderDoesNotCoverAnotherMasterOfTheViewThatHasCrashed() {
+        node.register(Self.b.with { ($0.name, $0.address) = ("broker-c", "10.0.0.4:10911") }, from: 4)
+        map(["broker-a:0", "broker-c:0"])
+        ask(["both"])
+        node.close(4)
+        take(.drainByForce)
+        #expect(outages() == [#"outside ["both"] ["broker-b"]"#])
+    }
+
+    @Test(.slow) func aLargeViewIsCheckedInSeveralSteps() {
+        let topics = (0..<2_000).map { "topic-\($0)" }
+        for number in 10..<40 {
+            let broker = Registration().with {
+                ($0.name, $0.address) = ("inner-\(number)", "10.0.1.\(number):10911")
+                $0.topics = topics.map { Registration.topic($0) }
+            }
+            node.register(broker, from: UInt64(number))
+        }
+        ask(topics)
+        var (watch, steps) = (ViewWatch(), 1)
+        while watch.step(node.core, now: node.now) { steps += 1 }
+        #expect(steps > 30 * topics.count / TopicScan.stepSize + 1)
+        #expect(watch.outage(in: "outside", now: node.now)?.count == topics.count)
     }
 
     @Test func aTopicThatIsReadOnlyEverywhereHasNone() {

@@ -22,13 +22,10 @@ extension NameServer {
         }
     }
 
-    /// Call it once a second. It updates which callers are monitors, the outages of views, and which masters have answered a probe.
+    /// Call it once a second. It updates which callers are monitors, and which masters have answered a probe.
     /// Returns the masters that need `BrokerEvent.portExpected`.
     package mutating func watchTopics(now: Instant) -> [BrokerID] {
         callers.judgeListers(topics: topicScan.ordinaryTopics, now: now)
-        var watch = viewWatch
-        watch.update(self, now: now)
-        viewWatch = watch
         guard detector.policy.isWatching else { return [] }
         var expected: [BrokerID] = []
         for known in registry.knownGroups {
@@ -48,12 +45,16 @@ extension NameServer {
         return expected
     }
 
-    /// Does one step of the scan if the tables have changed, and returns whether the pass needs more steps.
+    /// Does one step of the scan if the tables have changed, and one of the views' check if that is due. Returns whether either
+    /// needs more steps.
     @discardableResult package mutating func scanTopics(now: Instant, wallTime: WallTime) -> Bool {
-        var scan = TopicScan()
+        var (scan, watch) = (TopicScan(), ViewWatch())
         swap(&scan, &topicScan)
-        defer { topicScan = scan }
-        return scan.advance(&self, Arrival(now: now, wallTime: wallTime))
+        let isScanning = scan.advance(&self, Arrival(now: now, wallTime: wallTime))
+        topicScan = scan
+        swap(&watch, &viewWatch)
+        defer { viewWatch = watch }
+        return watch.step(self, now: now) || isScanning
     }
 
     /// Whether the node has had the group, or reports an outage under its name. Iterates over all topics.

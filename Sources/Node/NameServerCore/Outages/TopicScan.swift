@@ -28,7 +28,7 @@ struct TopicScan {
     }
 
     /// The work of one step, in queue entries.
-    private static let stepSize = 40_000
+    static let stepSize = 40_000
     /// The topics that have come into use, or that waited for room, which one step takes up.
     private static let admissionStep = 1_000
     private static let unreadLimit = 100

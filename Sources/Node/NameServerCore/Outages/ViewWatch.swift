@@ -2,17 +2,26 @@ import Basics
 import NodeReport
 import Serving
 
-/// Finds the topics that applications use through an address view, and that take sends only at groups which the view omits.
-///
-/// A topic that takes no sends at the main port either is left to the `OutageRule`, which knows whether an operator ordered that.
+/// Applies the `ViewRule` to the topics that applications use through each address view, in steps that are short enough for the
+/// event loop.
 struct ViewWatch {
-    /// A search reads the last lookups of a view's clients, so it is not repeated for each report.
+    /// One view's part of a pass.
+    private struct Search {
+        var view: String
+        /// The topics that are still to be judged; nil before the first step.
+        var topics: [String]?
+        var failing: [String] = []
+        var brokers: Set<String> = []
+    }
+
+    /// Between two passes. A pass reads the last lookups of a view's clients, so it is not repeated for each report.
     private static let interval = Duration.seconds(2)
     /// The topics that one outage names.
     private static let nameLimit = 200
 
     /// By view.
     private var found: [String: (outage: NodeStatus.ViewOutage, since: Instant)] = [:]
+    private var pending: [Search] = []
     private var dueAt = Instant.zero
 
     func outage(in view: String, now: Instant) -> NodeStatus.ViewOutage? {
@@ -21,58 +30,43 @@ struct ViewWatch {
         return entry.outage
     }
 
-    mutating func update(_ node: borrowing NameServer, now: Instant) {
-        guard now >= dueAt else { return }
-        dueAt = now + Self.interval
-        let earlier = exchange(&found, with: [:])
-        for (index, view) in node.views.enumerated() {
-            guard let outage = Self.search(Audience(view: ViewIndex(index)), named: view.name, node, now: now) else {
-                continue
-            }
-            found[view.name] = (outage, earlier[view.name]?.since ?? now)
+    /// Does one step if a pass is due or under way, and returns whether the pass needs more.
+    mutating func step(_ node: borrowing NameServer, now: Instant) -> Bool {
+        if pending.isEmpty {
+            guard now >= dueAt else { return false }
+            let names = node.views.map(\.name)
+            (pending, found) = (names.map { Search(view: $0) }, found.filter { names.contains($0.key) })
         }
+        if var search = pending.popLast() {
+            if Self.advance(&search, node, now: now) { pending.append(search) } else { finish(search, now: now) }
+        }
+        if pending.isEmpty { dueAt = now + Self.interval }
+        return !pending.isEmpty
     }
 
-    private static func search(_ audience: Audience, named view: String, _ node: borrowing NameServer, now: Instant)
-        -> NodeStatus.ViewOutage?
-    {
-        let omitsGroup = node.registry.knownGroups.contains {
-            node.responder.group($0, in: audience.view, node.registry).addresses(showsExcluded: true).isEmpty
+    /// Returns whether the search needs more steps. A reload may have removed its view.
+    private static func advance(_ search: inout Search, _ node: borrowing NameServer, now: Instant) -> Bool {
+        guard let index = node.views.firstIndex(where: { $0.name == search.view }) else { return false }
+        var rule = ViewRule(view: index, node)
+        if search.topics == nil {
+            let topics = rule.omitsGroup ? node.callers.topicsInUse(through: search.view, now: now) : []
+            search.topics = topics.map { node.callers.names.text(of: $0) }
+            return !topics.isEmpty
         }
-        guard omitsGroup else { return nil }
-        var writers = WriterSearch(for: audience, marks: node.keyValues.drains)
-        var (topics, brokers) = ([String](), Set<String>())
-        for id in node.callers.topicsInUse(through: view, now: now) {
-            guard let topic = node.registry.routedTopic(named: node.callers.names.bytes(of: id)) else { continue }
-            var isOpen = false
-            node.registry.forEachQueue(of: topic) { queue in
-                isOpen = isOpen || writers.takesSends(queue, node) && works(queue.group, for: topic, node)
-            }
-            if isOpen || !takers(of: topic, for: audience, node).isEmpty { continue }
-            let (name, inner) = (node.registry.text(of: topic), takers(of: topic, for: Audience(), node))
-            // After a restart, a group that the view has may be yet to register.
-            let isAwaited = node.topicMemory.topics[name]?.groups.contains {
-                node.serving.missingGroups.contains($0.name)
-            }
-            if inner.isEmpty || isAwaited == true { continue }
-            topics.append(name)
-            brokers.formUnion(inner)
+        while rule.work < TopicScan.stepSize {
+            guard let topic = search.topics?.popLast() else { return false }
+            let omitted = rule.omittedTakers(of: topic, node)
+            if omitted.isEmpty { continue }
+            search.failing.append(topic)
+            search.brokers.formUnion(omitted)
         }
-        if topics.isEmpty { return nil }
-        return .init(topics: topics.first(nameLimit), count: topics.count, brokers: brokers.sorted(), sinceMillis: 0)
+        return true
     }
 
-    /// What `WriterSearch` does not check: whether the master's port answers, and whether it still registers the topic.
-    private static func works(_ shown: ShownGroup, for topic: ShownTopic, _ node: borrowing NameServer) -> Bool {
-        let group = node.responder.group(shown, in: .mainPort, node.registry)
-        return RouteResponder.obstacle(atMasterOf: group, node.registry) == nil
-            && !group.isUnregistered(topic, node.registry)
-    }
-
-    /// The groups that take the topic's sends.
-    private static func takers(of topic: ShownTopic, for audience: Audience, _ node: borrowing NameServer) -> [String] {
-        node.route(of: topic, for: audience).entries.filter {
-            RouteResponder.obstacle(to: $0, of: topic, node.registry) == nil
-        }.map(\.group.served.name)
+    private mutating func finish(_ search: Search, now: Instant) {
+        let outage = NodeStatus.ViewOutage(
+            topics: search.failing.first(Self.nameLimit), count: search.failing.count,
+            brokers: search.brokers.sorted(), sinceMillis: 0)
+        found[search.view] = search.failing.isEmpty ? nil : (outage, found[search.view]?.since ?? now)
     }
 }

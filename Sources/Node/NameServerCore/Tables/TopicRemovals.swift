@@ -24,14 +24,19 @@ struct TopicRemovals {
     private var recent: [String: Removal] = [:]
     private var older: [String: Removal] = [:]
 
-    /// Some topics of the last groups that have left, for the console.
-    private(set) var departed: [(broker: String, queues: [(topic: String, settings: QueueSettings)], count: Int)] = []
+    /// A group that has left, with the address of its last broker, and some of its `count` topics.
+    typealias Departure = (
+        broker: String, address: String, queues: [(topic: String, settings: QueueSettings)], count: Int
+    )
+
+    /// The last groups that have left, for the console and the outages of views.
+    private(set) var departed: [Departure] = []
     static let departedTopicLimit = 200
 
-    mutating func record(departureOf broker: String, _ queues: [(topic: String, settings: QueueSettings)], count: Int) {
-        departed.removeAll { $0.broker == broker }
+    mutating func record(_ departure: Departure) {
+        departed.removeAll { $0.broker == departure.broker }
         if departed.count == 64 { departed.removeFirst() }
-        departed.append((broker, queues, count))
+        departed.append(departure)
     }
 
     /// Whether some may have been forgotten.
