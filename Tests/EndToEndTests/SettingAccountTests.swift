@@ -104,6 +104,7 @@ import Testing
             "controllerDLegerPeers=n0-a:9878\nenableControllerInNamesrv=true", "",
             "n.properties:1 controllerDLegerPeers applied"
         ),
+        ("controllerStorePath=/data\nenableControllerInNamesrv=true", "", "n.properties:1 controllerStorePath applied"),
         ("controllerDLegerPeers=n0-a:9878", "", "n.properties:1 controllerDLegerPeers unknown"),
         (
             "jRaftServerId=a:9880\ncontrollerType=jRaft\nenableControllerInNamesrv=true", "",

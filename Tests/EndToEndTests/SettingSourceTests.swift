@@ -113,6 +113,38 @@ import Testing
         )
     }
 
+    private static let dLedger = "controllerDLegerPeers=n0-10.0.0.1:9878;n1-10.0.0.2:9879\ncontrollerDLegerSelfId=n0"
+    private static let jRaft =
+        "controllerType=jRaft\njRaftServerId=10.0.0.1:9880:0:100\njRaftControllerRPCAddr=10.0.0.1:9770,10.0.0.2:9771"
+
+    @Test(
+        arguments: [
+            (dLedger, "hearsay.nodes.http=127.0.0.1:9878", "9878, which is also the HTTP port"),
+            (dLedger, "listenPort=9878", "9878, which is also the node's port"),
+            (dLedger, "hearsay.views=[{name: out, port: 9878, default: 'x:{port}'}]", "the port of view 'out'"),
+            (jRaft, "hearsay.nodes.http=127.0.0.1:9880", "9880, which is also the HTTP port"),
+            (jRaft, "hearsay.nodes.http=127.0.0.1:9770", "9770, which is also the HTTP port"),
+            // These are the ports of another host.
+            (dLedger, "hearsay.nodes.http=127.0.0.1:9879", nil), (jRaft, "hearsay.nodes.http=127.0.0.1:9771", nil),
+        ] as [(String, String, String?)])
+    func aNodeTakesNoPortOfItsController(controller: String, own: String, message: String?) throws {
+        let checked = try check("enableControllerInNamesrv=true\n\(controller)\n\(own)")
+        #expect((checked.status == .exit(0)) == (message == nil), "\(checked)")
+        guard let message else { return }
+        let served = try Command(["serve", "-c", "n.properties"], in: directory)
+        for command in [checked, served] {
+            #expect(command.status == .exit(2) && command.errors.contains(message), "\(command)")
+        }
+    }
+
+    @Test func noFlagTakesTheControllersPortEither() throws {
+        try directory.write("enableControllerInNamesrv=true\n\(Self.dLedger)", to: "n.properties")
+        for flag in ["--http", "--listen"] {
+            let served = try Command(["serve", "-c", "n.properties", flag, "127.0.0.1:9878"], in: directory)
+            #expect(served.status == .exit(2) && served.errors.contains("controller uses port 9878"), "\(served)")
+        }
+    }
+
     @Test func theSuggestedHTTPPortIsNotTheControllers() throws {
         try directory.write(
             "enableControllerInNamesrv=true\ncontrollerDLegerPeers=n0-127.0.0.1:9878", to: "n.properties")

@@ -1,6 +1,7 @@
 import Basics
 import ClusterConfiguration
 import Glibc
+import NameServerNode
 import Platform
 import Remoting
 import TerminalText
@@ -14,18 +15,18 @@ struct ControllerFile {
 
     private var usesJRaft: Bool { text["controllerType"]?.trimmed == "jRaft" }
 
-    /// The keys that `address` reads.
-    var addressKeys: [String] {
-        ["controllerType"] + (usesJRaft ? ["jRaftServerId"] : ["controllerDLegerSelfId", "controllerDLegerPeers"])
+    /// Whether the controller reads this key from `controller.conf`.
+    static func reads(_ key: String) -> Bool {
+        key.hasPrefix("controller") || key.hasPrefix("jRaft")
+            || [
+                "electMasterMaxRetryCount", "enableElectUncleanMaster", "isProcessReadEvent", "mappedFileSize",
+                "notifyBrokerRoleChanged", "scanInactiveMasterInterval",
+            ].contains(key)
     }
 
     /// Where this host's controller listens; nil if the file does not name that.
     var address: Address? {
-        if usesJRaft {
-            // An index and a priority may follow the port.
-            let parts = text["jRaftServerId"]?.trimmed.split(separator: ":") ?? []
-            return (0...2).lazy.compactMap { Address(parts.dropLast($0).joined(separator: ":")) }.first
-        }
+        if usesJRaft { return text["jRaftServerId"].flatMap { Self.address(in: $0.trimmed[...]) } }
         guard let id = text["controllerDLegerSelfId"]?.trimmed else { return nil }
         let own = namesListed(in: text["controllerDLegerPeers"] ?? "").first { $0.hasPrefix("\(id)-") }
         return own.flatMap { Address(String($0.dropFirst(id.count + 1))) }
@@ -35,6 +36,43 @@ struct ControllerFile {
     var ports: Set<UInt16> {
         let lists = ["controllerDLegerPeers", "jRaftInitConf", "jRaftControllerRPCAddr"].compactMap { text[$0] }
         return Set(lists.flatMap { namesListed(in: $0) }.compactMap { UInt16($0.split(separator: ":").last ?? "") })
+    }
+
+    /// Throws if the node would open a port of a controller on its host. The controller could not start then, and the node would
+    /// answer its own check of it.
+    func checkPorts(of options: NodeOptions) throws {
+        let own: [(port: UInt16?, name: String, fix: String)] =
+            [
+                (options.listen.port, "the node's port", "change listenPort"),
+                (
+                    options.gossip?.listen.port, "the gossip port",
+                    "set gossip.portOffset on every node, as in HEARSAY_GOSSIP_PORT_OFFSET=10"
+                ), (options.http?.listen.port, "the HTTP port", "change nodes.http or --http"),
+            ] + options.views.map { ($0.port, "the port of view '\($0.name)'", "change it in views") }
+        for key in usesJRaft ? ["jRaftServerId", "jRaftInitConf", "jRaftControllerRPCAddr"] : ["controllerDLegerPeers"]
+        {
+            for port in localPorts(in: key) {
+                guard let clash = own.first(where: { $0.port == port }) else { continue }
+                throw ConfigurationFailure(
+                    "\(file.place(of: key)): RocketMQ's controller uses port \(port), which is also \(clash.name): \(clash.fix)"
+                )
+            }
+        }
+    }
+
+    /// The ports that a list has for this controller's host; all of its ports if it does not name that host.
+    private func localPorts(in key: String) -> [UInt16] {
+        let listed = namesListed(in: text[key] ?? "").compactMap { entry in
+            Self.address(in: usesJRaft ? entry[...] : entry.drop { $0 != "-" }.dropFirst())
+        }
+        let local = listed.filter { $0.host == address?.host }
+        return (local.isEmpty ? listed : local).map(\.port)
+    }
+
+    /// For jRaft, an index and a priority may follow the port.
+    private static func address(in entry: Substring) -> Address? {
+        let parts = entry.split(separator: ":", omittingEmptySubsequences: false)
+        return (0...2).lazy.compactMap { Address(parts.dropLast($0).joined(separator: ":")) }.first
     }
 
     /// Writes `controller.conf` into a directory, unless there is one. Returns what to tell the operator.

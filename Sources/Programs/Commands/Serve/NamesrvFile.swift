@@ -77,7 +77,7 @@ extension PropertiesFile {
 
     /// What becomes of a line that is neither Hearsay's nor about TLS, unless a stronger source overrides it.
     func status(of line: Line) -> SettingAccount.Status {
-        if embedsController, ControllerFile(self).addressKeys.contains(line.key) {
+        if embedsController, ControllerFile.reads(line.key) {
             return replacement(of: line) ?? .applied
         }
         guard let effect = NamesrvProperties.effect(of: line.key) else {

@@ -40,13 +40,6 @@ extension NamesrvSettings {
         }
         if given["nodes.dataDirectory"] != nil { text["kvConfigPath"] = "\(settings.node.dataDirectory)/kvConfig.json" }
         try load(text)
-        if settings.node.gossipMode != .off, let controller, controller.ports.contains(settings.node.gossip.port) {
-            throw ConfigurationFailure(
-                "\(place(of: "controllerDLegerPeers") ?? ""): RocketMQ's controller uses port "
-                    + "\(settings.node.gossip.port), which is also the gossip port: set gossip.portOffset on every "
-                    + "node, as in HEARSAY_GOSSIP_PORT_OFFSET=10"
-            )
-        }
         guard let own = given.sorted(by: { $0.key < $1.key }).first(where: { $0.key.hasPrefix("tls.") }) else { return }
         if let key = TLSProperties.Key.allCases.first(where: { $0.isServers && tls[$0] != nil }) {
             throw ConfigurationFailure(

@@ -130,7 +130,11 @@ extension NodeCheck {
             files: Self.files(of: source.settings.cluster, gossips: gossips) + Self.files(of: source.rocketMQ),
             folder: source.values.first { $0.key == "nodes.dataDirectory" && !$0.value.isEmpty }?.value,
             ports: own.map { Address(host: bind ?? $0.host, port: $0.port) } + (node.http.map { [$0] } ?? [])
-        ) { try ServeConfiguration(source).options }
+        ) {
+            let options = try ServeConfiguration(source).options
+            try source.rocketMQ?.controller?.checkPorts(of: options)
+            return options
+        }
         if let notice = LateName(of: source)?.notice { remarks.append(notice) }
     }
 

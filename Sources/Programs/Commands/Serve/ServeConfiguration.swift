@@ -41,6 +41,7 @@ struct ServeConfiguration {
         if let listen, source.rocketMQ != nil { configuration.options.gossip?.listen.host = listen.host }
         if let bind { configuration.options.bind(to: bind) }
         try configuration.apply(command)
+        try source.rocketMQ?.controller?.checkPorts(of: configuration.options)
         return configuration
     }
 
