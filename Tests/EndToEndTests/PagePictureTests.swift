@@ -58,6 +58,10 @@ struct PagePictureTests {
                 three, "broker('heard heard heard'), broker('lost lost lost', { id: 1 })", " + 1 slave · ✕ slave lost",
                 "heartbeats broken"
             ),
+            (
+                three, "broker('lost lost lost'), broker('heard heard heard')", " · ✕ former master lost",
+                "heartbeats broken"
+            ),
             // A peer covers only if it is connected and receives the heartbeats.
             (
                 "nodes(3, { peers: [{ name: 'ns-2', up: false }] })", "broker('protected heard late')",

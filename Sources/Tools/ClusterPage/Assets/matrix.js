@@ -1,6 +1,7 @@
 // Brokers × nodes. Only the rows that can be seen have elements, so that ten thousand brokers cost what forty cost.
 
 import { hasText, listed, number, short, t } from "./language.js";
+import { roleOf } from "./picture-model.js";
 import { clock, find, keep, make, mark, say } from "./words.js";
 
 const rowHeight = 34;
@@ -64,6 +65,9 @@ const groupKey = ({ cluster, name }) => JSON.stringify([cluster, name]);
 const isTroubled = (row) => troubled.has(groupKey(row));
 
 const isLost = (row) => row.cells.some(([kind]) => kind === "lost");
+
+const withStates = ({ id, cells }) => ({ id, states: cells.map(([kind]) => kind) });
+const roleIn = (row) => roleOf(withStates(row), isLost(row) ? [...rows.values()].filter(({ name }) => name === row.name).map(withStates) : []);
 
 /// The broker groups that are drained at some node.
 let drained = new Set();
@@ -311,7 +315,7 @@ const drawRow = (element, index, now) => {
   mark(element, "class", row.goneAt !== undefined || isLost(row) ? "ghost" : isTroubled(row) ? "troubled" : false);
   mark(head, "title", `${row.name}:${row.id} ${row.address}`);
   say(clusterName, row.cluster);
-  say(role, t(row.id === 0 ? "role.master" : "role.slave"));
+  say(role, t(`role.${roleIn(row)}`));
   say(topics, row.topics == null ? "" : number(row.topics));
   say(address, row.address);
   row.cells.forEach((cell, column) => {

@@ -42,8 +42,8 @@ const noteLine = ({ state, role, at }, nodes) => {
 };
 
 const roles = ({ replicas }) => {
-  const masters = replicas.filter(({ id }) => id === 0).map(() => t("role.master"));
-  const count = replicas.length - masters.length;
+  const masters = replicas.filter(({ role }) => role === "master").map(() => t("role.master"));
+  const count = replicas.filter(({ role }) => role === "slave").length;
   return [...masters, ...count ? [t("picture.slaves", { count })] : []].join(" + ");
 };
 

@@ -49,9 +49,9 @@ const linesOf = (replicas, nodes, isCut) => {
   return common ? [{ line: common }] : links;
 };
 
-/// The master's links, and those of the slaves where they differ.
+/// The master's links, and those of the other brokers where they differ.
 const linksOf = (replicas, nodes, isCut) => {
-  const [master, slaves] = [true, false].map((isMaster) => linesOf(replicas.filter(({ id }) => (id === 0) === isMaster), nodes, isCut));
+  const [master, slaves] = [true, false].map((isMaster) => linesOf(replicas.filter(({ role }) => (role === "master") === isMaster), nodes, isCut));
   const others = slaves.filter(({ node, line }) => !master.some((link) => link.node === node && link.line === line));
   return [...master, ...others.map((link) => ({ ...link, isSecond: master.length > 0 }))];
 };
@@ -61,7 +61,7 @@ const notesOf = (replicas, nodes) => {
   if (!replicas.length) return [{ state: "gone" }];
   const notes = faults.map((state) => {
     const affected = replicas.filter(({ states }) => states.includes(state));
-    const roles = new Set(affected.map(({ id }) => id === 0 ? "master" : "slave"));
+    const roles = new Set(affected.map(({ role }) => role));
     const role = affected.length < replicas.length && roles.size === 1 ? [...roles][0] : undefined;
     return { state, role, at: indicesWhere(nodes, (_, node) => affected.some(({ states }) => states[node] === state)) };
   }).filter(({ at }) => at.length);
@@ -73,8 +73,14 @@ const notesOf = (replicas, nodes) => {
   return notes;
 };
 
+/// A lost master is a former one if an election has given its id to another of the group's brokers, which are `all`.
+export const roleOf = ({ id, states }, all) =>
+  id !== 0 ? "slave"
+    : states.includes("lost") && all.some((other) => other.id === 0 && !other.states.some((state) => ["lost", "gone"].includes(state))) ? "former" : "master";
+
 const groupsOf = (brokers, nodes, isCut) => collect(brokers, ({ cluster, name }) => [cluster, name]).map(([key, all]) => {
-  const replicas = all.filter(({ states }) => !states.includes("gone")).sort((one, other) => one.id - other.id);
+  const replicas = all.filter(({ states }) => !states.includes("gone")).map((one) => ({ ...one, role: roleOf(one, all) }))
+    .sort((one, other) => one.id - other.id);
   const chosen = replicas.find(({ states }) => states.some((state) => faults.includes(state))) ?? replicas[0] ?? all[0];
   const { cluster, name, id } = chosen;
   const [links, notes] = [linksOf(replicas, nodes, isCut), notesOf(replicas, nodes)];
