@@ -16,6 +16,8 @@ private final class Stage {
     var brokerPort: TestLink?
     /// Any server will do for the controller that the node's properties name.
     private(set) var controller: ClusterMember?
+    /// Another host's controller, which goes on running.
+    private var otherController: ClusterMember?
     private let directory = TemporaryDirectory()
     private let ports: [(listen: PortReservation, gossip: PortReservation)]
     /// By `name:id`, with one connection per node.
@@ -38,7 +40,7 @@ private final class Stage {
 
     /// One node with `enableControllerInNamesrv`, and its controller.
     ///
-    /// - Parameter lines: the controller's properties, in which OWN stands for its address, and OTHER for the node's.
+    /// - Parameter lines: the controller's properties, in which OWN stands for its address, and OTHER for another's.
     init(controller lines: String) throws {
         ports = [(try PortReservation(), try PortReservation())]
         viewPort = try PortReservation()
@@ -54,7 +56,8 @@ private final class Stage {
             try member.start()
             return member
         }
-        let own = lines.replacing("OWN", with: viewPort.address).replacing("OTHER", with: ports[0].listen.address)
+        let own = lines.replacing("OWN", with: viewPort.address).replacing("OTHER", with: ports[0].gossip.address)
+        otherController = try member("other", at: ports[0].gossip, "", in: directory)
         controller = try member("controller", at: viewPort, "", in: directory)
         nodes = [try member("ns-1", at: ports[0].listen, "enableControllerInNamesrv=true\n\(own)", in: directory)]
     }
@@ -191,7 +194,7 @@ private final class Stage {
     /// They need several hosts, or a minute to end, so WorkingDayTests has them.
     private static let simulated: [Problem] = [.sharedAddress, .connectionLimit, .refusedClient]
     private static let differences: [Problem] = [
-        .mostNodesDown, .missing, .duplicateID, .topic, .content, .permission, .keyValue, .other, .clock, .versionOnly,
+        .allNodesDown, .missing, .duplicateID, .topic, .content, .permission, .keyValue, .other, .clock, .versionOnly,
     ]
 
     private static func story(of kind: Problem) -> Story? {

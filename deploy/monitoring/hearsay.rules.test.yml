@@ -69,7 +69,8 @@ tests:
               summary: >-
                 ns-2:9878 receives no heartbeats from 60 broker(s)
               description: >-
-                Other nodes receive these heartbeats, so check the network from the brokers to this node. In gossip modes off and
+                Other nodes receive these heartbeats, so check that the brokers' namesrvAddr lists this node, then the network
+                from the brokers to it, then its log. In gossip modes off and
                 observe, the node removes the brokers from its routes after their timeout. hearsay diff lists all of them.
               brokers: >-
                 broker-a:0, broker-b:1

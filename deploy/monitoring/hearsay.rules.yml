@@ -169,7 +169,8 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} receives no heartbeats from {{ $value }} broker(s)"
           description: >-
-            Other nodes receive these heartbeats, so check the network from the brokers to this node. In gossip modes off and
+            Other nodes receive these heartbeats, so check that the brokers' namesrvAddr lists this node, then the network
+            from the brokers to it, then its log. In gossip modes off and
             observe, the node removes the brokers from its routes after their timeout. hearsay diff lists all of them.
           brokers: >-
             {{ range $index, $series := printf "hearsay_broker_problem{problem='cut',job=%q,cluster=%q,namespace=%q,service=%q,instance=%q}"

@@ -4,21 +4,22 @@
 /// raw values, so they must not change. `Template` describes the placeholders.
 package enum Problem: String, CaseIterable, Sendable, Encodable {
     // Critical: clients fail now.
-    case allNodesDown, topicOutage, unreachableTopics, lostTopics, unregisteredTopics, orderedOutage
+    case allNodesDown = "mostNodesDown"
+    case topicOutage, unreachableTopics, lostTopics, unregisteredTopics, orderedOutage
     case cutOffTopics, brokerlessTopics, viewOutage, routesDiffer
     case contested, sharedAddress, missedElection, duplicateID, addressClash, changedBrokerID
     // Warnings: brokers are missing, or do not reach a node.
-    case unansweringMaster, mostNodesDown, isolated, partition, brokerOutOfSight, droppedTopics
+    case unansweringMaster, isolated, partition, brokerOutOfSight, droppedTopics
     case masterless, masterLost, masterSilent, masterOutOfReach, silentBroker, silentAtNode
     case excludedBroker, silentPort, autoDrained, lostBroker, replacedMaster, noBrokers, allBrokersCut, noHeartbeats
-    case refusedBroker, refusedClient, refused, missing, unmappedBroker, orderedTopic, contestedSlave, movedSlave
+    case refusedBroker, refusedClient, refused, missing, unmappedBroker, orderedTopic, contestedSlave
     // Warnings: clients must use another node.
     case nodeHung, nodeDown, nodeUnseen, nodeCloses, nodeDenies, connectionLimit, notReady, awaitsMasters, delaysService
     // Warnings: the answer depends on the node that a client asks.
     case brokerSilent, unregistered, justStarted, topic, content, permission, keyValue, drainDiffers, viewDiffers, other
     // Warnings: routes are right, but the next failure does more harm.
     case missingController
-    case noLink, unseenPeer, shutOut, nodeMisfit, otherLabel, otherKey, unlistedNode, otherProtocol, duplicateNode
+    case noLink, shutOut, nodeMisfit, otherLabel, otherKey, unlistedNode, otherProtocol, duplicateNode
     case otherTimings, certificate, storage, forbiddenStore, unsavedKeyValues, unsavedHistory, oldNodeList, clock
     case noPeers, versionOnly
     // Notices.
@@ -29,7 +30,7 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
         switch self {
         case .allNodesDown:
             Entry(
-                kind: .mostNodesDown, level: .critical, alert: "HearsayAllNodesDown",
+                level: .critical, alert: "HearsayAllNodesDown",
                 sentence: Text("no node answers ({nodes*})", "所有节点均无响应（{nodes*}）"),
                 advice: Text(
                     "running clients keep their routes, but new ones get none; see the line of each node",
@@ -79,9 +80,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                 sentence: Text(
                     "{number} {number|topic|topics} cannot be written through {nodes*} ({topics*}): only other nodes receive heartbeats[ from the master of {subject}]",
                     "{number} 个 Topic 无法通过 {nodes*} 写入（{topics*}）：只有其他节点能收到[ {subject} 的 Master 的]心跳"),
-                advice: Text(
-                    "check the network from the brokers to {nodes*}[{unlisted?}, and that their namesrvAddr lists {nodes*}]. The masters run, so change no broker's role",
-                    "请检查 Broker 到 {nodes*} 的网络[{unlisted?}，并确认其 namesrvAddr 包含 {nodes*}]。Master 仍在运行，请勿切换 Broker 的角色。"),
+                advice: Text.pathFromBrokers.then(
+                    ". The masters run, so change no broker's role", "Master 仍在运行，请勿切换 Broker 的角色。"),
                 several: Text(
                     "[{number} ]topics cannot be written through {nodes*}[ ({topics*})]: only other nodes receive heartbeats from {count} masters",
                     "[{number} 个 ]Topic 无法通过 {nodes*} 写入[（{topics*}）]：只有其他节点能收到 {count} 个 Master 的心跳"))
@@ -92,8 +92,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "the master of {subject} runs but does not answer {nodes*}, which therefore {nodes|reports|report} an outage ({topics*})",
                     "{subject} 的 Master 仍在运行，但对 {nodes*} 无响应，因此被报告为无法写入（{topics*}）"),
                 advice: Text(
-                    "check the network between {nodes*} and the brokers. The routes still work, although HearsayTopicsUnwritable fires",
-                    "请检查 {nodes*} 与 Broker 之间的网络。虽然会触发 HearsayTopicsUnwritable，路由仍然可用。"),
+                    "check the network between {nodes*} and the brokers, and the log of {nodes*}. The routes still work, although HearsayTopicsUnwritable fires",
+                    "请检查 {nodes*} 与 Broker 之间的网络，以及 {nodes*} 的日志。虽然会触发 HearsayTopicsUnwritable，路由仍然可用。"),
                 several: Text(
                     "{count} masters run but do not answer {nodes*}, which therefore {nodes|reports|report} an outage[ ({topics*})]",
                     "{count} 个 Master 仍在运行，但对 {nodes*} 无响应，因此被报告为无法写入[（{topics*}）]"))
@@ -171,12 +171,6 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "{number} slaves register as {subject}, from {addresses*}, and the routes alternate between them",
                     "{number} 个 Slave（{addresses*}）都以 {subject} 的身份注册，路由在它们之间来回切换"),
                 advice: Problem.contested.entry.advice)
-        case .movedSlave:
-            Entry(
-                kind: .duplicateID, alert: "HearsayDivergence",
-                sentence: Text(
-                    "the address of slave {subject} is {address} at {others*}, but {addresses*} at {nodes*}",
-                    "Slave {subject} 的地址在 {others*} 上是 {address}，在 {nodes*} 上却是 {addresses*}"))
         case .sharedAddress:
             Entry(
                 level: .critical, alert: "HearsayCriticalProblem",
@@ -187,22 +181,14 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "give each broker an address that leads only to it (brokerIP1 and listenPort), then restart it",
                     "请为每个 Broker 配置只指向它自己的地址（brokerIP1 和 listenPort），然后重启。"),
                 several: Text("{count} addresses are each advertised by several brokers", "{count} 个地址各自被多个 Broker 注册"))
-        case .mostNodesDown:
-            Entry(
-                alert: "HearsayNodeDown",
-                sentence: Text(
-                    "half of the nodes or more cannot be reached: {nodes*}", "至少一半的节点无法访问：{nodes*}"),
-                advice: Text(
-                    "this may be a partition, and brokers that seem dead may run on its other side; check the network first, and change no broker's role",
-                    "这可能是网络分区，看似下线的 Broker 可能仍在另一侧运行。请先检查网络，不要切换任何 Broker 的角色。"))
         case .partition:
             Entry(
                 sentence: Text(
                     "the network is partitioned: {subject} has no connection to any peer, and heartbeats reach only some nodes",
                     "网络已分区：节点 {subject} 与其他节点均无连接，心跳只能到达部分节点"),
                 advice: Text(
-                    "check the network between {subject} and the other hosts. The brokers run, so change no broker's role",
-                    "请检查 {subject} 与其他主机之间的网络。Broker 仍在运行，请勿切换其角色。"))
+                    "check the network between {subject} and the other hosts, and the log of {subject}. The brokers run, so change no broker's role",
+                    "请检查 {subject} 与其他主机之间的网络，以及 {subject} 的日志。Broker 仍在运行，请勿切换其角色。"))
         case .brokerOutOfSight:
             Entry(
                 sentence: Text(
@@ -221,7 +207,9 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                 sentence: Text(
                     "{subject} does not answer here, but gossips with its peers[: {detail}]",
                     "节点 {subject} 对本机无响应，但仍在与其他节点进行 Gossip 通信[：{detail}]"),
-                advice: Text("it runs; check the network from here[ to {address}]", "该节点正在运行。请检查本机[到 {address} ]的网络。"))
+                advice: Text(
+                    "check the network from here[ to {address}], and whether the node's host loses packets; then read the node's log",
+                    "请检查本机[到 {address} ]的网络，以及该节点的主机是否丢包，然后查看节点日志。"))
         case .stoppedBroker:
             Entry(
                 level: .notice,
@@ -236,8 +224,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "broker group {subject} has no master at the nodes that answer",
                     "在有响应的节点上，Broker 组 {subject} 没有 Master"),
                 advice: Text(
-                    "change no broker's role until most nodes answer: the master may run on the other side of a partition",
-                    "在多数节点恢复响应之前，请勿切换 Broker 的角色：Master 可能仍在网络分区的另一侧运行。"),
+                    "change no broker's role until all nodes answer, or you have seen that the master is down: it may run on the other side of a partition",
+                    "在所有节点恢复响应或确认 Master 已下线之前，请勿切换 Broker 的角色：Master 可能仍在网络分区的另一侧运行。"),
                 several: Text(
                     "{count} broker groups have no master at the nodes that answer",
                     "在有响应的节点上，{count} 个 Broker 组没有 Master"))
@@ -341,7 +329,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "{subject} is isolated: no peer answers it, and it receives no heartbeats",
                     "节点 {subject} 已被隔离：其他节点均无响应，也收不到任何心跳"),
                 advice: Text(
-                    "check the network of {subject}, and keep clients away from it", "请检查 {subject} 的网络，并避免客户端使用该节点。"))
+                    "check the network of {subject} and its log, and keep clients away from it",
+                    "请检查 {subject} 的网络和日志，并避免客户端使用该节点。"))
         case .masterless:
             Entry(
                 alert: "HearsayGroupWithoutMaster", metricLabel: "masterless",
@@ -349,13 +338,13 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "broker group {subject} has no master, so producers cannot send to it",
                     "Broker 组 {subject} 没有 Master，生产者无法向其发送消息"),
                 advice: Text(
-                    "start {subject}:0, or promote a slave; if the group is meant to be read-only, set "
-                        + "brokerPermission=4 in its broker.conf",
-                    "请启动 {subject}:0，或把一个 Slave 切换为 Master。如果该组本应只读，请在 broker.conf 中设置 brokerPermission=4。"),
+                    "check on its host whether {subject}:0 runs. If it does, check its namesrvAddr and its network; if not, start it or promote a slave. If the group is meant to be read-only, set brokerPermission=4 in its broker.conf",
+                    "请先在主机上确认 {subject}:0 是否在运行。如果在运行，请检查其 namesrvAddr 和网络；否则请启动它，或把一个 Slave 切换为 Master。如果该组本应只读，请在 broker.conf 中设置 brokerPermission=4。"
+                ),
                 several: Text("{count} broker groups have no master", "{count} 个 Broker 组没有 Master"),
                 adviceForSeveral: Text(
-                    "producers cannot send to them; in each group, start the broker with id 0 or promote a slave",
-                    "生产者无法向其发送消息。请在每个组中启动 brokerId 为 0 的 Broker，或把一个 Slave 切换为 Master。"))
+                    "check on their hosts whether the masters run. If one does, check its namesrvAddr and its network; if not, start it or promote a slave",
+                    "请先在各主机上确认 Master 是否在运行。如果在运行，请检查其 namesrvAddr 和网络；否则请启动它，或把一个 Slave 切换为 Master。"))
         case .masterLost:
             Entry(
                 kind: .masterless, alert: "HearsayGroupWithoutMaster",
@@ -376,8 +365,9 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "{number} brokers register as {subject}, from {addresses*}, and the routes alternate between them",
                     "{number} 个 Broker（{addresses*}）都以 {subject} 的身份注册，路由在它们之间来回切换"),
                 advice: Text(
-                    "give each broker its own brokerName or brokerId in its broker.conf, then restart it",
-                    "请在 broker.conf 中为每个 Broker 配置唯一的 brokerName 或 brokerId，然后重启。"))
+                    "if the group has elections, check that each broker reaches its controller or its DLedger peers; otherwise give each broker its own brokerName or brokerId in its broker.conf, then restart it",
+                    "如果该组会自动选主，请确认每个 Broker 都能访问其 Controller 或 DLedger 成员；否则请在 broker.conf 中为每个 Broker 配置唯一的 brokerName 或 brokerId，然后重启。"
+                ))
         case .silentBroker:
             Entry(
                 sentence: Text("no node receives heartbeats from {subject}", "所有节点都收不到 {subject} 的心跳"),
@@ -424,9 +414,7 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                 sentence: Text(
                     "{nodes*} {nodes|has|have} missed a change of roles: {subject} is now {address}",
                     "{nodes*} 错过了一次主从切换：{subject} 现在是 {address}"),
-                advice: Text(
-                    "check the network from the brokers to {nodes*}; the next registration corrects the routes",
-                    "请检查 Broker 到 {nodes*} 的网络。下一次注册会更正路由。"),
+                advice: Text.pathFromBrokers.then("; the next registration corrects the routes", "下一次注册会更正路由。"),
                 several: Text(
                     "{nodes*} {nodes|has|have} missed a change of roles in {count} broker groups",
                     "{nodes*} 错过了 {count} 个 Broker 组的主从切换"))
@@ -435,8 +423,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                 alert: "HearsayBrokerLost", metricLabel: "lost",
                 sentence: Text("{subject} disappeared without unregistering", "{subject} 未注销就已下线"),
                 advice: Text(
-                    "check its process and its log[ on {host}]; if it was removed on purpose, this line goes away"
-                        + " after an hour", "请检查该 Broker [在 {host} 上]的进程和日志。如果是有意下线，此问题会在一小时后自动消失。"),
+                    "check its process and its log[ on {host}], and the network from that host; if it was removed on purpose, this line goes away after an hour",
+                    "请检查该 Broker [在 {host} 上]的进程和日志，以及该主机的网络。如果是有意下线，此问题会在一小时后自动消失。"),
                 several: Text("{count} brokers disappeared without unregistering", "{count} 个 Broker 未注销就已下线"),
                 adviceForSeveral: .checkBrokers)
         case .replacedMaster:
@@ -452,8 +440,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "{subject} is not ready: brokers register with other nodes, but none with {subject}",
                     "节点 {subject} 尚未就绪：Broker 只注册到了其他节点"),
                 advice: Text(
-                    "add {subject}[ ({address})] to namesrvAddr of every broker, or fix the network from the "
-                        + "brokers to it", "请把 {subject}[（{address}）] 加入每个 Broker 的 namesrvAddr，或修复 Broker 到该节点的网络。"))
+                    "check that the brokers' namesrvAddr lists {subject}[ ({address})], then the network from the brokers to it, then its log",
+                    "请确认 Broker 的 namesrvAddr 包含 {subject}[（{address}）]，然后检查 Broker 到该节点的网络，最后查看该节点的日志。"))
         case .allBrokersCut:
             Entry(
                 kind: .noBrokers, alert: "HearsayLinkCut",
@@ -461,8 +449,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "{subject} receives no heartbeats from {number} {number|broker|brokers}, and is not ready",
                     "节点 {subject} 收不到 {number} 个 Broker 的心跳，尚未就绪"),
                 advice: Text(
-                    "check the network from the brokers to {subject}[{unlisted?}, and that their namesrvAddr lists it][{unlisted?} ({address})]",
-                    "请检查 Broker 到 {subject} 的网络[{unlisted?}，并确认其 namesrvAddr 包含该节点][{unlisted?}（{address}）]。"))
+                    "check that the brokers' namesrvAddr lists {subject}[ ({address})], then the network from the brokers to it, then its log",
+                    "请确认 Broker 的 namesrvAddr 包含 {subject}[（{address}）]，然后检查 Broker 到该节点的网络，最后查看该节点的日志。"))
         case .noHeartbeats:
             Entry(
                 kind: .missing, alert: "HearsayLinkCut", metricLabel: "cut",
@@ -470,14 +458,12 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "{nodes*} {nodes|receives|receive} no heartbeats from {subject}[{brokers?} (read-only there)]",
                     "{nodes*} 收不到 {subject} 的心跳[{brokers?}（在该节点上只读）]"),
                 advice: Text(
-                    "check the network from {subject} to {nodes*}[{unlisted?}, and that its namesrvAddr lists {nodes*}]",
-                    "请检查 {subject} 到 {nodes*} 的网络[{unlisted?}，并确认其 namesrvAddr 包含 {nodes*}]。"),
+                    "check that the namesrvAddr of {subject} lists {nodes*}, then the network from {subject} to {nodes|that node|those nodes}, then {nodes|that node's log|their logs}",
+                    "请确认 {subject} 的 namesrvAddr 包含 {nodes*}，然后检查 {subject} 到节点的网络，最后查看节点日志。"),
                 several: Text(
                     "{nodes*} {nodes|receives|receive} no heartbeats from {count} brokers",
                     "{nodes*} 收不到 {count} 个 Broker 的心跳"),
-                adviceForSeveral: Text(
-                    "check the network from these brokers to {nodes*}[{unlisted?}, and that their namesrvAddr lists {nodes*}]",
-                    "请检查这些 Broker 到 {nodes*} 的网络[{unlisted?}，并确认其 namesrvAddr 包含 {nodes*}]。"))
+                adviceForSeveral: .pathFromBrokers)
         case .refused:
             Entry(
                 kind: .missing, alert: "HearsayRegistrationsRefused",
@@ -538,9 +524,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                 alert: "HearsayNodeDown",
                 sentence: Text("{subject} accepts connections but does not answer", "节点 {subject} 接受连接，但不响应请求"),
                 advice: Text(
-                    "check whether its process[ on {host}] is stopped, short of CPU or waiting for a disk; "
-                        + "restart it if it does not recover",
-                    "请检查[ {host} 上的]进程是否被暂停、CPU 是否不足、是否在等待磁盘。如果不能自行恢复，请重启该节点。"))
+                    "check whether its host loses packets, and whether its process[ on {host}] is stopped, short of CPU or waiting for a disk; restart it only if it does not answer on its own host either",
+                    "请检查其主机是否丢包，以及[ {host} 上的]进程是否被暂停、CPU 是否不足、是否在等待磁盘。只有在其本机上也无响应时，才重启该节点。"))
         case .nodeDown:
             Entry(
                 alert: "HearsayNodeDown",
@@ -605,9 +590,9 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "the address of {subject} is {address} at {others*}, but {addresses*} at {nodes*}",
                     "{subject} 的地址在 {others*} 上是 {address}，在 {nodes*} 上却是 {addresses*}"),
                 advice: Text(
-                    "if it moved, the old address is removed after its timeout; if both are running, give one of "
-                        + "them another brokerName or brokerId",
-                    "如果 Broker 已迁移，旧地址会在心跳超时后移除；如果两者都在运行，请修改其中一个的 brokerName 或 brokerId。"),
+                    "after a move or an election, the old address is removed after its timeout. If both stay, check their namesrvAddr and the network to the nodes; only if both have this name and id in their broker.conf, give one of them another brokerName or brokerId",
+                    "迁移或主从切换后，旧地址会在心跳超时后移除。如果两个地址一直存在，请检查它们的 namesrvAddr 以及到各节点的网络；只有两者的 broker.conf 中名称和 id 都相同时，才修改其中一个的 brokerName 或 brokerId。"
+                ),
                 several: Text(
                     "{count} broker ids are registered from more than one address", "{count} 个 brokerId 从多个地址注册"),
                 adviceForSeveral: .runDiff)
@@ -688,15 +673,6 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "check the network between their gossip ports, and the gossip settings of both",
                     "请检查节点 Gossip 端口之间的网络，以及双方的 gossip 配置。"),
                 several: Text("{count} pairs of nodes have no gossip connection", "{count} 对节点之间没有 Gossip 连接"))
-        case .unseenPeer:
-            Entry(
-                kind: .nodeMisfit, alert: "HearsayPeerUnreachable",
-                sentence: Text(
-                    "{subject} has no gossip connection to {nodes*}, which {nodes|was|were} not asked",
-                    "节点 {subject} 与 {nodes*} 之间没有 Gossip 连接，本次未查询后者"),
-                advice: Text(
-                    "run hearsay status for {nodes*}, and check the network between the gossip ports",
-                    "请对 {nodes*} 运行 hearsay status，并检查 Gossip 端口之间的网络。"))
         case .shutOut:
             Entry(
                 kind: .nodeMisfit, alert: "HearsayGossipMisfit",
@@ -735,7 +711,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "{subject} and {node} cannot gossip: one of them does not list the other",
                     "节点 {subject} 与 {node} 无法进行 Gossip 通信：其中一方的节点列表缺少另一方"),
                 advice: Text(
-                    "give both nodes the same list of nodes, and reload both (SIGHUP)", "请为两个节点设置相同的节点列表并重新加载（SIGHUP）。")
+                    "if one of them was removed on purpose, stop it; otherwise give both nodes the same list of nodes, and reload both (SIGHUP)",
+                    "如果其中一个节点是有意移除的，请将其停止；否则请为两个节点设置相同的节点列表并重新加载（SIGHUP）。")
             )
         case .otherProtocol:
             Entry(
@@ -964,6 +941,15 @@ extension Problem.Text {
             english + "[. {argument} has no route; if it is retired, run hearsay admin topic delete {argument}]",
             chinese + "[{argument} 已没有路由；如果它已弃用，请运行 hearsay admin topic delete {argument}。]")
     }
+
+    fileprivate func then(_ english: String, _ chinese: String) -> Self {
+        Self(self.english + english, self.chinese + chinese)
+    }
+
+    /// All parts that a heartbeat passes. A node cannot see which of them has failed.
+    fileprivate static let pathFromBrokers = Self(
+        "check that the brokers' namesrvAddr lists {nodes*}, then the network from the brokers to {nodes|that node|those nodes}, then {nodes|that node's log|their logs}",
+        "请确认 Broker 的 namesrvAddr 包含 {nodes*}，然后检查 Broker 到节点的网络，最后查看节点日志。")
     fileprivate static let runDiff = Self(
         "hearsay diff --all shows each difference and how to fix it", "运行 hearsay diff --all 可查看每项差异及处理方法。")
     fileprivate static let checkBrokers = Self(

@@ -21,8 +21,6 @@ package struct Statement: Hashable, Sendable {
         case commands
         /// Flags, which are set by any value.
         case refuses, unforced, expired
-        /// The flag for nodes that have never had the brokers, so that `namesrvAddr` may lack them.
-        case unlisted
     }
 
     package var problem: Problem

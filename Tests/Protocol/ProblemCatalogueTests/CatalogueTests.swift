@@ -88,7 +88,7 @@ import Testing
             .subject: "NAME", .argument: "NAME", .count: "20", .node: "ns-1", .ours: "A", .theirs: "B", .nodes: "ns-2",
             .others: "ns-1, ns-3", .brokers: "broker-a, broker-b", .host: "10.0.0.5", .address: "10.0.0.5:1",
             .addresses: "10.0.0.6:1, 10.0.0.7:1", .number: "2", .seconds: "75", .detail: "ERROR", .refuses: "true",
-            .unforced: "true", .unlisted: "true", .topics: "Orders, Payments", .commands: "COMMANDS",
+            .unforced: "true", .topics: "Orders, Payments", .commands: "COMMANDS",
         ]
         var lines: [String] = []
         for problem in Problem.allCases {

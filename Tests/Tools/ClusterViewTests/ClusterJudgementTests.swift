@@ -66,7 +66,11 @@ import Testing
                 }
             ], ["lostBroker a:0 5"]
         ),
-        ("a node is down", [node(1, [fine]), silent(2)], ["mostNodesDown nodes -", "nodeDown ns-2 -"]),
+        ("a node is down", [node(1, [fine]), silent(2)], ["nodeDown ns-2 -"]),
+        (
+            "all nodes are down", [silent(1), silent(2)],
+            ["mostNodesDown nodes -", "nodeDown ns-1 -", "nodeDown ns-2 -"]
+        ),
         ("a node hangs", [node(1, [fine]), node(2, [fine]), hung], ["nodeHung ns-3 -"]),
         (
             "a disk is full",
@@ -155,8 +159,9 @@ import Testing
         #expect(
             status.lines(colour: false).suffix(5) == [
                 "WARNINGS", "  broker group a has no master, so producers cannot send to it",
-                "    to do: start a:0, or promote a slave; if the group is meant to be read-only, set brokerPermission=4 in its "
-                    + "broker.conf", "", "NOT OK: broker group a has no master, so producers cannot send to it",
+                "    to do: check on its host whether a:0 runs. If it does, check its namesrvAddr and its network; if not, start it or "
+                    + "promote a slave. If the group is meant to be read-only, set brokerPermission=4 in its broker.conf",
+                "", "NOT OK: broker group a has no master, so producers cannot send to it",
             ])
     }
 

@@ -49,7 +49,7 @@ import Testing
                 "",
                 "DIVERGENCE", "  ns-2 is isolated: no peer answers it, and it receives no heartbeats",
                 "    effect: ns-2 receives no heartbeats from a:0",
-                "    to do: check the network of ns-2, and keep clients away from it",
+                "    to do: check the network of ns-2 and its log, and keep clients away from it",
                 "", "WARNINGS", "  ns-5 does not answer: no answer in time",
                 "    to do: start it, or check the network from here to 10.0.1.5:9876", "",
                 "NOT OK: ns-2 is isolated: no peer answers it, and it receives no heartbeats (and 1 more)",
@@ -74,25 +74,20 @@ import Testing
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys]
         let data = try encoder.encode(ClusterStatus(cluster: "c", [ours(1, [broker("a", 0, age: 50_000)]), silent(2)]))
-        let lead = "half of the nodes or more cannot be reached: ns-2"
         let parts = [
             #"{"brokers":[{"address":"127.0.0.1:10911","cluster":"C","id":0,"name":"a","nodes":{"ns-1":{"ageMillis":50000,"#,
             #""isLate":true,"kind":"heard","timeoutMillis":120000},"ns-2":{"kind":"unknown"}}}],"#,
             #""causes":[{"advice":"start it, or check the network from here to 10.0.1.2:9876","effects":[],"#,
             #""headline":"ns-2 does not answer: no answer in time","level":"warning","parts":["node ns-2"],"state":"unreachable"}],"#,
             #""cluster":"c","differenceGroups":[],"#,
-            #""findings":[{"advice":"\#(Statement(.mostNodesDown).advice)","kind":"mostNodesDown","level":"warning","#,
-            #""members":["ns-2"],"severity":"critical","subject":"nodes","text":"\#(lead)"},"#,
-            #"{"advice":"start it, or check the network from here to 10.0.1.2:9876","explainedBy":0,"kind":"nodeDown","#,
+            #""findings":[{"advice":"start it, or check the network from here to 10.0.1.2:9876","explainedBy":0,"kind":"nodeDown","#,
             #""level":"warning","severity":"critical","subject":"ns-2","text":"ns-2 does not answer: no answer in time"}],"#,
             #""isHealthy":false,"level":"warning","nodes":[{"address":"10.0.1.1:9876","brokers":1,"differsFrom":[],"isHung":false,"isUp":true,"#,
             #""name":"ns-1","peers":[],"software":"hearsay test","topics":7,"uptimeMillis":3600000},"#,
             #"{"address":"10.0.1.2:9876","error":"no answer in time","isHung":false,"isUp":false,"name":"ns-2","peers":[]}],"#,
-            #""problemGroups":[{"advice":"\#(Statement(.mostNodesDown).advice)","headline":"\#(lead)","kind":"mostNodesDown","#,
-            #""level":"warning","members":["ns-2"],"severity":"critical","subject":"nodes"},"#,
-            #"{"advice":"start it, or check the network from here to 10.0.1.2:9876","explainedBy":0,"#,
+            #""problemGroups":[{"advice":"start it, or check the network from here to 10.0.1.2:9876","explainedBy":0,"#,
             #""headline":"ns-2 does not answer: no answer in time","kind":"nodeDown","level":"warning","members":["ns-2"],"#,
-            #""severity":"critical","subject":"ns-2"}],"verdict":"NOT OK: \#(lead) (and 1 more)"}"#,
+            #""severity":"critical","subject":"ns-2"}],"verdict":"NOT OK: ns-2 does not answer: no answer in time"}"#,
         ]
         #expect(String(decoding: data, as: UTF8.self) == parts.joined())
     }

@@ -31,7 +31,7 @@ struct Scene: Sendable, CustomTestStringConvertible {
             rows: ["late a:0 ns-1|ns-2 38000"],
             words: [
                 "ns-2 has received no heartbeat from a:0 for 38 s, but ns-1 received a heartbeat 2.0 s ago",
-                "check the network from 127.0.0.1 to ns-2 (10.0.1.2:9876); ns-2 removes it in 82 s",
+                "check that the broker's namesrvAddr lists 10.0.1.2:9876, then the network from 127.0.0.1 to ns-2, then that node's log; ns-2 removes it in 82 s",
             ]),
         Scene(
             name: "a broker that everybody has lost is dead, not different",
@@ -57,7 +57,7 @@ struct Scene: Sendable, CustomTestStringConvertible {
             rows: ["missing a:0 ns-1|ns-2 38000"],
             words: [
                 "ns-2 removed a:0 38 s ago after its timeout, but ns-1 received a heartbeat 2.0 s ago",
-                "check the network from 10.0.0.5 to ns-2 (10.0.1.2:9876)",
+                "check that the broker's namesrvAddr lists 10.0.1.2:9876, then the network from 10.0.0.5 to ns-2, then that node's log",
             ]),
         Scene(
             name: "its connection closed",
@@ -94,7 +94,7 @@ struct Scene: Sendable, CustomTestStringConvertible {
                 ours(1, [broker("a", 0, age: 2_000)], events: [event(7, "registered", "a", ago: 90_000)]), ours(2, []),
             ],
             rows: ["missing a:0 ns-1|ns-2 90000"],
-            words: ["since it started 60 m 0 s ago", "check the network"]),
+            words: ["since it started 60 m 0 s ago", "namesrvAddr lists"]),
         // Sixty-four events later nobody knows any more.
         Scene(
             name: "forgotten why",
@@ -124,7 +124,7 @@ struct Scene: Sendable, CustomTestStringConvertible {
             rows: ["missing a:0 ns-1|ns-2 -"],
             words: [
                 "ns-2 does not list a:0, but ns-1 lists it",
-                "check the network from 10.0.0.5 to ns-2 (10.0.1.2:9876), and that the broker's namesrvAddr lists 10.0.1.2:9876",
+                "check that the broker's namesrvAddr lists 10.0.1.2:9876, then the network from 10.0.0.5 to ns-2, then that node's log",
             ]),
         Scene(
             name: "Apache's beside ours",
@@ -139,6 +139,13 @@ struct Scene: Sendable, CustomTestStringConvertible {
             ],
             rows: ["duplicateID a:0 ns-2,ns-3|ns-1 -"],
             words: ["the address of a:0 is 10.0.0.6:10911 at ns-2 and ns-3, but 10.0.0.5:10911 at ns-1"]),
+        Scene(
+            name: "two addresses of a slave",
+            nodes: [
+                ours(1, [broker("a", 1, age: 1, address: "h:1")]),
+                ours(2, [broker("a", 1, age: 80_000, address: "h:2")]),
+            ],
+            rows: ["missing a:1 ns-1|ns-2 -"], words: ["ns-2 lists a:1 at h:2, but ns-1 received a heartbeat"]),
         Scene(
             name: "two brokers in turns",
             nodes: [oursTorn(1, sinceMillis: 60_000), ours(2, [broker("a", 0, age: 1, address: "h:1")]), silent(3)],

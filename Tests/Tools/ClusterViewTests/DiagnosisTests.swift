@@ -54,6 +54,13 @@ import Testing
         status.contested = [.init(name: "a", id: 0, sinceMillis: 9, addresses: [fine.address, copy.address])]
     }
 
+    private static let elected = broker("a", 0, age: 400, address: "h:2")
+    private static func replaced(_ status: inout NodeStatus) {
+        status.lost = [
+            .init(cluster: "C", name: "a", id: 0, address: fine.address, sinceMillis: 50_000, isReplaced: true)
+        ]
+    }
+
     private static func order(_ status: inout NodeStatus) {
         status.brokenOrders = [.init(topic: "T", missing: ["a"])]
     }
@@ -63,12 +70,65 @@ import Testing
         ("all is well", [node(1, [fine]), node(2, [fine]), apache(3, [("a", 0, fine.address, "C")])], []),
         (
             "one witness outweighs a node's probes",
-            [node(1, [late], outage: .unreachableTopics), node(2, [fine])],
+            [node(1, [late], outage: .unreachableTopics), node(2, [fine]), node(3, [fine])],
             ["warning cut link a:0 ns-1 <- topicOutage"]
         ),
         (
+            "half of the nodes report an outage", [node(1, [late], outage: .unreachableTopics), node(2, [fine])],
+            ["critical cut link a:0 ns-1 <- topicOutage"]
+        ),
+        (
+            "two nodes are cut from the master, and clients ask one of them",
+            [node(1, [late], outage: .unreachableTopics), node(2, [late]), node(3, [fine])],
+            ["critical cut link a:0 ns-1, link a:0 ns-2 <- topicOutage"]
+        ),
+        (
+            "a node routes to the address that the master has left",
+            [node(1, [late], outage: .unreachableTopics), node(2, [elected]), node(3, [elected])],
+            ["critical cut link a:0 ns-1 <- topicOutage, duplicateID"]
+        ),
+        (
+            "an election after a crash", [node(1, [elected], replaced), node(2, [elected], replaced)],
+            ["warning gone broker a:0 127.0.0.1:10911 <- "]
+        ),
+        (
+            "the former master has returned as a slave",
+            [node(1, [elected, broker("a", 2, age: 400, address: fine.address)], replaced)], []
+        ),
+        ("a master has moved", [node(1, [late, elected]), node(2, [elected], lost(silence: nil))], []),
+        (
+            "an election during a partition",
+            [
+                node(1, [elected], gossip: peers([2: true, 3: false]), replaced),
+                node(2, [elected], gossip: peers([1: true, 3: false]), replaced),
+                node(3, [fine], gossip: peers([1: false, 2: false])),
+            ],
+            [
+                "critical partition link a:0 ns-3, peers ns-1 ns-3, peers ns-2 ns-3 <- duplicateID, nodeMisfit"
+            ]
+        ),
+        (
+            "a migration", [node(1, [fine], gossip: peers([2: false])), apache(2, [("a", 0, fine.address, "C")])], []
+        ),
+        (
+            "a broker omits a node of a migration", [node(1, [fine], gossip: peers([2: false])), apache(2, [])],
+            ["warning cut link a:0 ns-2 <- "]
+        ),
+        (
+            "a node that gossips does not hang",
+            [node(1, [fine], gossip: peers([2: true])), with(silent(2)) { $0.isHung = true }],
+            ["warning unseenFromHere operator ns-2 <- "]
+        ),
+        (
+            "a silence while a node hangs", [node(1, [late]), with(silent(2)) { $0.isHung = true }],
+            ["warning outOfSight broker a:0 <- ", "warning hung node ns-2 <- "]
+        ),
+        (
             "the node has not missed a heartbeat yet",
-            [node(1, [with(fine) { $0.connected = false }], outage: .unreachableTopics), node(2, [fine])],
+            [
+                node(1, [with(fine) { $0.connected = false }], outage: .unreachableTopics), node(2, [fine]),
+                node(3, [fine]),
+            ],
             ["notice undecided  <- topicOutage"]
         ),
         (
@@ -167,7 +227,7 @@ import Testing
         (
             "its peer receives the broker",
             [node(1, [late], gossip: peers([2: true], more: evidence(age: 900)), outage: .unreachableTopics)],
-            ["warning cut link a:0 ns-1 <- topicOutage"]
+            ["critical cut link a:0 ns-1 <- topicOutage"]
         ),
         (
             "its peer does not", [node(1, [late], gossip: peers([2: true], more: evidence(age: 80_000)))],
@@ -247,9 +307,13 @@ import Testing
 
     @Test func aCutOffNodeThatStillRoutesToTheMasterIsNotCritical() {
         let status = ClusterStatus(
-            cluster: "", [Self.node(1, [Self.late], outage: .unreachableTopics), Self.node(2, [Self.fine])])
+            cluster: "",
+            [
+                Self.node(1, [Self.late], outage: .unreachableTopics), Self.node(2, [Self.fine]),
+                Self.node(3, [Self.fine]),
+            ])
         #expect(status.exitStatus(failingOn: .critical) == 0 && status.strictExitStatus == 1)
-        #expect(status.findings.allSatisfy { $0.advice.hasPrefix("check the network") })
+        #expect(status.findings.allSatisfy { $0.advice.hasPrefix("check that the broker's namesrvAddr lists") })
     }
 
     @Test(arguments: [
@@ -263,12 +327,13 @@ import Testing
                 TopicReport.Outage(.unreachableTopics, broker: $0, topics: ["T"], count: 1, sinceMillis: 5)
             }
         }
-        let model = ClusterModel(cluster: "", readings: [cutOff, Self.node(2, groups.map { broker($0, 0, age: 400) })])
+        let peers = [2, 3].map { Self.node($0, groups.map { broker($0, 0, age: 400) }) }
+        let model = ClusterModel(cluster: "", readings: [cutOff] + peers)
         let outages = Verdict(model).attribution.problemGroups.filter { $0.kind == .topicOutage }
         #expect(outages.map(\.headline) == [headline] && outages.map(\.level) == [.warning])
         #expect(model.nodes[0].groupsWithFailingSends == [] && model.nodes[0].obstacles == [])
-        let alone = ClusterModel(cluster: "", readings: [cutOff]).nodes[0]
-        #expect(alone.groupsWithFailingSends == groups && alone.obstacles.map(\.broker) == groups)
+        let half = ClusterModel(cluster: "", readings: [cutOff, peers[0]]).nodes[0]
+        #expect(half.groupsWithFailingSends == groups && half.obstacles.map(\.broker) == groups)
     }
 
     @Test(arguments: [(400, "it has writable queues at a running master, but the node"), (80_000, "its sends fail")])
@@ -279,7 +344,8 @@ import Testing
             """#
         var answer = NodeAnswer<TopicState>("ns-1", .failure(.timeout))
         answer.content = try JSONDecoder().decode(TopicState.self, from: Data(json.utf8))
-        let diagnosis = Diagnosis([Self.node(1, [Self.late]), Self.node(2, [broker("a", 0, age: ageAtPeer)])])
+        let diagnosis = Diagnosis(
+            [Self.node(1, [Self.late])] + [2, 3].map { Self.node($0, [broker("a", 0, age: ageAtPeer)]) })
         let text = try #require(TopicCause.all([answer], nearest: nil, diagnosis: diagnosis) { _ in "" }.first).text
         #expect(text.hasPrefix(start), "\(text)")
     }
@@ -290,8 +356,18 @@ import Testing
             Self.node(1, [Self.fine]), Self.node(2, [excluded]), Self.node(3, [excluded]),
         ])
         #expect(
-            found.map(\.advice) == ["check the network from 127.0.0.1 to ns-2 (10.0.1.2:9876) and ns-3 (10.0.1.3:9876)"]
+            found.map(\.advice) == [
+                "check that the broker's namesrvAddr lists 10.0.1.2:9876 and 10.0.1.3:9876, then the network from 127.0.0.1 to ns-2 and ns-3, then their logs"
+            ]
         )
+    }
+
+    @Test func explainNamesTheFormerMasterAndNotTheElectedSlave() {
+        let asSlave = Self.with(event(1, "registered", "a", 2, ago: 90_000)) { $0.address = Self.elected.address }
+        let explanation = BrokerExplanation("a", [Self.node(1, [Self.elected], events: [asSlave], Self.replaced)])
+        let lines = explanation.lines(colour: false)
+        #expect(explanation.replicas.map(\.id) == [0])
+        #expect(lines.contains { $0.contains("the former a:0 at 127.0.0.1:10911 has not returned") }, "\(lines)")
     }
 
     @Test func routeNamesTheCauseThatANodeCannotSee() throws {

@@ -73,7 +73,7 @@ import Testing
                     + "has not answered for 38 s: 3 of 3 nodes, but it is not excluded because most hosts are silent",
                 "", "DIVERGENCE",
                 "  ns-0, ns-2, ns-3, ns-4, ns-6, ns-8 and ns-9 receive no heartbeats from a:0 (for 2 m 20 s)",
-                "    to do: check the network from a:0 to ns-0, ns-2, ns-3, ns-4, ns-6, ns-8 and ns-9",
+                "    to do: check that the namesrvAddr of a:0 lists ns-0, ns-2, ns-3, ns-4, ns-6, ns-8 and ns-9, then the network from a:0 to those nodes, then their logs",
             ])
         #expect(explanation.exitStatus == 1)
         #expect(explanation.errors == ["ns-7": "no answer in time"])

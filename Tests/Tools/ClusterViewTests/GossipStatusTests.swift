@@ -109,7 +109,7 @@ import Testing
         nodes[0].status = status("ns-1", brokers: [broker("a", 0, age: 2_000)])
         let found = ClusterComparison.differences(nodes)
         #expect(found.map(\.row) == ["missing a:0 ns-1|ns-2 77000"])
-        #expect(found[0].isReportedByNodes && found[0].advice.contains("check the network from 127.0.0.1 to ns-2"))
+        #expect(found[0].isReportedByNodes && found[0].advice.contains("then the network from 127.0.0.1 to ns-2"))
     }
 
     /// A digest says that something differs; where the keys are known it adds nothing.
@@ -156,7 +156,7 @@ import Testing
         #expect(
             other.replicas[ReplicaKey(name: "a", id: 0)]?.sight
                 == .learned(milliseconds: 4_000, origin: "ns-1", isProvisional: false))
-        let found = ClusterComparison.differences([ours(1, [broker("a", 0, age: 2_000)]), other])
+        let found = ClusterComparison.differences([ours(1, [broker("a", 0, age: 2_000, address: "h:1")]), other])
         #expect(found.map(\.row).first?.hasPrefix("missing a:0 ns-1|ns-2") == true)
         #expect(found[0].text == "ns-2 knows a:0 only from ns-1, but ns-1 received a heartbeat 2.0 s ago")
     }

@@ -60,8 +60,8 @@ import Testing
                 "",
                 "DIVERGENCE",
                 "  ns-2 receives no heartbeats from broker-a:0 (for 2 m 10 s)",
-                "    to do: check the network from 127.0.0.1 to ns-2 (127.0.0.1:9877); ns-2 keeps it as long as "
-                    + "a peer receives its heartbeats",
+                "    to do: check that the broker's namesrvAddr lists 127.0.0.1:9877, then the network from 127.0.0.1 to ns-2, "
+                    + "then that node's log; ns-2 keeps it as long as a peer receives its heartbeats",
                 "NOTICES",
                 "  ns-2 has just started and serves broker-b:0 from a peer's copy",
                 "    to do: nothing: the next registration (30 s) replaces the copy",
@@ -82,7 +82,7 @@ import Testing
         let lines = LiveScreen(width: 200, height: 24, colour: false).lines(cluster)
         #expect(lines.count == 24)
         #expect(lines.contains { $0.hasPrefix("zoo ") && $0.hasSuffix(" missing") })
-        #expect(lines.contains("  and 94 more brokers"))
+        #expect(lines.contains("  and 95 more brokers"))
         #expect(lines.contains { $0 == "  ns-2 has just started and waits for zoo:0" })
         #expect(lines.suffix(3) == (6...8).map { "  00:00:00 event \($0)" })
     }

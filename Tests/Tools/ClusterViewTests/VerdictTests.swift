@@ -68,11 +68,7 @@ import Testing
             [with(ours(1, [], gossip: differing("missingHere")), lost: true)], 0,
             "NOT OK: ns-1 receives no heartbeats from a:0"
         ),
-        (
-            [ours(1, fine, gossip: cut(from: 2))], 0,
-            "NOT OK: half of the nodes or more cannot be reached: ns-2 (and 1 more)"
-        ),
-        ([ours(1, fine, gossip: cut(from: 2, for: 900))], 0, "OK: 1 node is up (1 peer not asked); 1 broker"),
+        ([ours(1, fine, gossip: cut(from: 2))], 0, "OK: 1 node is up (1 peer not asked); 1 broker"),
     ]
 
     @Test(arguments: cases.indices) func verdict(_ index: Int) {

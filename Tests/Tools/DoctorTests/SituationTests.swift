@@ -80,7 +80,7 @@ import Testing
         .init(topics: [], sends: .allSucceed), .init(brokers: [], topics: [], sends: .allFail, cause: "no broker"),
         .init(
             servers: [cutOff], sends: .allFail, cause: "lost all", unchecked: "lost all",
-            prints: "network between them and this node"),
+            prints: "namesrvAddr lists this node, then the network"),
         .init(servers: [.always(1, "ns-1 has lost all brokers")], topics: [], sends: .allFail, cause: "lost all"),
         .init(servers: [.clientsOnly], sends: .allSucceed, prints: "does not report its problems"),
         .init(servers: [.clientsOnly], topics: [], sends: .unknown, unchecked: "name a topic"),

@@ -15,7 +15,7 @@ import Testing
 /// `status` and the critical alert's metric report an outage exactly if sends fail and no operator has ordered that.
 /// `explain`, `route` and `topics` call a topic writable exactly if sends succeed.
 /// `doctor` pages unless there is a writable master and each one takes sends. With `--send` that also holds for faults that only a
-/// message shows. `StoryBlame` checks every 5 s what the screens blame.
+/// message shows. `StoryBlame` checks every 5 s what the screens blame, and `StoryPager` that no outage goes without a page.
 ///
 /// `HEARSAY_STORIES=1-500` selects other seeds. docs/monitoring.md lists what no node can know, and no story draws that.
 @Suite(.slow) struct RandomStoryTests {
@@ -56,7 +56,6 @@ import Testing
                 )
                 return
             }
-            story.noteWitnesses()
             let blame = story.blame
             let wrong =
                 blame.settledMistakes(in: model) + (isPlanned && wasSound ? blame.alarms(in: model, since: start) : [])
@@ -104,7 +103,13 @@ private final class RandomStory {
         text =
             "\(cluster.mode.name), \(cluster.nodes.count) nodes, groups of \(cluster.groups.map(\.count)), \(cluster.topicsInUse)"
         moveClients()
-        cluster.onLook = { [unowned self] in look { $0.mistakes(in: cluster.model()) } }
+        let pager = StoryPager(cluster: cluster, damage: damage)
+        cluster.onLook = { [unowned self] in
+            look {
+                let model = cluster.model()
+                return $0.mistakes(in: model) + pager.mistakes(in: model, about: cluster.topicsInUse.filter(hasNoOrder))
+            }
+        }
     }
 
     private func look(_ check: (StoryBlame) -> [String]) {
@@ -115,16 +120,11 @@ private final class RandomStory {
 
     // MARK: The truth
 
-    var blame: StoryBlame { StoryBlame(cluster: cluster, damage: damage, witnesses: witnesses) }
+    var blame: StoryBlame { StoryBlame(cluster: cluster, damage: damage) }
 
-    /// By group: the processes of nodes that have received its master's heartbeats.
-    private var witnesses: [String: [SimulatedPlatform]] = [:]
-
-    func noteWitnesses() {
-        for master in cluster.masters where master.isUp && master.host.pause == nil {
-            let name = master.identity.name
-            witnesses[name, default: []] += cluster.running.filter { $0 !== cuts[name] }.compactMap(\.platform)
-        }
+    private func hasNoOrder(_ topic: String) -> Bool {
+        !drains.values.contains(true)
+            && !pasts.contains { $0[topic].map { $0.isDeleted || !$0.closed.isEmpty } == true }
     }
 
     /// Whether only planned steps have been taken.
@@ -262,6 +262,7 @@ private final class RandomStory {
             cluster.wait(seconds: 5)
             node.start()
         }
+        // A node that only learns a master cannot know that its port is closed, so a master does not get both that and a cut link.
         return [
             ("kill \(name)", runs, master.kill), ("\(name) loses power", runs, master.powerOff),
             ("\(name) hangs", runs, { master.host.pause(.process) }),
@@ -270,8 +271,14 @@ private final class RandomStory {
             ("\(name) returns empty", true, { restart(isEmpty: true) }),
             ("\(node.host.name) reboots without \(name)", runs, rebootWithoutBroker),
             ("\(name) hangs, and \(node.host.name) restarts", runs && node.isUp, hangAndRestartNode),
-            ("toggle the port of \(name)", runs && cluster.mode != .off, { master.isPortClosed.toggle() }),
-            ("toggle the link of \(name) to \((cuts[name] ?? node).host.name)", !isClosed(name), toggleCut),
+            (
+                "toggle the port of \(name)", runs && cluster.mode != .off && cuts[name] == nil,
+                { master.isPortClosed.toggle() }
+            ),
+            (
+                "toggle the link of \(name) to \((cuts[name] ?? node).host.name)",
+                !isClosed(name) && !master.isPortClosed, toggleCut
+            ),
         ]
     }
 
@@ -367,7 +374,7 @@ private final class RandomStory {
             ("rolling restart", true, restartInTurn), ("clients move", cluster.nodes.count > 1, moveClients),
             (
                 "\(node.host.name) loses all brokers",
-                cuts.isEmpty && !cluster.masters.contains { isClosed($0.identity.name) },
+                cuts.isEmpty && !cluster.masters.contains { isClosed($0.identity.name) || $0.isPortClosed },
                 { [self] in cut(cluster.groups.joined(), from: node, true) }
             ),
             ("kill \(node.host.name)", node.isUp && cluster.running.count > 1, node.kill),
@@ -392,6 +399,10 @@ private final class RandomStory {
             (
                 "split off and hide \(place) and \(name)", maySplit,
                 { episodes.partition(node, with: group, isHidden: true) }
+            ),
+            (
+                "split off \(place) and \(name) from the clients", maySplit,
+                { episodes.partitionFromClients(node, with: group) }
             ),
             (
                 "copy the name \(name)", group[0].takesRequests && cuts[name] == nil && !isClosed(name),

@@ -13,8 +13,6 @@ import Simulator
 struct StoryBlame {
     let cluster: StoryCluster
     let damage: StoryDamage
-    /// By group: the processes of nodes that have received its master's heartbeats.
-    let witnesses: [String: [SimulatedPlatform]]
 
     /// What `status` blames although it is sound. This must hold at every moment.
     func mistakes(in model: ClusterModel) -> [String] {
@@ -46,14 +44,6 @@ struct StoryBlame {
 
     private func isBroken(_ group: String) -> Bool { damage.has("broker \(group):0") || damage.has("port \(group):0") }
 
-    /// Whether a node has restarted since it last received a master that is cut from it. It then cannot know that it is listed.
-    private func mayDoubtList(_ node: SimulatedNode) -> Bool {
-        cluster.masters.contains { master in
-            damage.has(StoryDamage.link(master, node))
-                && witnesses[master.identity.name]?.contains { $0 === node.platform } != true
-        }
-    }
-
     // MARK: The screens
 
     private func mistake(_ cause: ClusterCause) -> String? {
@@ -73,10 +63,10 @@ struct StoryBlame {
 
     private func mistake(_ statement: Statement) -> String? {
         guard let blamed = parts(blamedBy: statement) else { return "status: unknown problem \(statement.problem)" }
-        let doubted = nodes(in: statement).filter { _ in statement.advice.contains("namesrvAddr") }
-        let isFair =
-            blamed.allSatisfy { $0.contains(where: damage.has) }
-            && (doubted.isEmpty || doubted.contains(where: mayDoubtList))
+        // No story breaks a namesrvAddr, but no screen can know that.
+        let isAboutLink = [.noHeartbeats, .cutOffTopics, .allBrokersCut, .noBrokers].contains(statement.problem)
+        let namesPath = statement.advice.contains(/namesrvAddr.*network.*log/)
+        let isFair = blamed.allSatisfy { $0.contains(where: damage.has) } && (namesPath || !isAboutLink)
         return isFair ? nil : "status: \(statement.sentence); \(statement.advice)"
     }
 
@@ -112,7 +102,7 @@ struct StoryBlame {
         case .isolated, .partition: return [cluster.nodes.map { gossip($0.host.name) }]
         case .noLink: return nodes.map { [gossip($0.host.name)] }
         case .nodeDown, .nodeUnseen: return [silence(of: subject)]
-        case .mostNodesDown, .allNodesDown: return nodes.map { silence(of: $0.host.name) }
+        case .allNodesDown: return nodes.map { silence(of: $0.host.name) }
         case .masterOutOfReach, .brokerOutOfSight: return [cluster.nodes.flatMap { silence(of: $0.host.name) }]
         case .unmappedBroker, .viewOutage: return [["view \(subject)"]]
         // Their advice is to wait, to look closer, or to complete an operator's own change.
@@ -158,10 +148,9 @@ struct StoryBlame {
     private func isFair(_ suspect: Suspect, about topic: String) -> Bool {
         switch suspect {
         case .masters(let groups): groups.allSatisfy(isBroken)
-        case .link(let groups, let node, let mayBeUnlisted):
+        case .link(let groups, let node):
             cluster.nodes.contains { cut in
                 cut.address == node && groups.allSatisfy { damage.has("link \($0):0 \(cut.host.name)") }
-                    && (!mayBeUnlisted || mayDoubtList(cut))
             }
         case .pending: true
         case .outOfSight: cluster.nodes.contains { damage.has("node \($0.host.name)") }

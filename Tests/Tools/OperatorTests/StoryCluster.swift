@@ -52,6 +52,7 @@ final class StoryCluster {
     private let applications: [RemotingConnection]
     private let dashboard: RemotingConnection?
 
+    var applicationHost: Host { platform.host }
     var world: World { script.cluster.world }
     var mode: GossipMode { script.cluster.options.mode }
     var nodes: [SimulatedNode] { script.cluster.nodes }

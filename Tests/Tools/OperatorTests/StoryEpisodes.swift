@@ -36,6 +36,16 @@ struct StoryEpisodes {
                 + (isHidden ? [hiding(node)] : []))
     }
 
+    /// The same, and the applications are on the near side, so that they reach neither the node nor the group.
+    func partitionFromClients(_ node: SimulatedNode, with group: [StoryBroker]) {
+        let asked = exchange(&cluster.asked, with: others(node))
+        let cuts: [Cut] = group.map { ("", cluster.applicationHost, $0.host) }
+        set(cuts, isCut: true)
+        partition(node, with: group, isHidden: false)
+        set(cuts, isCut: false)
+        cluster.asked = asked
+    }
+
     /// Runs a master of another RocketMQ cluster under the name of this one.
     func copyName(of master: StoryBroker) {
         let copy = cluster.copy(of: master)
@@ -73,16 +83,17 @@ struct StoryEpisodes {
         brokers.flatMap { broker in nodes.map { (StoryDamage.link(broker, $0), broker.host, $0.host) } }
     }
 
-    private func hold(cutting cuts: [Cut]) {
-        func set(_ isCut: Bool) {
-            for (_, one, other) in cuts {
-                cluster.world.cut(from: one, to: other, isCut)
-                cluster.world.cut(from: other, to: one, isCut)
-            }
+    private func set(_ cuts: [Cut], isCut: Bool) {
+        for (_, one, other) in cuts {
+            cluster.world.cut(from: one, to: other, isCut)
+            cluster.world.cut(from: other, to: one, isCut)
         }
-        set(true)
+    }
+
+    private func hold(cutting cuts: [Cut]) {
+        set(cuts, isCut: true)
         hold(cuts.map(\.part))
-        set(false)
+        set(cuts, isCut: false)
     }
 
     private func hold(_ parts: [String], seconds: Int = seconds) {

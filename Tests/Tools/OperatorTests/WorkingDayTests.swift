@@ -182,7 +182,7 @@ import Testing
         Story(
             testDescription: "the small side of a partition",
             steps: [
-                Step("split", end: .warning, "half of the nodes or more cannot be reached: ns-2 and ns-3") { day in
+                Step("split", end: .warning, "broker-2:0 reaches none of the nodes that answered") { day in
                     for machine in [Machine.node(1), .node(2), .broker(1)] {
                         day.now(.isolate(machine, for: 60_000_000_000))
                     }

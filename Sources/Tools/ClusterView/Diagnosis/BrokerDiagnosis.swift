@@ -12,7 +12,10 @@ struct BrokerDiagnosis: Sendable {
     }
 
     let key: ReplicaKey
+    let address: String?
     let state: PartState
+    /// The nodes that have it in their tables.
+    let listedAt: [String]
     let hasWitness: Bool
     /// Whether any node has it, or remembers it.
     let isKnown: Bool
@@ -25,13 +28,25 @@ struct BrokerDiagnosis: Sendable {
     /// Nil if there is nothing to blame the broker for.
     private(set) var brokenPart: BrokenPart?
 
-    /// - Parameter hasOnlySlaves: whether nodes serve slaves of its group, and none serves a master.
-    init(_ rule: BrokerRule, _ state: PartState, hasOnlySlaves: @autoclosure () -> Bool) {
+    /// - Parameters:
+    ///   - isHolder: see `BrokerRule.rank`.
+    ///   - hasOnlySlaves: whether nodes serve slaves of its group, and none serves a master.
+    init(_ rule: BrokerRule, _ state: PartState, isHolder: Bool, hasOnlySlaves: @autoclosure () -> Bool) {
         (key, self.state, hasWitness, links) = (rule.key, state, !rule.witnesses.isEmpty, rule.links)
-        isKnown = !rule.sightings.isEmpty
+        (address, isKnown) = (rule.address, !rule.sightings.isEmpty)
+        listedAt = rule.sightings.filter { !$0.isRemoved }.map(\.node)
         if state == .running { return }
         failure = failure(rule)
-        if key.id == 0, !state.isAlive, state != .undecided, hasOnlySlaves() { vacancy = vacancy(rule.readings) }
+        if !isHolder, !hasWitness, failure != nil {
+            // Its id is another broker's now, so the words must name its address.
+            failure?.statement.problem = .replacedMaster
+            failure?.statement.values[.address] = rule.address
+            brokenPart = failure.map { BrokenPart(state, ["broker \(key) \(rule.address ?? "")"], $0.statement) }
+            return
+        }
+        if isHolder, key.id == 0, !state.isAlive, state != .undecided, hasOnlySlaves() {
+            vacancy = vacancy(rule.readings)
+        }
         let noun = state == .contested ? "name" : state == .portSilent ? "port" : "broker"
         brokenPart =
             state == .undecided ? .undecided : statement(rule).map { BrokenPart(state, ["\(noun) \(key)"], $0) }

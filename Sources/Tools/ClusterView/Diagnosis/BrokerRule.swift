@@ -1,7 +1,8 @@
 import NodeReport
 import ProblemCatalogue
+import Remoting
 
-/// Decides the state of one broker, and of its links, from its sightings.
+/// Decides the state of one broker, and of its links, from its sightings. A broker is a name, an id and an address.
 struct BrokerRule {
     /// Nodes notice one shutdown or crash within so many milliseconds of each other.
     private static let simultaneous: Int64 = 15_000
@@ -9,20 +10,42 @@ struct BrokerRule {
     private static let apacheScan: Int64 = 10_000
 
     let key: ReplicaKey
+    /// Nil if no node knows it.
+    let address: String?
     let sightings: [Sighting]
     /// The nodes that have answered.
     let readings: [NodeReading]
     /// The sightings that show that the broker runs. One of them outweighs any number of nodes that receive nothing.
     let witnesses: [Sighting]
 
-    init(_ key: ReplicaKey, _ sightings: [Sighting], _ readings: [NodeReading]) {
-        (self.key, self.sightings, self.readings) = (key, sightings, readings)
+    /// - Parameter all: the sightings of its name and id, at any address.
+    init(_ key: ReplicaKey, at address: String?, _ all: [Sighting], _ readings: [NodeReading]) {
+        let sightings = all.filter { $0.isAt(address) }
+        (self.key, self.address, self.sightings, self.readings) = (key, address, sightings, readings)
         let onTime = sightings.filter { one in
-            one.isOnTime && !sightings.contains { $0.kind == .unregistered && $0.isAt(one.address) && $0.age < one.age }
+            one.isOnTime && !sightings.contains { $0.kind == .unregistered && $0.age < one.age }
         }
         // Apache's NameServer lists a dead broker until its timeout, so its list proves nothing before that.
-        let isListProof = sightings.allSatisfy { $0.kind == .listed || $0.age > $0.timeout + Self.apacheScan }
+        let isListProof = all.allSatisfy { $0.kind == .listed || $0.age > $0.timeout + Self.apacheScan }
         witnesses = onTime.isEmpty && isListProof ? sightings.filter { $0.kind == .listed } : onTime
+    }
+
+    /// One rule for each address that has had this name and id; at least one.
+    static func all(_ key: ReplicaKey, _ sightings: [Sighting], _ readings: [NodeReading]) -> [BrokerRule] {
+        let addresses: [String?] = Set(sightings.compactMap(\.address)).sorted()
+        return (addresses.isEmpty ? [nil] : addresses).map { BrokerRule(key, at: $0, sightings, readings) }
+    }
+
+    /// Of the brokers with one name and id, the one with the lowest rank holds the id.
+    func rank(in group: [BrokerRule]) -> (Int, Int, Int64, Int) {
+        let age = sightings.filter { $0.kind != .listed }.map(\.age).min() ?? .max
+        return (-witnesses.count, hasOtherID(in: group) ? 2 : isReplaced ? 1 : 0, age, -sightings.count)
+    }
+
+    private var isReplaced: Bool { sightings.contains(where: \.isReplaced) }
+
+    private func hasOtherID(in group: [BrokerRule]) -> Bool {
+        address != nil && group.contains { $0.key != key && $0.address == address && !$0.witnesses.isEmpty }
     }
 
     var contests: [NodeStatus.Contest] { readings.compactMap { $0.contest(over: key) } }
@@ -32,24 +55,23 @@ struct BrokerRule {
     /// The first rule that applies wins.
     ///
     /// - Parameters:
-    ///   - siblings: the witnesses of the group's other ids.
+    ///   - group: the rules of all brokers with its name.
+    ///   - isHolder: see `rank`.
     ///   - hasBlindSpot: see `NodeStates`.
-    func state(siblings: @autoclosure () -> [Sighting], hasBlindSpot: Bool) -> PartState {
+    func state(in group: [BrokerRule], isHolder: Bool, hasBlindSpot: Bool) -> PartState {
         if !contests.isEmpty { return .contested }
-        if witnesses.contains(where: { !$0.isAt(witnesses[0].address) }) { return .undecided }
-        if !witnesses.isEmpty { return portSilence != nil ? .portSilent : hasRivalJustLeft ? .undecided : .running }
-        let siblings = siblings()
-        let own = sightings.filter { one in !siblings.contains { $0.address != nil && $0.address == one.address } }
-        if own.isEmpty, !sightings.isEmpty { return .reassigned }
-        let newest = own.filter { $0.kind != .listed }.map(\.age).min() ?? 0
-        let latest = own.filter { $0.age <= newest + Self.simultaneous }.map(\.kind)
+        if !witnesses.isEmpty { return portSilence != nil ? .portSilent : hasRival(in: group) ? .undecided : .running }
+        if hasOtherID(in: group) || !isHolder && !isReplaced { return .reassigned }
+        let newest = sightings.filter { $0.kind != .listed }.map(\.age).min() ?? 0
+        let latest = sightings.filter { $0.age <= newest + Self.simultaneous }.map(\.kind)
         if latest.contains(.unregistered) { return isDrained ? .drainedAndStopped : .stopped }
-        if own.isEmpty, isStoppedAsPlanned { return .drainedAndStopped }
-        if own.contains(where: \.isRemoved), own.contains(where: \.mayOnlyLackItsPort) { return .undecided }
+        if sightings.isEmpty, isStoppedAsPlanned { return .drainedAndStopped }
+        if sightings.contains(where: \.isRemoved), sightings.contains(where: \.mayOnlyLackItsPort) { return .undecided }
         if latest.contains(.dropped), !latest.contains(.listed) { return .gone }
         let isOverdue =
-            own.isEmpty
-            ? !mayBeOnItsWay(siblings) : own.allSatisfy(\.isOverdue) || own.contains { $0.kind == .excluded }
+            sightings.isEmpty
+            ? !mayBeOnItsWay(group.flatMap(\.witnesses))
+            : sightings.allSatisfy(\.isOverdue) || sightings.contains { $0.kind == .excluded }
         return !isOverdue ? .undecided : hasBlindSpot ? .outOfSight : .silent
     }
 
@@ -61,11 +83,14 @@ struct BrokerRule {
         return isAnswered ? nil : probing.compactMap(\.portSilentMillis).min()
     }
 
-    /// Whether another address with its name and id has left since its last registration. That may have taken the id out of the
-    /// routes until its next one.
-    private var hasRivalJustLeft: Bool {
+    /// Whether another address with its name and id is on time at one of its witnesses, or has left since its last registration.
+    /// Either may have taken the id's place in the routes until its next registration.
+    private func hasRival(in group: [BrokerRule]) -> Bool {
         let registration = witnesses.map { $0.entry?.registrationAgeMillis ?? $0.age }.reduce(Waits.settlingMillis, min)
-        return sightings.contains { $0.isRemoved && !$0.isAt(witnesses[0].address) && $0.age < registration }
+        return group.filter { $0.key == key && $0.address != address }.contains { rival in
+            rival.witnesses.contains { witnesses.map(\.node).contains($0.node) }
+                || rival.sightings.contains { $0.isRemoved && $0.address != nil && $0.age < registration }
+        }
     }
 
     private var isDrained: Bool { readings.contains { $0.status?.drain(of: key.name) != nil } }
@@ -86,27 +111,22 @@ struct BrokerRule {
 
     // MARK: Its links
 
-    /// By node. It is empty unless the broker has a witness. Of a contested broker's addresses, the worst link counts.
+    /// By node. It is empty unless the broker has a witness.
     var links: [String: PartState] {
-        let byAddress = grouped(witnesses) { $0.address ?? "" }
-        guard byAddress.count == 1 || !byAddress.isEmpty && !contests.isEmpty else { return [:] }
-        var links: [String: PartState] = [:]
-        for node in readings {
-            let states = byAddress.map { link(to: node, $0) }
-            links[node.name] = [.cut, .refused, .awaited, .undecided].first(where: states.contains) ?? .ok
-        }
-        return links
+        guard let newest = witnesses.min(by: { $0.age < $1.age }) else { return [:] }
+        return Dictionary(readings.map { ($0.name, link(to: $0, newest)) }) { $1 }
     }
 
-    private func link(to node: NodeReading, _ witnesses: [Sighting]) -> PartState {
-        guard let newest = witnesses.min(by: { $0.age < $1.age }) else { return .undecided }
-        let own = sightings.first { $0.node == node.name && $0.isAt(newest.address) }
+    private func link(to node: NodeReading, _ newest: Sighting) -> PartState {
+        let own = sightings.first { $0.node == node.name }
         if own?.kind == .listed || witnesses.contains(where: { $0.node == node.name }) { return .ok }
+        // Apache's NameServer lists only one address for an id, although it may receive several.
+        if node.status == nil, node.groups?[key.name]?.brokerAddrs[key.id] != nil { return .undecided }
         let slack = newest.slack
         var silence = own?.age ?? node.status?.uptimeMillis ?? .max
         if let own, !own.isRemoved {
             if !own.isLate { return .undecided }
-        } else if let (departure, ago) = node.lastEvent(of: key, ReplicaWords.departures) {
+        } else if let (departure, ago) = node.lastEvent(of: key, at: address, ReplicaWords.departures) {
             if [.refused, .conflict].contains(departure.kind) { return .refused }
             if own == nil, departure.kind == .connectionClosed { silence = ago }
         } else if own == nil, !node.reportsNoBrokers {

@@ -41,7 +41,7 @@ extension BrokerDiagnosis {
     /// Why these nodes lack the broker, or receive it late.
     func cause(at nodes: [String]) -> ClusterDifference.Cause {
         if state == .stopped || state == .drainedAndStopped { return .unregistered }
-        if links.isEmpty { return hasWitness ? .noHeartbeats : .brokerSilent }
+        if !hasWitness { return .brokerSilent }
         let states = nodes.compactMap { links[$0] }
         if states.contains(.cut) { return .noHeartbeats }
         return states.contains(.refused) ? .refused : states.contains(.awaited) ? .justStarted : .noHeartbeats

@@ -15,18 +15,16 @@ struct NodeStates: Sendable {
         let peers = readings.flatMap { $0.gossip?.peers ?? [] }
         let states = readings.map { Self.state(of: $0, peers) }
         byName = Dictionary(zip(readings.map(\.name), states)) { first, _ in first }
-        hasBlindSpot =
-            states.contains { [.unreachable, .unseenFromHere, .refusing].contains($0) } || Self.missesNodes(readings)
+        hasBlindSpot = states.contains { $0 != .up && $0 != .down } || Self.missesNodes(readings)
     }
 
     private static func state(of node: NodeReading, _ peers: [GossipReport.Peer]) -> PartState {
         if node.isUp { return .up }
-        if node.isHung { return .hung }
         if node.isRefusing { return .refusing }
         let gossips = peers.contains {
             $0.name == node.name && $0.connected && $0.lastExchangeMillis ?? .max <= exchangeLimit
         }
-        return gossips ? .unseenFromHere : node.isPortClosed ? .down : .unreachable
+        return gossips ? .unseenFromHere : node.isHung ? .hung : node.isPortClosed ? .down : .unreachable
     }
 
     /// Whether the cluster has more nodes than those that were asked and their connected peers.

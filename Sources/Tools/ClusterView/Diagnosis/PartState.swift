@@ -9,7 +9,7 @@ package enum PartState: String, Sendable, Encodable {
     case unseenFromHere
     /// Its host refuses the connection.
     case down
-    /// It accepts the connection, and does not answer.
+    /// It accepts the connection, and answers neither here nor a peer.
     case hung
     /// The connection times out, or fails on the way.
     case unreachable
@@ -24,7 +24,7 @@ package enum PartState: String, Sendable, Encodable {
     case contested
     /// It has a witness, but its port answers no probe.
     case portSilent
-    /// An election has given it another id.
+    /// An election has given it another id, or it has moved to another address.
     case reassigned
     /// It has unregistered, with a drain mark or without one.
     case drainedAndStopped, stopped

@@ -29,6 +29,8 @@ struct Sighting: Sendable {
     var entry: NodeStatus.Broker?
     /// Since it registered for the first time, or returned; nil if the node's events do not reach back so far.
     var returned: Int64?
+    /// Whether the node has lost it, and an election has given its id to another broker.
+    var isReplaced = false
 
     var isRemoved: Bool { [.dropped, .expired, .unregistered].contains(kind) }
     var lateAfter: Int64 { entry?.lateAfter ?? Lateness.assumed(timeout: timeout) }
@@ -79,21 +81,23 @@ extension NodeReading {
         }
         let events = Dictionary(grouping: status.events) { ReplicaKey(name: $0.broker ?? "", id: $0.id ?? -1) }
         var all = entries(of: status, events)
-        func addRemoval(_ key: ReplicaKey, _ kind: Kind, _ cluster: String?, _ address: String?, age: Int64) {
-            if all[key]?.contains(where: { $0.isAt(address) }) == true { return }
-            all[key, default: []].append(Sighting(node: name, kind: kind, cluster: cluster, address: address, age: age))
+        func addRemoval(_ key: ReplicaKey, _ removal: Sighting) {
+            if all[key]?.contains(where: { $0.isAt(removal.address) }) != true { all[key, default: []].append(removal) }
         }
         // A node reports a broker as lost only until it returns, so that is later than any unregistration.
-        for lost in status.lost ?? [] where lost.isReplaced != true {
+        for lost in status.lost ?? [] {
             let key = ReplicaKey(name: lost.name, id: lost.id)
             // A learned broker had no connection that could close.
             let hasClosed = lost.silenceMillis == nil && events[key]?.last?.kind != .learnedDropped
-            addRemoval(key, hasClosed ? .dropped : .expired, lost.cluster, lost.address, age: lost.duration)
+            var removal = Sighting(node: name, kind: hasClosed ? .dropped : .expired, cluster: lost.cluster)
+            (removal.address, removal.age, removal.isReplaced) = (lost.address, lost.duration, lost.isReplaced == true)
+            addRemoval(key, removal)
         }
         for event in status.events.reversed() where event.kind == .unregistered {
-            let key = ReplicaKey(name: event.broker ?? "", id: event.id ?? 0)
+            let age = max(0, status.wallMillis - event.wallMillis)
             addRemoval(
-                key, .unregistered, event.cluster, event.address, age: max(0, status.wallMillis - event.wallMillis))
+                ReplicaKey(name: event.broker ?? "", id: event.id ?? 0),
+                Sighting(node: name, kind: .unregistered, cluster: event.cluster, address: event.address, age: age))
         }
         return all
     }

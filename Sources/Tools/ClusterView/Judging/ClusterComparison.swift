@@ -29,7 +29,7 @@ public enum ClusterComparison {
             unreachable(readings, diagnosis) + links(readings) + replicas(readings, diagnosis) + keyValues(readings)
             + routing(readings)
             + (topics?.differences(readings) ?? [])
-        return merged(direct, with: reported(readings, diagnosis), readings, diagnosis).map { difference in
+        return merged(direct, with: reported(readings), readings, diagnosis).map { difference in
             // The nodes advise to run `hearsay diff`. If their report is still here, it has found no details.
             guard difference.isReportedByNodes, difference.broker == nil else { return difference }
             var difference = difference
@@ -53,7 +53,7 @@ public enum ClusterComparison {
     static func brokerDifferences(_ readings: [NodeReading], _ diagnosis: Diagnosis) -> [ClusterDifference] {
         merged(
             links(readings) + replicas(readings, diagnosis) + routing(readings) + RouteComparison(readings).differences,
-            with: reported(readings, diagnosis), readings, diagnosis)
+            with: reported(readings), readings, diagnosis)
     }
 
     /// Those of `later` that were there in `earlier` too: what changes from one reading to the next is under way.
@@ -89,44 +89,54 @@ public enum ClusterComparison {
         let tables = readings.map(\.replicas)
         var differences: [ClusterDifference] = []
         for key in Set(tables.flatMap(\.keys)).sorted() {
-            let views = zip(readings, tables).compactMap { reading, table in
-                reading.isUp ? ReplicaView(node: reading, replica: table[key]) : nil
-            }
-            let broker = diagnosis.broker(key)
-            differences += missing(broker, views, diagnosis) + late(broker, views)
-            differences += contested(broker, views) ?? moved(key, views)
+            let listed = zip(readings, tables).filter(\.0.isUp).map { ReplicaView(node: $0, replica: $1[key]) }
+            let claimants = diagnosis.brokers[key] ?? []
+            let broker =
+                claimants.first { one in listed.contains { $0.replica?.address == one.address } }
+                ?? diagnosis.broker(key)
+            // The brokers of a contested id take turns, so it does not matter which of them a node has now.
+            let isContested = broker.state == .contested
+            let views = isContested ? listed : listed.map { $0.limited(to: broker.address) }
+            let cut = (isContested ? claimants : [broker]).flatMap { $0.nodes(whoseLinkIs: .cut) }
+            differences += missing(broker, views) + late(key, views, cut: cut) + contested(broker, views)
         }
         return differences + clusterNames(readings)
     }
 
-    private static func missing(_ broker: BrokerDiagnosis, _ views: [ReplicaView], _ diagnosis: Diagnosis)
-        -> [ClusterDifference]
-    {
-        let (key, there) = (broker.key, views.filter { $0.sight.isNotFirstHand })
-        let here = views.filter { !$0.sight.isNotFirstHand }
+    private static func missing(_ broker: BrokerDiagnosis, _ views: [ReplicaView]) -> [ClusterDifference] {
+        let (key, here) = (broker.key, views.filter { !$0.sight.isNotFirstHand })
+        // A node that has another master in its place sends its producers there, which is worse than having none.
+        let astray = views.filter { key.id == 0 && $0.otherAddress != nil }
+        if !astray.isEmpty {
+            let others = distinct(astray.compactMap(\.otherAddress)).listed
+            let split = ClusterDifference(
+                .duplicateID, "\(key)", broker: key.name, here: views.filter { $0.replica != nil }.map(\.node.name),
+                there: astray.map(\.node.name),
+                Statement(.duplicateID, "\(key)", [.address: broker.address, .addresses: others]))
+            return missing(broker, views.filter { $0.otherAddress == nil }) + [split]
+        }
+        let there = views.filter(\.sight.isNotFirstHand)
         guard !there.isEmpty, !here.isEmpty else { return [] }
         let names = there.map(\.node.name)
         let (words, cause) = (ReplicaWords(key: key, here: here, there: there), broker.cause(at: names))
         let isCopied = cause == .justStarted && there.allSatisfy { $0.sight.isServed == true && $0.node.hasJustStarted }
         let isCut = names.contains { broker.links[$0] == .cut }
-        let mayBeUnlisted = diagnosis.mayBeUnlisted(names[0], by: key)
         return [
             ClusterDifference(
                 kind: .missing, subject: "\(key)", broker: key.name, here: here.map(\.node.name), there: names,
                 sinceMillis: words.missingSince, text: words.missingText,
-                advice: words.missingAdvice(cause, isCut: isCut, mayBeUnlisted: mayBeUnlisted),
-                cause: cause, statement: isCopied ? Statement(.copiedBrokers, "\(key)", [.nodes: names.listed]) : nil,
-                mayBeUnlisted: mayBeUnlisted)
+                advice: words.missingAdvice(cause, isCut: isCut),
+                cause: cause, statement: isCopied ? Statement(.copiedBrokers, "\(key)", [.nodes: names.listed]) : nil)
         ]
     }
 
     /// The nodes that still have a broker whose link to them is cut.
-    private static func late(_ broker: BrokerDiagnosis, _ views: [ReplicaView]) -> [ClusterDifference] {
+    private static func late(_ key: ReplicaKey, _ views: [ReplicaView], cut: [String]) -> [ClusterDifference] {
         let having = views.filter { !$0.sight.isNotFirstHand }
-        let there = having.filter { broker.links[$0.node.name] == .cut }
-        let here = having.filter { broker.links[$0.node.name] != .cut }
+        let there = having.filter { cut.contains($0.node.name) }
+        let here = having.filter { !cut.contains($0.node.name) }
         guard !there.isEmpty, !here.isEmpty else { return [] }
-        let (key, words) = (broker.key, ReplicaWords(key: broker.key, here: here, there: there))
+        let words = ReplicaWords(key: key, here: here, there: there)
         var difference = ClusterDifference(
             .late, "\(key)", broker: key.name, here: here.map(\.node.name), there: there.map(\.node.name),
             Statement(.noHeartbeats, "\(key)"))
@@ -139,29 +149,14 @@ public enum ClusterComparison {
         return [difference]
     }
 
-    /// Several brokers that register under one name and id; nil if there is only one.
-    private static func contested(_ broker: BrokerDiagnosis, _ views: [ReplicaView]) -> [ClusterDifference]? {
-        guard broker.state == .contested, let statement = broker.brokenPart?.statement else { return nil }
+    /// Several brokers that register under one name and id.
+    private static func contested(_ broker: BrokerDiagnosis, _ views: [ReplicaView]) -> [ClusterDifference] {
+        guard broker.state == .contested, let statement = broker.brokenPart?.statement else { return [] }
         let told = views.compactMap { view in view.node.contest(over: broker.key).map { (view.node.name, $0) } }
         return [
             ClusterDifference(
                 .duplicateID, "\(broker.key)", broker: broker.key.name, there: told.map(\.0),
                 since: told.map(\.1.sinceMillis).max(), isReported: true, statement)
-        ]
-    }
-
-    /// One id at two addresses: a broker that moved, or two that claim to be the same.
-    private static func moved(_ key: ReplicaKey, _ views: [ReplicaView]) -> [ClusterDifference] {
-        let sides = sides(views) { $0.replica?.address }
-        guard sides.count > 1 else { return [] }
-        let others = sides.dropFirst()
-        return [
-            ClusterDifference(
-                .duplicateID, "\(key)", broker: key.name, here: sides[0].members.map(\.node.name),
-                there: others.flatMap(\.members).map(\.node.name),
-                Statement(
-                    key.id == 0 ? .duplicateID : .movedSlave, "\(key)",
-                    [.address: sides[0].value, .addresses: others.map(\.value).listed]))
         ]
     }
 
@@ -282,6 +277,13 @@ extension ClusterComparison {
 struct ReplicaView {
     var node: NodeReading
     var replica: NodeReading.Replica?
+    /// The address of another broker that the node has under this name and id.
+    var otherAddress: String?
+
+    func limited(to address: String?) -> ReplicaView {
+        guard let address, let replica, replica.address != address else { return self }
+        return ReplicaView(node: node, otherAddress: replica.address)
+    }
 
     var sight: ReplicaSight { replica?.sight ?? .missing }
     var isLate: Bool { replica?.isLate == true }

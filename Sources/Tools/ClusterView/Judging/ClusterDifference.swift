@@ -102,8 +102,6 @@ public struct ClusterDifference: Hashable, Sendable, Encodable {
     var statement: Statement?
     /// Why `broker` takes no sends at the nodes where it is read-only or omitted, if they all give one reason.
     var obstacle: SendObstacle?
-    /// Whether the nodes that lack the broker have no record of it, so that its `namesrvAddr` may lack them.
-    var mayBeUnlisted = false
     var blamed: BrokenPart?
     /// The index of its cause in `causes`; nil if it has none.
     package var explainedBy: Int?

@@ -33,7 +33,7 @@ public struct ClusterFinding: Hashable, Sendable, Encodable {
     var rank: Int { problem.rank(at: level) }
 
     /// Whether `hearsay diff` reports the same as a difference between nodes.
-    var isDifference: Bool { [.mostNodesDown, .nodeDown, .nodeHung, .nodeMisfit].contains(kind) }
+    var isDifference: Bool { [.allNodesDown, .nodeDown, .nodeHung, .nodeMisfit].contains(kind) }
 
     private enum CodingKeys: CodingKey {
         case kind, level, severity, subject, sinceMillis, text, advice, cluster, members, explainedBy

@@ -4,7 +4,6 @@
 import Basics
 import NodeReport
 import ProblemCatalogue
-import Remoting
 import TerminalText
 
 /// What follows from all that is known of a cluster. A pure function of the model.
@@ -21,41 +20,28 @@ struct ClusterJudgement {
 
     /// The gravest first, then by subject.
     var findings: [ClusterFinding] {
-        let rows = model.brokersByID
+        let rows = model.brokers
         // A misfit is the reason why a node has no peer.
         let lists = oldLists + (misfits.isEmpty ? Self.loneNodes(readings) : [])
-        let nodes =
-            unreachableMajority + readings.flatMap(node) + misfits + unseenPeers + lists + Self.reported(readings)
+        let nodes = allNodesDown + readings.flatMap(node) + misfits + lists + Self.reported(readings)
         let topics = outages(rows) + droppedTopics + differingRoutes(model.differences)
-        let groups = brokers(rows) + replacedMasters(rows) + unprobed(rows) + routing
+        let groups = brokers(rows) + unprobed(rows) + routing
         // A topic that has lost its route is more than a name that clients ask for in vain.
         let lost = Set(topics.flatMap { $0.members ?? [] })
         return (nodes + topics + groups).filter {
             $0.kind != .missingTopic || $0.level != .notice || !lost.contains($0.statement.values[.subject] ?? "")
         }.sorted {
-            ($0.rank, $0.subject, $0.cluster ?? "") < ($1.rank, $1.subject, $1.cluster ?? "")
+            ($0.rank, $0.subject, $0.cluster ?? "", $0.text) < ($1.rank, $1.subject, $1.cluster ?? "", $1.text)
         }
     }
 
     // MARK: Nodes
 
-    /// A finding if half of the cluster's nodes or more cannot be reached, from here or by gossip from the nodes that were asked.
-    private var unreachableMajority: [ClusterFinding] {
-        let down = readings.filter { !$0.isUp && $0.failure == .nodeDown }.map(\.name)
-        if down.count == readings.count {
-            return down.count < 2
-                ? [] : [ClusterFinding(Statement(.allNodesDown, "nodes", [.nodes: down.listed]), members: down)]
-        }
-        // A node that does not answer may be one of these peers, under its address.
-        let asked = readings.names
-        let peers = Dictionary(
-            grouping: readings.flatMap { $0.gossip?.peers ?? [] }.filter { !asked.contains($0.name) }, by: \.label)
-        let silent = peers.filter { $1.allSatisfy { !$0.connected && $0.downMillis ?? 0 >= Waits.connectingMillis } }
-            .keys.sorted()
-        let unreachable = silent.count > down.count ? silent : down
-        let total = max(readings.count, readings.map { 1 + ($0.gossip?.peers.count ?? 0) }.max() ?? 0)
-        guard 2 * unreachable.count >= total else { return [] }
-        return [ClusterFinding(Statement(.mostNodesDown, "nodes", [.nodes: unreachable.listed]), members: unreachable)]
+    /// A single node has only its own line.
+    private var allNodesDown: [ClusterFinding] {
+        guard readings.count > 1, readings.allSatisfy({ !$0.isUp && $0.failure == .nodeDown }) else { return [] }
+        let names = readings.map(\.name)
+        return [ClusterFinding(Statement(.allNodesDown, "nodes", [.nodes: names.listed]), members: names)]
     }
 
     private func node(_ reading: NodeReading) -> [ClusterFinding] {
@@ -84,26 +70,8 @@ struct ClusterJudgement {
         let missed = model.differences.filter { $0.cause == .noHeartbeats && $0.there.contains(node) }
         var statement = reported
         (statement.problem, statement.values[.number]) = (.allBrokersCut, "\(cut.count)")
-        if !missed.isEmpty, missed.allSatisfy(\.mayBeUnlisted) { statement.values[.unlisted] = "true" }
         return ClusterFinding(
             statement, since: missed.compactMap(\.sinceMillis).max(), members: cut.map(\.description), blaming: blamed)
-    }
-
-    /// Peers that were not asked, and to which an asked node has no connection. They may well be running.
-    private var unseenPeers: [ClusterFinding] {
-        // A node that does not answer may be such a peer, under its address.
-        guard readings.allSatisfy(\.isUp) else { return [] }
-        let known = readings.names.union(model.differences.filter(\.isMisfit).map(\.subject))
-        return readings.compactMap { reading in
-            let peers = (reading.gossip?.peers ?? []).filter {
-                !$0.connected && !known.contains($0.name) && $0.downMillis ?? 0 >= Waits.connectingMillis
-            }
-            if peers.isEmpty { return nil }
-            let names = peers.map { $0.label }
-            return ClusterFinding(
-                Statement(.unseenPeer, reading.name, [.nodes: names.listed]),
-                since: peers.compactMap(\.downMillis).max(), blaming: diagnosis.isolation(of: reading.name))
-        }
     }
 
     /// Nodes that have not been given the list of nodes that was asked.
@@ -148,7 +116,7 @@ struct ClusterJudgement {
 
     /// The brokers that do not work, and the groups that have only slaves.
     private func brokers(_ rows: [ClusterModel.BrokerRow]) -> [ClusterFinding] {
-        diagnosis.brokers.values.flatMap { broker in
+        diagnosis.brokers.values.joined().flatMap { broker in
             let failure = broker.failure.map {
                 ClusterFinding($0.statement, since: $0.sinceMillis, cluster: $0.cluster, blaming: broker.brokenPart)
             }
@@ -178,21 +146,6 @@ struct ClusterJudgement {
             guard let all = reports[[row.name, "\(row.id)", row.address]], all.allSatisfy({ $0.unprobed == true })
             else { return nil }
             return ClusterFinding(Statement(.unprobedBroker, "\(row.name):\(row.id)"), cluster: row.cluster)
-        }
-    }
-
-    /// The former masters that have not returned under any id since an election. The state of their id is their successor's.
-    private func replacedMasters(_ rows: [ClusterModel.BrokerRow]) -> [ClusterFinding] {
-        var oldest: [ReplicaKey: NodeStatus.Lost] = [:]
-        for one in readings.flatMap({ $0.status?.lost ?? [] }) where one.isReplaced == true {
-            let key = ReplicaKey(name: one.name, id: one.id)
-            let hasReturned = rows.contains { $0.name == one.name && $0.address == one.address }
-            if !hasReturned, one.duration >= oldest[key]?.duration ?? 0 { oldest[key] = one }
-        }
-        return oldest.map { key, one in
-            let statement = Statement(
-                .replacedMaster, "\(key)", [.host: "\(host(of: one.address))", .address: one.address])
-            return ClusterFinding(statement, since: one.duration, cluster: one.cluster)
         }
     }
 }

@@ -229,39 +229,24 @@ public struct ClusterModel: Sendable {
 
     /// All brokers that any node lists, sorted by cluster, name, id and address. If nodes have different addresses for one id, each
     /// address has its row.
-    public var brokers: [BrokerRow] { rows(byAddress: true) }
-
-    /// One row for each id of a group, with the address at the first node that has it. Problems are reported by id.
-    var brokersByID: [BrokerRow] { rows(byAddress: false) }
-
-    private func rows(byAddress: Bool) -> [BrokerRow] {
-        struct Key: Hashable, Comparable {
-            var cluster: String
-            var name: String
-            var id: Int64
-            var address: String
-            static func < (left: Key, right: Key) -> Bool {
-                (left.cluster, left.name, left.id, left.address) < (right.cluster, right.name, right.id, right.address)
-            }
-        }
-        let tables = nodes.map(\.reading.replicas)
-        var rows: [Key: BrokerRow] = [:]
-        for (index, table) in tables.enumerated() {
-            for (replica, seen) in table {
-                let key = Key(
-                    cluster: seen.cluster, name: replica.name, id: replica.id, address: byAddress ? seen.address : "")
-                var row =
-                    rows[key]
-                    ?? BrokerRow(
-                        cluster: key.cluster, name: key.name, id: key.id, address: seen.address, topics: nil,
-                        sights: nodes.map { $0.reading.isUp ? .missing : .unknown })
+    public var brokers: [BrokerRow] {
+        let absent: [ReplicaSight] = nodes.map { $0.reading.isUp ? .missing : .unknown }
+        var rows: [BrokerRow: BrokerRow] = [:]
+        for (index, node) in nodes.enumerated() {
+            for (replica, seen) in node.reading.replicas {
+                // The row before any node has filled it.
+                let key = BrokerRow(
+                    cluster: seen.cluster, name: replica.name, id: replica.id, address: seen.address, sights: absent)
+                var row = rows[key] ?? key
                 if let topics = seen.topics { row.topics = max(row.topics ?? 0, topics) }
                 row.sights[index] = seen.sight
                 row.lateAfter[index] = seen.lateAfter
                 rows[key] = row
             }
         }
-        return rows.sorted { $0.key < $1.key }.map(\.value)
+        return rows.values.sorted {
+            ($0.cluster, $0.name, $0.id, $0.address) < ($1.cluster, $1.name, $1.id, $1.address)
+        }
     }
 }
 

@@ -83,7 +83,6 @@ public struct DifferenceGroup: Hashable, Sendable, Encodable {
         statement = Statement(
             first.problem, isWhole ? nil : subject,
             [.nodes: there.listed, .others: here.listed, .count: isSingle ? nil : "\(members.count)"])
-        if differences.allSatisfy(\.mayBeUnlisted) { statement.values[.unlisted] = "true" }
         if isSingle, first.obstacle == .cutOff { statement.values[.brokers] = first.broker }
         if isSingle, let own = first.statement { statement = own }
         if !isSingle, kind == .link { statement = linkStatement(differences.map { $0.here + $0.there }) }

@@ -10,34 +10,28 @@ extension ClusterComparison {
     static let allPermissions = "write permissions"
 
     /// What nodes report of each other, one row per kind and subject.
-    static func reported(_ readings: [NodeReading], _ diagnosis: Diagnosis) -> [ClusterDifference] {
+    static func reported(_ readings: [NodeReading]) -> [ClusterDifference] {
         var findings: [ClusterDifference.Key: Finding] = [:]
         let talking = readings.filter { $0.isUp && $0.gossip?.isOn == true }
         for reading in talking {
             for var divergence in reading.gossip?.divergences ?? [] where divergence.isReported {
                 let broker = ReplicaKey(name: divergence.broker ?? "", id: divergence.id ?? 0)
-                let lacking = divergence.side == .teller ? reading.name : divergence.peer
-                let mayBeUnlisted = divergence.side == .neither || diagnosis.mayBeUnlisted(lacking, by: broker)
-                if !mayBeUnlisted, let address = divergence.address {
-                    divergence.advice = "check the network from \(host(of: address)) to \(lacking)"
-                }
                 if divergence.side == .teller, let lost = reading.lost(broker) {
                     divergence.sinceMillis = lost.duration
                 }
                 let key = ClusterDifference.Key(kind: divergence.commonKind, subject: divergence.subject)
                 findings[key, default: Finding(divergence)].add(divergence, from: reading.name)
-                if !mayBeUnlisted { findings[key]?.mayBeUnlisted = false }
             }
         }
         return findings.sorted { $0.key < $1.key }.map { key, finding in
             let (here, there) = finding.sides(of: talking.map(\.name))
+            let isMissed = key.kind == .missing || key.kind == .late
+            let path = Statement(.noHeartbeats, key.subject, [.nodes: there.listed]).advice
             return ClusterDifference(
                 kind: key.kind, subject: key.subject, broker: finding.divergence.broker, here: here, there: there,
                 sinceMillis: finding.since,
-                text: finding.divergence.safeText, advice: finding.divergence.advice, isReportedByNodes: true,
-                cause: key.kind == .missing || key.kind == .late ? .noHeartbeats : nil,
-                statement: finding.divergence.statement,
-                mayBeUnlisted: key.kind == .missing && finding.mayBeUnlisted)
+                text: finding.divergence.safeText, advice: isMissed ? path : finding.divergence.advice,
+                isReportedByNodes: true, cause: isMissed ? .noHeartbeats : nil, statement: finding.divergence.statement)
         }
     }
 }
@@ -46,8 +40,6 @@ extension ClusterComparison {
 private struct Finding {
     var divergence: GossipReport.Divergence
     var since: Int64?
-    /// Whether each node that lacks the broker may be missing from its namesrvAddr.
-    var mayBeUnlisted = true
     private var here: Set<String> = []
     private var there: Set<String> = []
     private var pairs: Set<[String]> = []

@@ -27,7 +27,7 @@ struct ReplicaWords {
         guard let colon = address.lastIndex(of: ":") else { return address }
         return String(address[..<colon])
     }
-    private var theirPlaces: String { enumeration(there.map { $0.node.place }) }
+    private var theirNames: String { enumeration(there.map(\.node.name)) }
 
     // MARK: Missing
 
@@ -55,6 +55,7 @@ struct ReplicaWords {
 
     private var absence: String {
         let many = there.count > 1
+        if let other = there[0].otherAddress { return "\(many ? "list" : "lists") \(key) at \(other)" }
         if case .learned(_, let origin, _) = there[0].sight {
             return "\(many ? "know" : "knows") \(key) only from \(origin ?? "a peer")"
         }
@@ -77,7 +78,7 @@ struct ReplicaWords {
     }
 
     /// - Parameter isCut: whether the link is known to be cut, and not only suspected.
-    func missingAdvice(_ cause: ClusterDifference.Cause, isCut: Bool, mayBeUnlisted: Bool) -> String {
+    func missingAdvice(_ cause: ClusterDifference.Cause, isCut: Bool) -> String {
         switch cause {
         case .brokerSilent:
             let removal = freshest.map {
@@ -91,17 +92,17 @@ struct ReplicaWords {
                 + "otherwise it returns with its next heartbeat"
         case .justStarted:
             return "wait for its next registration (30 s): \(lacking.name) started only "
-                + "\(DurationText.short(lacking.status?.uptimeMillis ?? 0)) ago; if it does not register, \(checkNetwork)"
+                + "\(DurationText.short(lacking.status?.uptimeMillis ?? 0)) ago; if it does not register, \(checkPath)"
         case .noHeartbeats where !isCut:
-            return "wait for its next heartbeat (30 s), which brings it back; if not, \(checkNetwork)"
-        case .noHeartbeats: break
+            return "wait for its next heartbeat (30 s), which brings it back; if not, \(checkPath)"
+        case .noHeartbeats: return checkPath
         }
-        guard mayBeUnlisted else { return checkNetwork }
-        return checkNetwork + ", and that the broker's namesrvAddr lists "
-            + enumeration(there.map { $0.node.address.description })
     }
 
-    private var checkNetwork: String { "check the network from \(host) to \(theirPlaces)" }
+    private var checkPath: String {
+        "check that the broker's namesrvAddr lists \(enumeration(there.map { $0.node.address.description })), "
+            + "then the network from \(host) to \(theirNames), then \(there.count == 1 ? "that node's log" : "their logs")"
+    }
 
     // MARK: Late
 
@@ -123,6 +124,6 @@ struct ReplicaWords {
             default: return nil
             }
         }
-        return fates.isEmpty ? checkNetwork : "\(checkNetwork); \(enumeration(fates))"
+        return fates.isEmpty ? checkPath : "\(checkPath); \(enumeration(fates))"
     }
 }

@@ -10,7 +10,7 @@ extension ClusterJudgement {
         var node: String
         var outage: TopicReport.Outage
         var blamed: BrokenPart?
-        /// Whether the node only fails to probe a master that runs, so that its routes still work.
+        /// Whether only a minority of the nodes fails to probe a master that runs.
         var isHarmless = false
 
         struct Key: Hashable {
@@ -25,7 +25,7 @@ extension ClusterJudgement {
     private func report(_ outage: TopicReport.Outage, from node: String) -> Report {
         Report(
             node: node, outage: outage, blamed: diagnosis.brokenPart(from: outage.broker, to: [node]),
-            isHarmless: diagnosis.refutes(outage))
+            isHarmless: diagnosis.refutes(outage, at: node))
     }
 
     /// One finding for each broker group and cause, and one for each topic whose deletion some nodes have missed.
@@ -183,11 +183,11 @@ extension ClusterModel {
 extension ClusterModel.Node {
     /// Sets `obstacles` and `groupsWithFailingSends`.
     mutating func judgeSends(_ diagnosis: Diagnosis) {
-        obstacles = reading.obstacles.filter { !diagnosis.refutes($0) }
+        obstacles = reading.obstacles.filter { !diagnosis.refutes($0, at: name) }
         let routed = (status?.topics?.outages ?? []).filter {
             $0.problem.problem == .unreachableTopics || $0.problem.problem == .unregisteredTopics && $0.unrouted == nil
         }
-        let outages = (routed + (status?.topics?.partialOutages ?? [])).filter { !diagnosis.refutes($0) }
+        let outages = (routed + (status?.topics?.partialOutages ?? [])).filter { !diagnosis.refutes($0, at: name) }
         let failed = obstacles.filter { $0.obstacle == .masterFailed }
         // A drained group gets no sends for the topics that it has lost.
         let failing = outages.filter { $0.problem.problem != .droppedTopics || status?.drain(of: $0.broker) == nil }

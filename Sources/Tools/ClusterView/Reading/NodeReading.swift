@@ -174,9 +174,14 @@ public struct NodeReading: Sendable {
     }
 
     /// The latest of the node's events about a replica, and how long ago it was; nil when the node remembers none.
-    func lastEvent(of key: ReplicaKey, _ kinds: Set<EventKind>) -> (event: NodeEvent, ago: Int64)? {
+    func lastEvent(of key: ReplicaKey, at address: String? = nil, _ kinds: Set<EventKind>)
+        -> (event: NodeEvent, ago: Int64)?
+    {
         guard let status else { return nil }
-        let event = status.events.last { $0.broker == key.name && $0.id == key.id && kinds.contains($0.kind) }
+        let event = status.events.last {
+            $0.broker == key.name && $0.id == key.id && kinds.contains($0.kind)
+                && (address == nil || $0.address ?? address == address)
+        }
         return event.map { ($0, max(0, status.wallMillis - $0.wallMillis)) }
     }
 

@@ -87,8 +87,10 @@ public struct BrokerExplanation: Sendable, Encodable {
             readings.compactMap { node in node.error.map { (node.name, $0) } }, uniquingKeysWith: { first, _ in first })
         let tables = readings.map(\.replicas)
         var ids = Set(tables.flatMap(\.keys).filter { $0.name == group }.map(\.id))
+        let listed = tables.joined().filter { $0.key.name == group }.map(\.value.address)
         for event in readings.flatMap({ $0.status?.events ?? [] }) where event.broker == group {
-            if let id = event.id { ids.insert(id) }
+            // A slave that is listed under another id has been elected, and is not missing.
+            if let id = event.id, id == 0 || !listed.contains(event.address ?? "") { ids.insert(id) }
         }
         replicas = ids.filter { wanted == nil || $0 == wanted }.sorted().map { id in
             let key = ReplicaKey(name: group, id: id)

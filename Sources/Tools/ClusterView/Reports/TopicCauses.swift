@@ -82,7 +82,7 @@ public struct TopicCause: Encodable, Hashable, Sendable {
                     "this release cannot explain view \(view); hearsay status lists brokers without an outer address"
                 return TopicCause(node: answer.node, cause: .unknown, text: text)
             }
-            let isRefuted = state.obstacleKinds?.contains { diagnosis?.refutes($0) == true } == true
+            let isRefuted = state.obstacleKinds?.contains { diagnosis?.refutes($0, at: answer.node) == true } == true
             var text = text(of: state, isRefuted: isRefuted, time: time)
             if !state.hasRoute, !routing.isEmpty {
                 text += "; it is missing at this node only, \(enumeration(routing)) can route it"

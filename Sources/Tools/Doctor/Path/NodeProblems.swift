@@ -22,8 +22,6 @@ struct NodeProblems {
 
     func isDrained(_ group: String) -> Bool { status.drained?.contains { $0.name == group } == true }
 
-    func hasLost(_ group: String) -> Bool { status.lost?.contains { $0.name == group } == true }
-
     /// The lost masters of the groups that have no other broker.
     var lostGroups: [NodeStatus.Lost] {
         (status.lost ?? []).filter { lost in lost.id == 0 && !status.brokers.contains { $0.name == lost.name } }

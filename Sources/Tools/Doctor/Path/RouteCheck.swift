@@ -101,13 +101,7 @@ struct RouteCheck {
     private func suspect(forQueuesOf groups: [String], missingAt server: ServerFacts) -> Suspect {
         let empty = path.mastersLacking([topic]).filter(groups.contains)
         if !empty.isEmpty { return stores(empty) }
-        return suspect(forMastersOf: groups, at: server)
-    }
-
-    private func suspect(forMastersOf groups: [String], at server: ServerFacts) -> Suspect {
-        let hasHadThem =
-            server.reasons[topic]?.broker != nil || groups.contains { server.problems?.value?.hasLost($0) == true }
-        return path.suspect(forMastersOf: groups, missingAt: server, hasHadThem: hasHadThem)
+        return path.suspect(forMastersOf: groups, missingAt: server)
     }
 
     private var difference: Verdict? {
@@ -169,7 +163,7 @@ struct RouteCheck {
         }
         return .failed(
             "there is no master of \(listed(masterless)), so reading depends on a slave",
-            blaming: suspect(forMastersOf: masterless, at: server))
+            blaming: path.suspect(forMastersOf: masterless, missingAt: server))
     }
 
     private func judgeWriting(_ route: TopicRouteData, _ server: ServerFacts) -> Verdict {
@@ -217,7 +211,7 @@ struct RouteCheck {
         if server.isUnready(for: topic), let runs = path.unready.lastingRuns(of: server.address) {
             return .failed(
                 "the NameServer has refused lookups as not ready in \(runs) runs in a row, and Java clients stay with it",
-                fix: "check the network from the brokers to it; hearsay status shows why it is not ready. "
+                fix: Suspect.checkPath(to: "this NameServer") + "; hearsay status shows why it is not ready. "
                     + "If you stop it, its clients use the others")
         }
         if lookup?.hasLostAllBrokers == true { return .notChecked("the NameServer has lost all brokers") }
@@ -246,7 +240,7 @@ struct RouteCheck {
         if let broker = known?.broker {
             let isDropped = servers.contains { $0.reasons[topic]?.state == .dropped }
             return .failed(
-                text, blaming: isDropped ? stores([broker]) : suspect(forMastersOf: [broker], at: server))
+                text, blaming: isDropped ? stores([broker]) : path.suspect(forMastersOf: [broker], missingAt: server))
         }
         let hint = nearestName(to: topic, among: server.topics.sorted()).map { "; did you mean '\($0)'?" } ?? ""
         return .failed(text + hint, blaming: .name(creation: creation))

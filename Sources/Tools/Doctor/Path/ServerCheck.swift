@@ -29,8 +29,8 @@ enum ServerCheck {
             .failed(
                 "this node has lost all brokers, and refuses lookups so that running clients keep their routes",
                 fix: path.diagnosis?.brokenPart(from: "", to: ["\(server.address)"])?.state.isCutOff == true
-                    ? "check the network between the brokers and this node; they run, so change no broker's role"
-                    : "check that the brokers run, and check the network between them and this node")
+                    ? Suspect.checkPath(to: "this node") + "; the brokers run, so change no broker's role"
+                    : "check that the brokers run. If they do, " + Suspect.checkPath(to: "this node"))
         case .answers:
             (coversAllGroups || server.hasNoBroker ? verdict(onGroupsOf: server, path) : .ok("it answers"))
                 .remarking(server.problems?.reason.map { ["it does not report its problems: \($0)"] } ?? [])
@@ -46,7 +46,7 @@ enum ServerCheck {
             return .notChecked("it answers, but does not list all brokers at this port; name a topic")
         }
         if groups.isEmpty, let lost = server.problems?.value?.lostGroups, !lost.isEmpty {
-            let suspect = path.suspect(forMastersOf: lost.map(\.name).sorted(), missingAt: server, hasHadThem: true)
+            let suspect = path.suspect(forMastersOf: lost.map(\.name).sorted(), missingAt: server)
             return .failed("it answers, but has no broker", blaming: suspect)
         }
         if groups.isEmpty {
@@ -57,9 +57,8 @@ enum ServerCheck {
         let masterless = groups.filter { $0.brokerAddrs[0] == nil && !server.hasDrained($0.brokerName) }.map(
             \.brokerName)
         if masterless.isEmpty { return .ok("it answers, and has \(counted(groups.count, "broker group"))") }
-        let hasHadThem = masterless.contains { server.problems?.value?.hasLost($0) == true }
         return .failed(
             "it answers, but has no master of \(listed(masterless))",
-            blaming: path.suspect(forMastersOf: masterless.sorted(), missingAt: server, hasHadThem: hasHadThem))
+            blaming: path.suspect(forMastersOf: masterless.sorted(), missingAt: server))
     }
 }

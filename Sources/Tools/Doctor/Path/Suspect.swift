@@ -7,7 +7,7 @@ enum Suspect: Hashable {
     /// The masters of these groups are down, or do not register anywhere.
     case masters([String])
     /// These groups' masters run, and do not reach this NameServer.
-    case link([String], to: Address, mayBeUnlisted: Bool)
+    case link([String], to: Address)
     /// These groups' masters run, and their registrations may be on their way to this NameServer.
     case pending([String], at: Address)
     /// These groups' masters reach no NameServer that answers, and may reach one that does not.
@@ -21,20 +21,24 @@ enum Suspect: Hashable {
     /// No NameServer knows of the topic.
     case name(creation: String)
 
+    /// The advice for heartbeats that do not arrive. It names all parts that they pass.
+    static func checkPath(from brokers: String = "the brokers", to server: String) -> String {
+        "check that the brokers' namesrvAddr lists \(server), then the network from \(brokers) to it, then its log"
+    }
+
     var fix: String {
         switch self {
         case .masters(let groups):
             "start the master of \(listed(groups)) (brokerId=0); if it runs, check its log and its network"
-        case .link(let groups, let server, let mayBeUnlisted):
-            "check the network from \(listed(groups)) to NameServer \(server)"
-                + (mayBeUnlisted ? ", and that the brokers' namesrvAddr lists it" : "")
+        case .link(let groups, let server):
+            Self.checkPath(from: listed(groups), to: "NameServer \(server)")
                 + "; the master runs, so change no broker's role"
         case .pending(let groups, let server):
-            "wait for the next registration of \(listed(groups)) (30 s); if it does not arrive, check the network to NameServer \(server), and that the brokers' namesrvAddr lists it"
+            "wait for the next registration of \(listed(groups)) (30 s); if it does not arrive, \(Self.checkPath(to: "NameServer \(server)"))"
         case .outOfSight(let groups):
-            "check the network first: the master of \(listed(groups)) may run beside a NameServer that does not answer, so change no broker's role"
+            "check the network first: the master of \(listed(groups)) may run beside a NameServer that does not answer, so change no broker's role until you have seen that it is down"
         case .copiedNames(let groups):
-            "several masters register as \(listed(groups)); give each its own brokerName in its broker.conf, then restart it"
+            "several masters register as \(listed(groups)); if the group has elections, check that each reaches its controller or its DLedger peers; otherwise give each its own brokerName in its broker.conf, then restart it"
         case .stores(_, let repair): repair
         case .deletion(let creation):
             "stop its clients, or if it is still needed, this prints the plan to create it again: \(creation)"
@@ -86,7 +90,7 @@ extension PathFacts {
     ///
     /// A master runs if the diagnosis says so, or if it answers at an address that another NameServer lists. The latter is all
     /// that is known about Apache's NameServers.
-    func suspect(forMastersOf groups: [String], missingAt server: ServerFacts, hasHadThem: Bool) -> Suspect {
+    func suspect(forMastersOf groups: [String], missingAt server: ServerFacts) -> Suspect {
         if let copied = copiedNames(among: groups) { return copied }
         let down = groups.filter { name in
             diagnosis?.state(ofMasterOf: name).isAlive != true
@@ -100,8 +104,7 @@ extension PathFacts {
             guard let diagnosis, diagnosis.state(ofMasterOf: name) == .running else { return true }
             return ![.awaited, .undecided].contains(diagnosis.brokenPart(from: name, to: ["\(server.address)"])?.state)
         }
-        return cut.isEmpty
-            ? .pending(groups, at: server.address) : .link(cut, to: server.address, mayBeUnlisted: !hasHadThem)
+        return cut.isEmpty ? .pending(groups, at: server.address) : .link(cut, to: server.address)
     }
 
     /// Nil unless several masters register under one of these names. That explains all else that is wrong with the group.
