@@ -28,7 +28,7 @@ import Testing
         link.cut()
         let line = try run.line { $0.contains(" DIVERGENCE late broker-a:0: ") ? $0 : nil }
         // In the words of a node, or of the comparison, whichever saw it first.
-        #expect(line.contains("heck the network from"), "\(line)")
+        #expect(line.contains("the network from"), "\(line)")
         try run.line {
             $0.contains(" ns-2 broker-a:0 at ") && $0.contains(" is kept although this node has received no heartbeat ")
                 ? () : nil
@@ -57,7 +57,7 @@ import Testing
         #expect(shows("observe", "protect", "replicate", "ready", "3 of 3 nodes up   2 brokers"))
         let link = cluster.link("broker-a:0", "ns-2")
         link.cut()
-        #expect(shows("  ns-2 receives no heartbeats from broker-a:0 (for ", "heck the network from"))
+        #expect(shows("  ns-2 receives no heartbeats from broker-a:0 (for ", "namesrvAddr"))
         link.heal()
         #expect(shows("ns-2 receives heartbeats from broker-a:0 again"))
         let calm = poll(within: .seconds(30)) {

@@ -123,7 +123,9 @@ private final class ScriptedNode: RemotingServerHandler {
         }
         poller.start()
         world.run(for: .seconds(10))
-        #expect(lines.prefix(2) == ["ns-1 up", "DIVERGENCE content a:0: differs: look"])
+        #expect(
+            lines.first == "ns-1 up"
+                && lines.dropFirst().first?.hasPrefix("DIVERGENCE content a:0: differs: wait for its next") == true)
         #expect(lines.last?.hasPrefix("HEALED content a:0, seen for 0.") == true)
         #expect(poller.model.differences == [] && poller.model.nodes[0].gossip?.mode == "protect")
         withExtendedLifetime(server) {}

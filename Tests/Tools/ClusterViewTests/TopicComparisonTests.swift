@@ -34,7 +34,7 @@ private func queues(_ brokers: KeyValuePairs<String, (Int32, Int32, Int32)>) -> 
         #expect(found.map(\.row) == ["topic T on b ns-1|ns-2 -"])
         #expect(found[0].text == "ns-1 has it, ns-2 lacks it")
         // Both count as many topics: the node that heard a registration without this one is right.
-        #expect(found[0].advice.hasPrefix("check the broker: it has registered at ns-2 without it, so ns-1 keeps"))
+        #expect(found[0].advice.contains(/has registered at ns-2 without it.*on purpose, a restart of ns-1/))
     }
 
     @Test func aTopicDeletedAtOneNode() {

@@ -26,11 +26,15 @@ extension ClusterComparison {
         return findings.sorted { $0.key < $1.key }.map { key, finding in
             let (here, there) = finding.sides(of: talking.map(\.name))
             let isMissed = key.kind == .missing || key.kind == .late
-            let path = Statement(.noHeartbeats, key.subject, [.nodes: there.listed]).advice
+            var advice = finding.divergence.advice
+            if isMissed || key.kind == .content, finding.divergence.broker != nil {
+                let path = Statement(.noHeartbeats, key.subject, [.nodes: (isMissed ? there : here + there).listed])
+                    .advice
+                advice = isMissed ? path : "wait for its next registration (30 s); if the difference stays, \(path)"
+            }
             return ClusterDifference(
                 kind: key.kind, subject: key.subject, broker: finding.divergence.broker, here: here, there: there,
-                sinceMillis: finding.since,
-                text: finding.divergence.safeText, advice: isMissed ? path : finding.divergence.advice,
+                sinceMillis: finding.since, text: finding.divergence.safeText, advice: advice,
                 isReportedByNodes: true, cause: isMissed ? .noHeartbeats : nil, statement: finding.divergence.statement)
         }
     }

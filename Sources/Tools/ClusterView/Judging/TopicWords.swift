@@ -80,9 +80,8 @@ struct TopicWords {
     private func adviceForLacked(_ lacking: Side, _ it: String, _ holders: [String]) -> String {
         if let node = lacking.nodes.first(where: hasHeardWholeRegistration) {
             return
-                "check the broker: it has registered at \(node.name) without \(it), so \(enumeration(holders)) "
-                + "\(verb("keep", holders)) what \(broker) has dropped; \(repair(holders)). "
-                + "deleteTopicWithBrokerRegistration=true prevents it"
+                "\(broker) has registered at \(node.name) without \(it). If \(broker) needs \(it), create \(it) there again; "
+                + "if that is on purpose, \(repair(holders)). deleteTopicWithBrokerRegistration=true prevents this"
         }
         return
             "check the broker (its topics.json, or mqadmin topicList): if \(broker) has \(it), its next registration "
