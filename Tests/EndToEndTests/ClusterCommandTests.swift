@@ -56,7 +56,7 @@ import Testing
         #expect(
             row.contains("ns-2 has received no heartbeat from broker-b:0 since it started")
                 && row.contains("but ns-1 received"), "\(row)")
-        #expect(row.contains("10.0.0.2 to ns-2 (\(address))"), "\(row)")
+        #expect(row.contains("namesrvAddr lists \(address), then the network from 10.0.0.2 to ns-2"), "\(row)")
 
         let status = try pair.run("status")
         #expect(status.status == .exit(1))
