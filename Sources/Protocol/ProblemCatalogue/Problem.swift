@@ -556,14 +556,14 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
             Entry(
                 kind: .missing,
                 sentence: Text(
-                    "{subject} stopped sending heartbeats, and only {nodes*} removed the registration",
-                    "{subject} 已停止发送心跳，目前只有 {nodes*} 将其移除"),
+                    "{subject} stopped sending heartbeats, and its registration is missing at {nodes*}",
+                    "{subject} 已停止发送心跳，{nodes*} 上没有其注册信息"),
                 advice: Text(
                     "check that each broker is running; the other nodes remove it after its timeout",
                     "请确认 Broker 是否仍在运行。其他节点会在心跳超时后将其移除。"),
                 several: Text(
-                    "{count} brokers stopped sending heartbeats, and only {nodes*} removed the registrations",
-                    "{count} 个 Broker 已停止发送心跳，目前只有 {nodes*} 将其移除"))
+                    "{count} brokers stopped sending heartbeats, and their registrations are missing at {nodes*}",
+                    "{count} 个 Broker 已停止发送心跳，{nodes*} 上没有其注册信息"))
         case .unregistered:
             Entry(
                 kind: .missing,

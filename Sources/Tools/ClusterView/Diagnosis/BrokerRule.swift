@@ -105,7 +105,11 @@ struct BrokerRule {
 
     /// Whether all nodes, or the group's other brokers, have only just started.
     private func mayBeOnItsWay(_ siblings: [Sighting]) -> Bool {
-        readings.allSatisfy(\.hasJustStarted)
+        // A master that was handed over has no sighting, but the nodes report its silence.
+        if key.id == 0, readings.contains(where: { [.excluded, .autoDrained].contains($0.obstacle(of: key.name)) }) {
+            return false
+        }
+        return readings.allSatisfy(\.hasJustStarted)
             || !siblings.isEmpty && siblings.allSatisfy { $0.returned ?? .max < Waits.settlingMillis }
     }
 
