@@ -16,7 +16,8 @@ import Testing
             day.pass(seconds: 5)
         }
         day.watch()
-        #expect(day.lines.contains { $0.contains("no node receives heartbeats from broker-1:0") }, "\(day.lines)")
-        #expect(!day.lines.contains { $0.contains("wait for broker-1") }, "\(day.lines)")
+        let causes = day.verdict.attribution.lines.map(\.headline)
+        #expect(causes.contains { $0.contains("no node receives heartbeats from broker-1:0") }, "\(causes)")
+        #expect(!causes.contains { $0.contains("wait for broker-1") }, "\(causes)")
     }
 }
