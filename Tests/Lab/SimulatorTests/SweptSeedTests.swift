@@ -133,6 +133,8 @@ import Testing
             (13_000_363, .protect, [45, 55, 140, 160], 480),
             // A node whose handover has ended `needWaitForService` loses its last broker before those 45 s are over.
             (14_600_099, .protect, [106, 157, 211, 212], 1_100),
+            // A hung master is killed after all nodes have restarted, and its slave acts for it.
+            (27_010_734, .replicate, [161, 165, 166, 167, 168], 710),
         ] as [(UInt64, GossipMode, Set<Int>?, Int)])
     func holdsInItsSurroundings(seed: UInt64, mode: GossipMode, faults: Set<Int>?, until end: Int) {
         var cluster = ClusterOptions(seed: seed)

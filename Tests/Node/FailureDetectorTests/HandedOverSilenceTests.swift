@@ -48,6 +48,14 @@ import Testing
         #expect(bench.detector.report(Self.learned)?.state == .unreachable && !bench.detector.isGone(Self.learned))
     }
 
+    @Test func aHungBrokerThatIsKilledIsDead() {
+        let bench = bench(silentFor: 40)
+        bench.wait(.seconds(5)) { bench.accept() }
+        bench.end(.closed)
+        bench.wait(.seconds(4)) { bench.end(.refused) }
+        #expect(bench.detector.report(Self.learned) == nil)
+    }
+
     @Test func theAnswerOfAnotherBrokerAtItsAddressIsNoSign() {
         let bench = bench(silentFor: 40)
         bench.handle(.broker(Self.learned, .addressReused))
