@@ -78,7 +78,11 @@ import Testing
         for (index, client) in clients.enumerated() {
             try drain.line(within: .seconds(60)) { $0.hasPrefix("\(index) of 3 routes fetched") ? () : nil }
             #expect(drain.ending == nil)
-            _ = try client.route("orders")
+            // A lookup in the millisecond in which the command first saw the drain still counts as old.
+            try cluster.wait("the command counts the lookup") {
+                _ = try client.route("orders")
+                return drain.ending != nil || drain.outputLines.contains { $0.hasPrefix("\(index + 1) of 3") }
+            }
         }
         #expect(try drain.waitForExit(within: .seconds(60)) == .exit(0), "\(drain.errorText)")
     }
