@@ -40,7 +40,7 @@ extension NameServer {
     /// The first-hand brokers that are suspect or unreachable, by number.
     @available(*, deprecated, message: "use detector.report(_:), and look for the states suspect and unreachable")
     public var quietReplicas: [ReplicaToken] {
-        registry.tables.live.indices.map { ReplicaToken(number: UInt32($0)) }.filter {
+        registry.tables.live.ids.filter {
             let state = detector.report(.firstHand($0))?.state
             return state == .suspect || state == .unreachable
         }

@@ -307,7 +307,7 @@ import Testing
         for node in [masterFirst, slaveFirst] {
             node.unregister()
             node.unregister(slave.identity.address, id: 1)
-            #expect(node.core.registry.tables.topicNames.count == 0)
+            #expect(node.core.registry.tables.names.topics.count == 0)
         }
     }
 

@@ -306,8 +306,8 @@ private struct ImageRun {
 
     var isEmpty: Bool {
         let tables = (
-            node.core.registry.tables.topicNames.count, node.core.registry.tables.groupNames.count,
-            node.core.registry.tables.liveCount
+            node.core.registry.tables.names.topics.count, node.core.registry.tables.names.groups.count,
+            node.core.registry.tables.live.count
         )
         return tables == (0, 0, 0) && node.nextRemoval == nil && node.core.firstHandTokens.isEmpty
             && node.core.administrationDigest(hash: ImageModel.hash) == 0

@@ -109,6 +109,6 @@ import Testing
         #expect(node.group()[0] != "10.0.0.1:10911")
         node.pass(.seconds(120))
         node.scan()
-        #expect(node.core.registry.tables.topicNames.count == 0 && node.core.registry.lapsed.count == 0)
+        #expect(node.core.registry.tables.names.topics.count == 0 && node.core.registry.lapsed.count == 0)
     }
 }

@@ -110,7 +110,7 @@ import Testing
             register(first..<first + 5, version: Int64(first))
             _ = node.call(RequestCode.deleteTopicInNameServer, ["topic": "T\(first - 1)"])
         }
-        let names = node.core.registry.tables.topicNames.count
+        let names = node.core.registry.tables.names.topics.count
         #expect(names == 6)
     }
 

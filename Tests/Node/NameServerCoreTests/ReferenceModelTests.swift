@@ -252,7 +252,7 @@ private struct RandomRun {
             if answer.code != (expected == nil ? 17 : 0) { disagreement += "\(topic): code \(answer.code)\n" }
             if let expected { compare(topic, answer.text, expected.encoded(dialect)) }
         }
-        if node.core.registry.tables.liveCount != model.live.count { disagreement += "live entries\n" }
+        if node.core.registry.tables.live.count != model.live.count { disagreement += "live entries\n" }
         return disagreement.isEmpty
     }
 
@@ -269,14 +269,14 @@ private struct RandomRun {
 
     var leftovers: [Int] {
         [
-            node.core.registry.tables.topicNames.count, node.core.registry.tables.groupNames.count,
-            node.core.registry.tables.clusterNames.count,
-            node.core.registry.tables.addressNames.count, node.core.registry.tables.liveCount,
-            node.core.registry.tables.bindings.count,
-            node.core.registry.tables.others.count, node.core.registry.tables.topicCount,
-            node.core.registry.tables.groupCount,
-            node.core.registry.tables.clusterCount,
-            node.core.registry.tables.queueSettings.count, node.core.detector.excludedCount,
+            node.core.registry.tables.names.topics.count, node.core.registry.tables.names.groups.count,
+            node.core.registry.tables.names.clusters.count,
+            node.core.registry.tables.names.addresses.count, node.core.registry.tables.live.count,
+            node.core.registry.tables.live.firstOnConnection.count,
+            node.core.registry.tables.live.formerlyOnConnection.count, node.core.registry.tables.topics.count,
+            node.core.registry.tables.groups.count,
+            node.core.registry.tables.groups.clusterCount,
+            node.core.registry.tables.topics.settings.count, node.core.detector.excludedCount,
         ]
     }
 

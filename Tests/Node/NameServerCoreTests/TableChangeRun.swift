@@ -281,9 +281,9 @@ struct TableChangeRun {
 
     var leftovers: [Int] {
         [
-            quick.core.registry.tables.topicNames.count, quick.core.registry.tables.groupNames.count,
-            quick.core.registry.tables.liveCount,
-            quick.core.registry.tables.topicCount, quick.core.registry.tables.queueSettings.count,
+            quick.core.registry.tables.names.topics.count, quick.core.registry.tables.names.groups.count,
+            quick.core.registry.tables.live.count,
+            quick.core.registry.tables.topics.count, quick.core.registry.tables.topics.settings.count,
         ]
     }
 }
@@ -292,7 +292,7 @@ extension CoreNode {
     /// The tables' entries of a topic, without a request.
     fileprivate func queues(ofTopic name: String) -> [QueueSettings] {
         guard let id = name.withBytes({ core.registry.tables.topic(named: $0) }) else { return [] }
-        return core.registry.tables.topics[id.index].entries.map { core.registry.tables.queueSettings[$0.settings] }
+        return core.registry.tables.topics[id].entries.map { core.registry.tables.topics.settings[$0.settings] }
     }
 
     /// Whether the image's hash, which is kept by differences, is that of its topics.

@@ -86,10 +86,15 @@ import Testing
 
     @Test("A queue entry takes 8 bytes, and its list little more than its entries") func packsEntries() {
         #expect(MemoryLayout<KeptEntry>.stride == 8)
-        var topic = Topic()
+        var table = TopicTable()
+        var names = NameTable<TopicKind>()
+        let id = "Orders".withBytes { names.retain($0) }
         for group in 0..<300 {
-            topic.insert(KeptEntry(group: GroupID(number: UInt32(group)), settings: SettingsID(number: 0)), at: group)
-            #expect(topic.entries.capacity <= topic.entries.count + topic.entries.count / 8 + 4)
+            let entry = QueueEntry(
+                group: GroupID(number: UInt32(group)), readQueues: 4, writeQueues: 4, permission: 6, systemFlag: 0)
+            _ = table.put(entry, in: id, at: 1, &names)
+            let entries = table[id].entries
+            #expect(entries.count == group + 1 && entries.capacity <= entries.count + entries.count / 8 + 4)
         }
     }
 
@@ -123,9 +128,10 @@ import Testing
             _ = node.call(RequestCode.deleteTopicInNameServer, ["topic": "A"])
             node.register(Registration().with { $0.version.counter = Int64(round + 2) })
         }
-        #expect(node.core.registry.tables.groups.map(\.topics.count).max() ?? 0 < 100)
+        let lists = node.core.registry.tables.groups.ids.map { node.core.registry.tables.groups[$0].topics.count }
+        #expect(lists.max() ?? 0 < 100)
         #expect(node.call(RequestCode.wipeWritePermOfBroker, ["brokerName": "broker-a"])["wipeTopicCount"] == "2")
-        #expect(node.core.registry.tables.topicDirectory.ids.count < 1_100)
+        #expect(node.core.registry.tables.topics.directory.ids.count < 1_100)
         #expect(node.topicList() == #"{"topicList":["A","B"]}"#)
     }
 }

@@ -132,7 +132,8 @@ import Testing
         node.pass(.seconds(500))
         node.scan()
         #expect(node.topicList() == #"{"topicList":[]}"#)
-        #expect(node.core.registry.tables.topicNames.count == 0 && node.core.registry.tables.addressNames.count == 0)
+        #expect(
+            node.core.registry.tables.names.topics.count == 0 && node.core.registry.tables.names.addresses.count == 0)
     }
 
     @Test("A newer version that was interrupted has the next one of its version change what it left out")
@@ -272,9 +273,9 @@ import Testing
         node.scan()
         #expect(node.topicList() == #"{"topicList":[]}"#)
         let tables = (
-            node.core.registry.tables.topicNames.count, node.core.registry.tables.groupNames.count,
-            node.core.registry.tables.clusterNames.count, node.core.registry.tables.addressNames.count,
-            node.core.registry.tables.queueSettings.count
+            node.core.registry.tables.names.topics.count, node.core.registry.tables.names.groups.count,
+            node.core.registry.tables.names.clusters.count, node.core.registry.tables.names.addresses.count,
+            node.core.registry.tables.topics.settings.count
         )
         #expect(tables == (0, 0, 0, 0, 0), "seed \(seed)")
     }

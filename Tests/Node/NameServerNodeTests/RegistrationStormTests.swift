@@ -61,7 +61,7 @@ import Testing
                 to: address, timeout: .seconds(3), options: StreamOptions(), handler: handler)
         }
 
-        var topics: Int { node.inspectTables { $0.registry.tables.topicCount } }
+        var topics: Int { node.inspectTables { $0.registry.tables.topics.count } }
         var pendingBytes: Int { node.inspectTables { $0.registrations.pendingBytes } }
     }
 

@@ -125,7 +125,6 @@ extension NameServer {
     private mutating func propertiesChanged() {
         responder.forgetRoutes()
         topicScan.judgeAll()
-        let tick = registry.tables.tick()
-        for index in registry.tables.groups.indices { registry.tables.groups[index].revisedAt = tick }
+        registry.tables.settingsChanged()
     }
 }

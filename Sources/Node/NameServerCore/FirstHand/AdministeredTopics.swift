@@ -33,8 +33,8 @@ extension FirstHandTracking {
         var item = ByteWriter()
         forEachAdministered(of: group, tables) { topic, kind, entry in
             item.removeAll()
-            item.append(counted: tables.groupNames.bytes(of: group))
-            item.append(counted: tables.topicNames.bytes(of: topic))
+            item.append(counted: tables.names.groups.bytes(of: group))
+            item.append(counted: tables.names.topics.bytes(of: topic))
             item.append(kind.rawValue)
             if let entry {
                 for number in [entry.readQueues, entry.writeQueues, entry.permission, entry.systemFlag] {
@@ -50,13 +50,13 @@ extension FirstHandTracking {
     private func forEachAdministered(
         of group: GroupID, _ tables: borrowing RouteTables, _ body: (TopicID, AdministeredKind, QueueEntry?) -> Void
     ) {
-        guard tables.exists(group) else { return }
+        guard tables.groups.exists(group) else { return }
         let contributor = tables.topicSource(of: group)
         if let contributor {
-            let entry = tables.live[contributor.index]
-            let isReadOnly = entry.brokerID != 0 && entry.actingMaster == true
+            let entry = tables.live[contributor]
+            let isReadOnly = entry.registered.brokerID != 0 && entry.registered.actingMaster == true
             for (topic, value) in zip(entry.topics.ids, entry.topics.image?.values ?? []) {
-                guard let present = tables.entry(of: group, in: topic) else {
+                guard let present = tables.topics.entry(of: group, in: topic) else {
                     body(topic, .deleted, nil)
                     continue
                 }
@@ -68,14 +68,14 @@ extension FirstHandTracking {
             }
         }
         for topic in unregisteredAdditions(to: group, tables) {
-            if let entry = tables.entry(of: group, in: topic) { body(topic, .added, entry) }
+            if let entry = tables.topics.entry(of: group, in: topic) { body(topic, .added, entry) }
         }
     }
 
     /// The topics that 217 has added to the group, and that its broker has not registered.
     private func unregisteredAdditions(to group: GroupID, _ tables: borrowing RouteTables) -> Set<TopicID> {
         guard let added = administered[group]?.added, !added.isEmpty else { return [] }
-        return added.subtracting(tables.topicSource(of: group).map { tables.live[$0.index].topics.ids } ?? [])
+        return added.subtracting(tables.topicSource(of: group).map { tables.live[$0].topics.ids } ?? [])
     }
 
     // MARK: Following the requests
@@ -88,16 +88,16 @@ extension FirstHandTracking {
     /// 216 took the topic from the group.
     mutating func topicDeleted(_ topic: TopicID, in group: GroupID, _ tables: inout RouteTables) {
         markAdministered(group)
-        if administered[group]?.added.remove(topic) != nil { tables.topicNames.release(topic) }
+        if administered[group]?.added.remove(topic) != nil { tables.release(topic) }
     }
 
     /// 217 put the topic on the group.
     mutating func topicPut(_ topic: TopicID, in group: GroupID, _ tables: inout RouteTables) {
         markAdministered(group)
-        if let contributor = tables.topicSource(of: group), tables.live[contributor.index].topics.ids.contains(topic) {
+        if let contributor = tables.topicSource(of: group), tables.live[contributor].topics.ids.contains(topic) {
             return
         }
-        if administered[group]?.added.insert(topic).inserted == true { tables.topicNames.retain(topic) }
+        if administered[group]?.added.insert(topic).inserted == true { tables.retain(topic) }
     }
 
     /// Forgets the changes of operators that a registration or the removal of a replica has undone.
@@ -105,12 +105,13 @@ extension FirstHandTracking {
     {
         guard let added = administered[group]?.added else { return }
         let unregistered = unregisteredAdditions(to: group, tables)
-        for topic in added.sorted() where !unregistered.contains(topic) || tables.entry(of: group, in: topic) == nil {
+        for topic in added.sorted()
+        where !unregistered.contains(topic) || tables.topics.entry(of: group, in: topic) == nil {
             administered[group]?.added.remove(topic)
-            tables.topicNames.release(topic)
+            tables.release(topic)
         }
         // A changed permission may differ again later, when a topic that stayed in the tables returns to the image.
-        var isClean = !tables.exists(group) || !tables.hasOrder(group)
+        var isClean = !tables.groups.exists(group) || !tables.hasOrder(group)
         forEachAdministered(of: group, tables) { _, _, _ in isClean = false }
         if isClean { administered[group] = nil }
         directives.append(.firstHand(.administered))
@@ -121,13 +122,13 @@ extension FirstHandTracking {
         of live: LiveID, _ tables: borrowing RouteTables,
         _ body: (TopicID, _ registered: ImageTopic?, _ served: ImageTopic?) -> Void
     ) {
-        let group = tables.live[live.index].group
-        guard let administered = administered[group], tables.exists(group),
+        let group = tables.live[live].key.group
+        guard let administered = administered[group], tables.groups.exists(group),
             tables.topicSource(of: group) == live
         else { return }
-        let (record, hasOrder) = (tables.live[live.index].topics, tables.hasOrder(group))
+        let (record, hasOrder) = (tables.live[live].topics, tables.hasOrder(group))
         record.forEachInImage { id, registered in
-            guard let present = tables.entry(of: group, in: id) else { return body(id, registered, nil) }
+            guard let present = tables.topics.entry(of: group, in: id) else { return body(id, registered, nil) }
             var topic = registered
             (topic.readQueues, topic.writeQueues) = (present.readQueues, present.writeQueues)
             if hasOrder { topic.permission = present.permission }
@@ -135,8 +136,8 @@ extension FirstHandTracking {
         }
         guard record.ids.count + administered.added.count <= ImageLimits.topics else { return }
         for id in unregisteredAdditions(to: group, tables).sorted() {
-            guard let entry = tables.entry(of: group, in: id),
-                ImageLimits.nameBytes.contains(tables.topicNames.bytes(of: id).count)
+            guard let entry = tables.topics.entry(of: group, in: id),
+                ImageLimits.nameBytes.contains(tables.names.topics.bytes(of: id).count)
             else { continue }
             body(
                 id, nil,
@@ -147,7 +148,7 @@ extension FirstHandTracking {
     }
 
     func encodeWholeImage(of live: LiveID, _ tables: borrowing RouteTables, into encoder: inout ImageEncoder) {
-        guard let image = tables.live[live.index].topics.image else { return encoder.beginReplica(topics: 0) }
+        guard let image = tables.live[live].topics.image else { return encoder.beginReplica(topics: 0) }
         var changed: [TopicID: ImageTopic] = [:]
         var deleted: Set<TopicID> = []
         var added: [(id: TopicID, topic: ImageTopic)] = []
@@ -159,13 +160,13 @@ extension FirstHandTracking {
             if registered == nil { added.append((id, served)) } else { changed[id] = served }
         }
         encoder.beginReplica(topics: image.values.count - deleted.count + added.count)
-        tables.live[live.index].topics.forEachInImage { id, value in
+        tables.live[live].topics.forEachInImage { id, value in
             if deleted.contains(id) { return }
-            encoder.add(changed[id] ?? value, number: id.number, name: tables.topicNames.bytes(of: id))
+            encoder.add(changed[id] ?? value, number: id.number, name: tables.names.topics.bytes(of: id))
         }
         for (id, mapping) in image.mappings where !deleted.contains(id) { encoder.add(mapping, number: id.number) }
         for (id, topic) in added {
-            encoder.add(topic, number: id.number, name: tables.topicNames.bytes(of: id))
+            encoder.add(topic, number: id.number, name: tables.names.topics.bytes(of: id))
         }
     }
 }

@@ -35,14 +35,14 @@ struct FirstHandTracking: ~Copyable {
     func zone(of live: LiveID) -> String? { replicas[live.index].zone }
 
     func registrationHash(of live: LiveID, _ tables: borrowing RouteTables) -> UInt64 {
-        replicas[live.index].fieldsHash ^ (tables.live[live.index].topics.image?.hash ?? 0)
+        replicas[live.index].fieldsHash ^ (tables.live[live].topics.image?.hash ?? 0)
     }
 
     /// Notifies the gossip layer, unless it knows the entry as it is.
     mutating func report(_ live: LiveID, _ tables: borrowing RouteTables, _ directives: inout [Directive]) {
         let new = Report(
-            brokerID: tables.live[live.index].brokerID, version: tables.live[live.index].dataVersion,
-            hash: registrationHash(of: live, tables), isDisplaced: tables.live[live.index].isDisplaced,
+            brokerID: tables.live[live].registered.brokerID, version: tables.live[live].applied.dataVersion,
+            hash: registrationHash(of: live, tables), isDisplaced: tables.live[live].displacement.isDisplaced,
             residue: residueCount(of: live, tables))
         if exchange(&replicas[live.index].reported, with: new) != new {
             directives.append(.firstHand(.registered(live)))
@@ -53,7 +53,7 @@ struct FirstHandTracking: ~Copyable {
 
     /// Whether the tables have the replica's topics as it has registered them.
     func isSettled(_ live: LiveID, _ tables: borrowing RouteTables) -> Bool {
-        missingCount(of: live, tables) == 0 && administered[tables.live[live.index].group] == nil
+        missingCount(of: live, tables) == 0 && administered[tables.live[live].key.group] == nil
     }
 
     /// Call it after a registration has entered the tables and the record.
@@ -85,11 +85,11 @@ struct FirstHandTracking: ~Copyable {
     }
 
     private mutating func takeFields(of live: LiveID, _ tables: borrowing RouteTables) {
-        replicas[live.index].zone = tables.live[live.index].zone
+        replicas[live.index].zone = tables.live[live].registered.zone
         let fields = RegistrationFields(
-            haAddress: tables.live[live.index].haAddress, zone: replicas[live.index].zone,
-            actingMaster: tables.live[live.index].actingMaster,
-            timeoutMillis: tables.live[live.index].timeout / 1_000_000)
+            haAddress: tables.live[live].registered.haAddress, zone: replicas[live.index].zone,
+            actingMaster: tables.live[live].registered.actingMaster,
+            timeoutMillis: tables.live[live].times.timeout / 1_000_000)
         replicas[live.index].fieldsHash = fields.hash(under: hash)
     }
 
@@ -97,31 +97,29 @@ struct FirstHandTracking: ~Copyable {
 
     /// Topics that the tables hold for the group and the replica does not register; 0 for one that contributes none.
     func residueCount(of live: LiveID, _ tables: borrowing RouteTables) -> Int {
-        let group = tables.live[live.index].group
-        guard tables.live[live.index].contributes, tables.exists(group) else { return 0 }
-        return tables.groups[group.index].topicCount - tables.live[live.index].topics.ids.count
+        let group = tables.live[live].key.group
+        guard tables.live[live].applied.contributes, tables.groups.exists(group) else { return 0 }
+        return tables.groups[group].topicCount - tables.live[live].topics.ids.count
             + missingCount(of: live, tables)
     }
 
     private func missingCount(of live: LiveID, _ tables: borrowing RouteTables) -> Int {
-        guard tables.live[live.index].contributes else { return 0 }
+        guard tables.live[live].applied.contributes else { return 0 }
         if let known = replicas[live.index].missing, tables.isUntouched(since: live) { return known }
-        let group = tables.live[live.index].group
-        return tables.live[live.index].topics.ids.count { tables.entry(of: group, in: $0) == nil }
+        let group = tables.live[live].key.group
+        return tables.live[live].topics.ids.count { tables.topics.entry(of: group, in: $0) == nil }
     }
 
     /// Call it when the record has lost topics, or was replaced.
     mutating func recount(_ live: LiveID, _ tables: borrowing RouteTables) {
         replicas[live.index].missing = nil
-        if tables.live[live.index].contributes { replicas[live.index].missing = missingCount(of: live, tables) }
+        if tables.live[live].applied.contributes { replicas[live.index].missing = missingCount(of: live, tables) }
     }
 
     /// Computes all registration hashes again with another key.
     mutating func rehash(with hash: KeyedHash, _ tables: inout RouteTables) {
         self.hash = hash
-        for index in replicas.indices where tables.live[index].isInUse {
-            takeFields(of: LiveID(number: UInt32(index)), tables)
-            tables.live[index].topics.rehash(with: hash, tables.topicNames)
-        }
+        tables.rehashRecords(with: hash)
+        for live in tables.live.ids { takeFields(of: live, tables) }
     }
 }

@@ -47,7 +47,9 @@ extension NameServer {
     }
 
     /// After this instant `expireImageTopics` has work; nil for never.
-    public var nextImageDeadline: Instant? { registry.imageHash == nil ? nil : registry.tables.topicWindows.first?.due }
+    public var nextImageDeadline: Instant? {
+        registry.imageHash == nil ? nil : registry.tables.live.topicWindows.first?.due
+    }
 
     /// Removes from the images the topics that their broker has not confirmed in time.
     public mutating func expireImageTopics(now: Instant, _ directives: inout [Directive]) {

@@ -14,10 +14,10 @@ extension NameServer {
         json.member("uptimeMillis", now.milliseconds(since: startedAt))
         json.member("wallMillis", wallTime.milliseconds)
         json.member("totals") { json in
-            json.member("brokers", registry.tables.liveCount)
-            json.member("groups", registry.tables.groupCount)
-            json.member("topics", registry.tables.topicCount)
-            json.member("clusters", registry.tables.clusterCount)
+            json.member("brokers", registry.tables.live.count)
+            json.member("groups", registry.tables.groups.count)
+            json.member("topics", registry.tables.topics.count)
+            json.member("clusters", registry.tables.groups.clusterCount)
             json.member("learned", learnedCount)
         }
         json.member("counters") { json in
@@ -119,8 +119,9 @@ extension NameServer {
     public func figures(now: Instant) -> TableFigures {
         let liveness = detector.figures
         return TableFigures(
-            brokers: registry.tables.liveCount, groups: registry.tables.groupCount, topics: registry.tables.topicCount,
-            clusters: registry.tables.clusterCount, learned: learnedCount, held: liveness.leased,
+            brokers: registry.tables.live.count, groups: registry.tables.groups.count,
+            topics: registry.tables.topics.count,
+            clusters: registry.tables.groups.clusterCount, learned: learnedCount, held: liveness.leased,
             longestHold: liveness.oldestLease.map { now - $0 } ?? .zero, closing: liveness.inDoubt,
             aside: detector.excludedCount, contested: registry.contested.count,
             pendingRegistrations: registrations.count, routeCacheBytes: 0,

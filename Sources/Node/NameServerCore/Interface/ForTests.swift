@@ -6,7 +6,10 @@ import Remoting
 extension NameServer {
     /// How many names are kept, for whatever reason: one that outlives its brokers is a leak.
     public var inspectedNames: (groups: Int, addresses: Int, clusters: Int) {
-        (registry.tables.groupNames.count, registry.tables.addressNames.count, registry.tables.clusterNames.count)
+        (
+            registry.tables.names.groups.count, registry.tables.names.addresses.count,
+            registry.tables.names.clusters.count
+        )
     }
 
     /// Whether routes and cluster views name the replica at this address, first-hand or learned.
@@ -28,9 +31,9 @@ extension NameServer {
     /// The permission of those queues; nil when there are none.
     public func inspectPermission(_ topic: String, at broker: String) -> Int32? {
         guard let group = broker.withBytes({ registry.tables.group(named: $0) }),
-            let topic = topic.withBytes({ registry.tables.topicNames.lookup($0) })
+            let topic = topic.withBytes({ registry.tables.names.topics.lookup($0) })
         else { return nil }
-        return registry.tables.entry(of: group, in: topic)?.permission
+        return registry.tables.topics.entry(of: group, in: topic)?.permission
     }
 
     /// Every replica that routes and cluster views name, as `name:id at address`, by group name and id.

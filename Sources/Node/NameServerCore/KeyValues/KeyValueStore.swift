@@ -196,9 +196,7 @@ struct KeyValueStore {
             return registry.events.note(.keyValueChanged, nil, facts, text, arrival, &directives)
         }
         let verb = drains[key].map { $0.isForced ? "drained with --force" : "drained" } ?? "undrained"
-        let first = registry.tables.sortedLive(named: key).first.map {
-            registry.tables.identity(of: LiveID(number: UInt32($0)))
-        }
+        let first = registry.tables.sortedLive(named: key).first.map { registry.tables.identity(of: $0) }
         let facts: EventFacts =
             drains[key].map { .drained(group: key, isForced: $0.isForced, origin: origin) }
             ?? .undrained(group: key, origin: origin)
@@ -233,10 +231,10 @@ struct KeyValueStore {
         if old == nil, new == nil { return false }
         if namespace == DrainMark.namespace {
             drains[key] = new.map(DrainMark.init(value:))
-            registry.stamp(group: key)
+            registry.routingChanged(ofGroup: key)
         }
         // The topic's routes show its order configuration.
-        if namespace == Self.orderTopicNamespace { registry.stamp(topic: key) }
+        if namespace == Self.orderTopicNamespace { registry.routingChanged(ofTopic: key) }
         return true
     }
 

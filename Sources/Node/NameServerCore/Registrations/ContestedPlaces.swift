@@ -76,7 +76,7 @@ struct ContestedPlaces {
         let place = ReplicaPlace(replica)
         var contest = places[place] ?? ContestedPlace(since: arrival.now)
         if contest.remove(replica) { contest.returns += 1 }
-        if let former, let live = tables.live(cluster: former.cluster, address: former.address, group: group) {
+        if let former, let live = tables.live(of: former, in: group) {
             contest.add(.init(replica: tables.identity(of: live)))
         }
         places[place] = contest
@@ -133,17 +133,17 @@ struct ContestedPlaces {
         _ rival: ContestedPlace.Rival, _ place: ReplicaPlace, closed: UInt64?, now: Instant,
         _ tables: borrowing RouteTables
     ) -> Bool {
-        if let live = tables.live(of: rival.replica) { return tables.live[live.index].brokerID == place.id }
+        if let live = tables.live(of: rival.replica) { return tables.live[live].registered.brokerID == place.id }
         return rival.turnedDown.map { $0.until >= now && $0.connection != closed } ?? false
     }
 
     private func holder(of place: ReplicaPlace, _ tables: borrowing RouteTables) -> ReplicaIdentity? {
         guard let group = place.name.withBytes({ tables.group(named: $0) }),
-            let slot = tables.groups[group.index].slot(place.id)
+            let slot = tables.groups[group].slot(place.id)
         else { return nil }
         return ReplicaIdentity(
-            cluster: tables.clusterNames.text(of: slot.cluster), name: place.name, id: place.id,
-            address: tables.addressNames.text(of: slot.address))
+            cluster: tables.names.clusters.text(of: slot.cluster), name: place.name, id: place.id,
+            address: tables.names.addresses.text(of: slot.address))
     }
 
     private func report(

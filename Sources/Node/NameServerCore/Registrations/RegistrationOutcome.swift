@@ -25,15 +25,15 @@ enum RegistrationOutcome {
     }
 
     private func masterFields(for live: LiveID?, _ tables: borrowing RouteTables) -> ResponseFields {
-        guard let live, tables.live[live.index].isInUse, tables.live[live.index].brokerID != 0
+        guard let live, tables.live[live].isInUse, tables.live[live].registered.brokerID != 0
         else { return .empty }
-        let group = tables.live[live.index].group
-        guard let slot = tables.groups[group.index].slot(0),
+        let group = tables.live[live].key.group
+        guard let slot = tables.groups[group].slot(0),
             let master = tables.live(
-                cluster: tables.live[live.index].cluster, address: slot.address, group: group)
+                of: ReplicaKey(cluster: tables.live[live].key.cluster, group: group, address: slot.address))
         else { return .empty }
-        let address = tables.live[master.index].addressText
-        guard let haAddress = tables.live[master.index].haAddress else { return .one("masterAddr", address) }
+        let address = tables.live[master].addressText
+        guard let haAddress = tables.live[master].registered.haAddress else { return .one("masterAddr", address) }
         return .two("haServerAddr", haAddress, "masterAddr", address)
     }
 }

@@ -36,16 +36,16 @@ struct RegistrationRequest: Hashable, Sendable {
 
     /// The fields of a replica's last registration, as `RouteTables.registeredAlike` compares them.
     init(of live: LiveID, in tables: borrowing RouteTables) {
-        let group = tables.live[live.index].group
-        cluster = tables.clusterNames.text(of: tables.live[live.index].cluster)
-        name = tables.groupNames.text(of: group)
-        address = tables.live[live.index].addressText
-        brokerID = tables.live[live.index].brokerID
-        haAddress = tables.live[live.index].haAddress
-        zone = tables.groups[group.index].zone
-        timeoutMillis = tables.live[live.index].givenTimeout
-        actingMaster = tables.live[live.index].actingMaster
-        layout = tables.live[live.index].layout
+        let group = tables.live[live].key.group
+        cluster = tables.names.clusters.text(of: tables.live[live].key.cluster)
+        name = tables.names.groups.text(of: group)
+        address = tables.live[live].addressText
+        brokerID = tables.live[live].registered.brokerID
+        haAddress = tables.live[live].registered.haAddress
+        zone = tables.groups[group].zone
+        timeoutMillis = tables.live[live].registered.givenTimeout
+        actingMaster = tables.live[live].registered.actingMaster
+        layout = tables.live[live].registered.layout
     }
 
     /// The heartbeat timeout in nanoseconds: the broker's own, or the default of the limits.

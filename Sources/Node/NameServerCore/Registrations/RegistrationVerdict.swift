@@ -4,17 +4,11 @@ import Remoting
 // Checks a registration against the tables before it is applied (protocol.md 2.5 steps 4 to 9, 2.24). Every reason to refuse it
 // is checked here, so that a refusal changes nothing.
 
-/// The three names of a registration as numbers; references to them are held while it is processed.
-struct RegistrationNames {
-    var cluster: ClusterID
-    var group: GroupID
-    var address: AddressID
-}
-
 /// A registration on its way into the tables.
 struct IncomingRegistration {
     var request: RegistrationRequest
-    var names: RegistrationNames
+    /// References to these names are held while it is processed.
+    var names: ReplicaKey
     /// Nil for the registration of a lapsed broker, which has no request body.
     var fingerprint: BodyFingerprint?
     var arrival: Arrival
@@ -25,12 +19,12 @@ struct IncomingRegistration {
     var slot: ReplicaSlot { ReplicaSlot(brokerID: request.brokerID, address: names.address, cluster: names.cluster) }
 
     func standing(in tables: borrowing RouteTables) -> RegistrationStanding {
-        let groupExists = tables.exists(names.group)
-        let slots = groupExists ? tables.groups[names.group.index].slots : []
+        let groupExists = tables.groups.exists(names.group)
+        let slots = groupExists ? tables.groups[names.group].slots : []
         let remaining = slots.lazy.filter { $0.address != names.address || $0.brokerID == request.brokerID }
         let isSmallest = remaining.allSatisfy { $0.brokerID >= request.brokerID }
         return RegistrationStanding(
-            live: tables.live(cluster: names.cluster, address: names.address, group: names.group),
+            live: tables.live(of: names),
             groupExists: groupExists,
             holder: remaining.first { $0.brokerID == request.brokerID }?.address,
             previousSmallest: slots.first?.brokerID ?? 0,
@@ -43,11 +37,12 @@ struct IncomingRegistration {
     func isOvertaken(_ body: RegistrationBody, _ standing: RegistrationStanding, _ tables: borrowing RouteTables)
         -> Bool
     {
-        guard let live = standing.live, arrival.connection != 0, arrival.connection < tables.live[live.index].connection
+        guard let live = standing.live, arrival.connection != 0,
+            arrival.connection < tables.live[live].connections.current
         else { return false }
-        let (old, known) = (body.dataVersion, tables.live[live.index].dataVersion)
+        let (old, known) = (body.dataVersion, tables.live[live].applied.dataVersion)
         return old == known
-            ? request.brokerID != tables.live[live.index].brokerID : old.counter ?? .max < known.counter ?? .min
+            ? request.brokerID != tables.live[live].registered.brokerID : old.counter ?? .max < known.counter ?? .min
     }
 
     func judge(
@@ -58,10 +53,10 @@ struct IncomingRegistration {
             return .refused(limit)
         }
         if let holder = standing.holder, holder != names.address,
-            let rival = tables.live(cluster: names.cluster, address: holder, group: names.group),
-            tables.live[rival.index].dataVersion.stateVersion > body.dataVersion.stateVersion
+            let rival = tables.live(of: ReplicaKey(cluster: names.cluster, group: names.group, address: holder)),
+            tables.live[rival].applied.dataVersion.stateVersion > body.dataVersion.stateVersion
         {
-            return .outranked(by: tables.live[rival.index].addressText)
+            return .outranked(by: tables.live[rival].addressText)
         }
         // A registration of one topic is an increment and must not create a replica (step 7). Apache's NameServer leaves a group
         // without addresses behind; here nothing has changed yet.
@@ -74,9 +69,9 @@ struct IncomingRegistration {
 
     /// Whether the broker has stayed after a closed connection or beyond its timeout, so that Apache's rule would lack it.
     private func isKept(_ standing: RegistrationStanding, _ tables: borrowing RouteTables) -> Bool {
-        guard standing.holder == names.address, let index = standing.live?.index else { return false }
-        return tables.live[index].isVersionVoid
-            || arrival.now > tables.live[index].lastHeard.advanced(byNanoseconds: tables.live[index].timeout)
+        guard standing.holder == names.address, let live = standing.live else { return false }
+        return tables.live[live].applied.isVersionVoid
+            || arrival.now > tables.live[live].times.lastHeard.advanced(byNanoseconds: tables.live[live].times.timeout)
     }
 
     func exceededLimit(
@@ -88,10 +83,10 @@ struct IncomingRegistration {
         if longest > limits.nameBytes {
             return "a name of \(longest) bytes is above the limit of \(limits.nameBytes)"
         }
-        if standing.live == nil, tables.liveCount >= limits.brokers {
+        if standing.live == nil, tables.live.count >= limits.brokers {
             return "the limit of \(limits.brokers) brokers is reached"
         }
-        if tables.clusterCount >= limits.clusters, !tables.exists(names.cluster) {
+        if tables.groups.clusterCount >= limits.clusters, !tables.groups.exists(names.cluster) {
             return "the limit of \(limits.clusters) clusters is reached"
         }
         if let servers = body.filterServers,
@@ -108,13 +103,13 @@ struct IncomingRegistration {
         for topic in body.topics where Int(topic.nameLength) > limits.topicNameBytes {
             return "a topic name of \(topic.nameLength) bytes is above the limit of \(limits.topicNameBytes)"
         }
-        let taken = tables.topicNames.count + topicsToCome
+        let taken = tables.names.topics.count + topicsToCome
         // New topics are counted only near the limit, because that takes a lookup for each topic.
         guard taken + body.topics.count + body.mappingInfos.count > limits.topics else { return nil }
         var unknown = body.mappingInfos.count
         body.withNames { names in
             for topic in body.topics {
-                if tables.topicNames.lookup(names.part(topic.nameStart, topic.nameLength)) == nil { unknown += 1 }
+                if tables.names.topics.lookup(names.part(topic.nameStart, topic.nameLength)) == nil { unknown += 1 }
             }
         }
         guard unknown > 0, !tables.hasRoom(forTopics: topicsToCome + unknown, limit: limits.topics) else { return nil }
@@ -146,21 +141,6 @@ enum RegistrationVerdict {
     /// Another address holds the id with a newer stateVersion: answered with success, not registered (step 6).
     case outranked(by: String)
     case refused(String)
-}
-
-extension RouteTables {
-    mutating func retainNames(of request: RegistrationRequest) -> RegistrationNames {
-        RegistrationNames(
-            cluster: request.cluster.withBytes { clusterNames.retain($0) },
-            group: request.name.withBytes { groupNames.retain($0) },
-            address: request.address.withBytes { addressNames.retain($0) })
-    }
-
-    mutating func release(_ names: RegistrationNames) {
-        clusterNames.release(names.cluster)
-        groupNames.release(names.group)
-        addressNames.release(names.address)
-    }
 }
 
 extension NameServer {

@@ -24,8 +24,8 @@ extension BrokerRegistry {
         counters.decodedBodies += 1
         if !body.kept.isEmpty { counters.partlyReadBodies += 1 }
         let registration = IncomingRegistration(
-            request: request, names: tables.retainNames(of: request), fingerprint: fingerprint, arrival: arrival,
-            number: number)
+            request: request, names: tables.retainNames(of: request.identity), fingerprint: fingerprint,
+            arrival: arrival, number: number)
         let standing = registration.standing(in: tables)
         var result = Admission.ignored
         if detector.policy == .apache
@@ -79,31 +79,23 @@ extension BrokerRegistry {
         let names = registration.names
         if standing.holder != names.address { willTakePlace(request.identity) }
         giveWay(to: request.identity, registration.arrival, &directives)
-        let tick = tables.tick()
-        var difference = RegistrationDifference()
-        registration.takePlace(standing, at: tick, &difference, &tables)
-        let slot = registration.slot
-        let former = tables.groups[names.group.index].slot(request.brokerID)
-        if former != slot {
-            tables.setSlot(slot, in: names.group)
-            tables.groupChanged(names.group, at: tick)
-        }
-        let live =
-            standing.live ?? tables.createLive(cluster: names.cluster, address: names.address, group: names.group)
+        let change = tables.takeSlot(for: registration)
+        var difference = RegistrationDifference(registration, change, standing.live, tables)
+        let (slot, former) = (registration.slot, change.formerSlot)
+        let live = standing.live ?? tables.addEntry(names)
         let isNewVersion =
-            standing.isFirst || standing.live == nil || tables.live[live.index].dataVersion != body.dataVersion
-            || (former != slot || tables.live[live.index].isVersionVoid) && detector.policy != .apache
+            standing.isFirst || standing.live == nil || tables.live[live].applied.dataVersion != body.dataVersion
+            || (former != slot || tables.live[live].applied.isVersionVoid) && detector.policy != .apache
         if former != slot { tookID(live, from: former, registration, &directives) }
         prepareRecord(of: live, for: request, standing)
-        recordChanged(live)
         var step = RegistrationUnderWay(registration, body, standing, live: live, isNewVersion: isNewVersion)
         if !isNewVersion { step.pieces = registration.registeredPieces(of: live, tables) }
-        step.formerRegistration = tables.live[live.index].registeredAt
-        let formerConnection = tables.live[live.index].connection
-        registration.update(live, body, timeout: request.timeout(limits), at: tick, &difference, &tables)
+        step.formerRegistration = tables.live[live].times.registeredAt
+        let formerConnection = tables.live[live].connections.current
+        tables.beginRegistration(step, limits)
         if standing.live == nil { watch(.firstHand(live), as: request.identity, registration.arrival, &directives) }
         let (timeout, tolerance) = (
-            Duration(wholeNanoseconds: tables.live[live.index].timeout), tables.live[live.index].tolerance
+            Duration(wholeNanoseconds: tables.live[live].times.timeout), tables.live[live].times.tolerance
         )
         // A difference has the timeout of the last registration.
         let heartbeat: DetectorEvent =
@@ -116,14 +108,13 @@ extension BrokerRegistry {
             request.identity, from: former?.address == names.address ? nil : former, names.group, registration.arrival,
             tables)
         settleContests(registration.arrival, &directives)
-        if standing.contributesTopics { tables.expectTopics(body.topics.count, of: names.group) }
         if standing.contributesTopics, properties.deleteTopicWithBrokerRegistration, body.mappingInfos.isEmpty {
-            difference.removed = removeTopics(of: names.group, missingFrom: body, at: tick)
+            difference.removed = removeTopics(of: names.group, missingFrom: body)
         }
         (step.difference, step.isGroupUntouched) = (difference, tables.isUntouched(since: live))
         if !step.isGroupUntouched {
             step.pieces = []
-            if tables.live[live.index].topics.haveEntered { tables.live[live.index].topics.forgetText() }
+            if tables.live[live].topics.haveEntered { tables.forgetText(of: live) }
         }
         return step
     }
@@ -135,16 +126,14 @@ extension BrokerRegistry {
         let (body, standing) = (step.body, step.standing)
         // In a split registration only the last piece has the mappings, so they also apply under a known DataVersion.
         if standing.contributesTopics, !body.mappingInfos.isEmpty {
-            registration.applyMappings(body, at: tables.tick(), &tables)
+            tables.put(body.mappingInfos, of: registration.names.group)
         }
         updateOrder(after: step)
-        step.settle(isPiece: record(step), &tables)
-        recordChanged(step.live)
+        tables.completeRegistration(step, limits)
         endGivingWay(step)
-        tables.live[step.live.index].contributes = standing.contributesTopics
         // With this property, an increment removes the other topics from the tables, although the broker still has them.
         if standing.contributesTopics, !properties.deleteTopicWithBrokerRegistration || body.topicCount != 1 {
-            ReplicaTopics.removeDeleted(of: step.live, &tables)
+            tables.removeDeletedTopics(of: step.live)
         }
         firstHand?.follow(step, &tables, &directives)
 
@@ -169,24 +158,21 @@ extension BrokerRegistry {
     // MARK: Topics
 
     /// Step 10a: removes the group's topics that the registration does not list, and returns their number.
-    private mutating func removeTopics(
-        of group: GroupID, missingFrom body: RegistrationBody, at tick: UInt64
-    ) -> Int {
+    private mutating func removeTopics(of group: GroupID, missingFrom body: RegistrationBody) -> Int {
         var named: Set<TopicID> = []
         body.withNames { names in
             for topic in body.topics {
-                if let id = tables.topicNames.lookup(names.part(topic.keyStart, topic.keyLength)) { named.insert(id) }
+                if let id = tables.names.topics.lookup(names.part(topic.keyStart, topic.keyLength)) { named.insert(id) }
             }
         }
         var removed = 0
         for id in tables.topics(of: group) where !named.contains(id) {
             if removed < TopicRemovals.limit {
-                let removal = TopicRemovals.Removal(cause: .dropped, broker: tables.groupNames.text(of: group))
-                removals.record(tables.topicNames.text(of: id), removal)
+                let removal = TopicRemovals.Removal(cause: .dropped, broker: tables.names.groups.text(of: group))
+                removals.record(tables.names.topics.text(of: id), removal)
             }
-            if tables.removeEntry(of: group, from: id, at: tick) { removed += 1 }
+            if tables.removeQueues(of: group, from: id) { removed += 1 }
         }
-        if removed > 0 { tables.groups[group.index].revisedAt = tick }
         return removed
     }
 
@@ -196,7 +182,7 @@ extension BrokerRegistry {
         _ directives: inout [Directive]
     ) {
         let (request, arrival) = (registration.request, registration.arrival)
-        registration.yield(standing, &tables)
+        tables.yieldSlot(for: registration)
         let cause = "\(holder) has the same broker id and a newer stateVersion"
         contested.turnDown(request, arrival, limits)
         settleContests(arrival, &directives)
@@ -232,24 +218,20 @@ extension BrokerRegistry {
     mutating func restore(
         _ broker: LapsedBroker, number: UInt64, topicsToCome: Int, _ arrival: Arrival, _ directives: inout [Directive]
     ) {
-        let names = tables.retainNames(of: broker.request)
+        let names = tables.retainNames(of: broker.request.identity)
         defer { tables.release(names) }
         let registration = IncomingRegistration(
             request: broker.request, names: names, fingerprint: nil, arrival: arrival, number: number)
         let standing = registration.standing(in: tables)
         guard registration.exceededLimit(broker.body, standing, tables, limits, topicsToCome: topicsToCome) == nil
-        else { return broker.topics.release(&tables.topicNames) }
+        else { return tables.release(broker.topics) }
         var step = start(registration, broker.body, standing, &directives)
         step.applyTopics(atMost: .max, &tables)
         complete(step, &directives)
 
         // The body came from the tables. Reports and gossip must show what the broker itself has registered, and when.
-        tables.setTopics(broker.topics, of: step.live)
-        tables.live[step.live.index].topics.forgetText()
-        tables.live[step.live.index].registeredAt = broker.registeredAt
-        // The key may have changed meanwhile.
-        if let key = imageHash { tables.live[step.live.index].topics.rehash(with: key, tables.topicNames) }
-        removeOverdueTopics(of: step.live, now: arrival.now)
+        tables.restoreRecord(broker.topics, of: step.live, registeredAt: broker.registeredAt, hash: imageHash)
+        tables.removeOverdueTopics(of: step.live, now: arrival.now, limits)
         firstHand?.recount(step.live, tables)
         firstHand?.report(step.live, tables, &directives)
         guard standing.contributesTopics else { return }

@@ -28,9 +28,6 @@ struct BrokerRegistry: ~Copyable {
     /// Counts only what brokers do. `NameServer.counters` adds the rest.
     var counters = Counters()
 
-    /// No learned replica has changed after this tick.
-    private(set) var learnedChangedAt: UInt64 = 0
-
     /// Whether this node and its connected peers are more than half of the cluster. If not, routes list excluded brokers.
     private(set) var hasMajority = true
     /// See `NameServer.hearsMajority`.
@@ -39,7 +36,7 @@ struct BrokerRegistry: ~Copyable {
     mutating func setMajority(_ new: Bool) {
         guard new != hasMajority else { return }
         hasMajority = new
-        for broker in excludedBrokers { stamp(group: broker.name) }
+        for broker in excludedBrokers { routingChanged(ofGroup: broker.name) }
     }
 
     // MARK: Change stamps
@@ -48,7 +45,7 @@ struct BrokerRegistry: ~Copyable {
     var now: UInt64 { tables.now }
 
     /// Whether the first-hand topic has not changed after the tick. Its groups may have.
-    func isUnchanged(_ topic: TopicID, since tick: UInt64) -> Bool { tables.topics[topic.index].changedAt <= tick }
+    func isUnchanged(_ topic: TopicID, since tick: UInt64) -> Bool { tables.topics[topic].changedAt <= tick }
 
     /// Changes with the group, its queues, and the topics that its replicas register.
     struct GroupStamp: Equatable {
@@ -58,38 +55,28 @@ struct BrokerRegistry: ~Copyable {
 
     func stamp(of group: ShownGroup) -> GroupStamp {
         var stamp = GroupStamp()
-        if let index = group.firstHand?.index {
+        if let id = group.firstHand {
             stamp.firstHand = SIMD3(
-                tables.groups[index].changedAt, tables.groups[index].revisedAt, tables.groups[index].recordRevision)
+                tables.groups[id].changedAt, tables.groups[id].revisedAt, tables.groups[id].recordRevision)
         }
         if let id = group.learned { stamp.learned = learnedTable.groups[id.index].changedAt }
         return stamp
     }
 
-    /// Call it when the replica's `ReplicaTopics` may name other topics as registered.
-    mutating func recordChanged(_ live: LiveID) {
-        tables.groups[tables.live[live.index].group.index].recordRevision += 1
-    }
-
     /// Whether `served(group)` has not changed after the tick.
     func isUnchanged(_ group: ShownGroup, since tick: UInt64) -> Bool {
-        guard let id = group.firstHand else { return learnedChangedAt <= tick }
-        return tables.groups[id.index].changedAt <= tick
+        guard let id = group.firstHand else { return learnedTable.changedAt <= tick }
+        return tables.groups[id].changedAt <= tick
     }
 
     /// Whether no group and no cluster has changed after the tick.
-    func areGroupsUnchanged(since tick: UInt64) -> Bool { max(tables.groupsChangedAt, learnedChangedAt) <= tick }
+    func areGroupsUnchanged(since tick: UInt64) -> Bool { max(tables.groups.changedAt, learnedTable.changedAt) <= tick }
 
-    /// Outdates the cached answers that contain the group, or any learned replica.
-    mutating func stamp(group name: String) {
-        learnedChangedAt = tables.tick()
-        if let group = name.withBytes({ tables.group(named: $0) }) { tables.groups[group.index].changedAt = now }
-        name.withBytes { [now] in learnedTable.stamp(group: $0, at: now) }
+    /// Call it when something outside the tables changes how routes show the group, such as an exclusion or a drain.
+    mutating func routingChanged(ofGroup name: String) {
+        name.withBytes { learnedTable.routingChanged(ofGroup: $0, &tables) }
     }
 
-    /// Outdates what was concluded about the topic, which need not have a route.
-    mutating func stamp(topic name: String) {
-        name.withBytes { tables.changes.add(name: $0) }
-        if let id = name.withBytes({ tables.topic(named: $0) }) { tables.topics[id.index].changedAt = tables.tick() }
-    }
+    /// The same for a topic, which need not have a route.
+    mutating func routingChanged(ofTopic name: String) { name.withBytes { tables.routingChanged(ofTopic: $0) } }
 }

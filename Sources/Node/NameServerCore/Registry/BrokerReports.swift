@@ -9,33 +9,33 @@ extension BrokerRegistry {
     /// Counts all served topics. An open console asks every second, so above 20,000 learned topics it is a lower bound.
     mutating func servedTopicCount() -> Int? {
         if learnedTable.isEmpty { return nil }
-        guard learnedTable.topicCount <= 20_000 else { return max(tables.topicCount, learnedTable.topicCount) }
-        var count = tables.topicCount
+        guard learnedTable.topicCount <= 20_000 else { return max(tables.topics.count, learnedTable.topicCount) }
+        var count = tables.topics.count
         for id in learnedTable.sortedTopics() {
             let topic = shownTopic(id)
-            if topic.firstHand.map({ tables.isTopic($0) }) != true, isShown(topic) { count += 1 }
+            if topic.firstHand.map({ tables.topics.exists($0) }) != true, isShown(topic) { count += 1 }
         }
         return count
     }
 
-    func encodeStatus(of index: Int, now: Instant, to json: inout JSONWriter) {
-        let entry = tables.live[index]
-        let broker = tables.identity(of: LiveID(number: UInt32(index)))
+    func encodeStatus(of id: LiveID, now: Instant, to json: inout JSONWriter) {
+        let entry = tables.live[id]
+        let broker = tables.identity(of: id)
         json.object { json in
             json.member("cluster", broker.cluster)
             json.member("name", broker.name)
             json.member("id", broker.id)
             json.member("address", broker.address)
-            json.member("haAddress", entry.haAddress)
-            json.member("ageMillis", now.milliseconds(since: entry.lastHeard))
-            json.member("registrationAgeMillis", now.milliseconds(since: entry.registeredAt))
-            json.member("timeoutMillis", entry.timeout / 1_000_000)
-            json.member("lateAfterMillis", entry.tolerance / 1_000_000)
+            json.member("haAddress", entry.registered.haAddress)
+            json.member("ageMillis", now.milliseconds(since: entry.times.lastHeard))
+            json.member("registrationAgeMillis", now.milliseconds(since: entry.times.registeredAt))
+            json.member("timeoutMillis", entry.times.timeout / 1_000_000)
+            json.member("lateAfterMillis", entry.times.tolerance / 1_000_000)
             json.member("topics", entry.topics.count)
             json.name("dataVersion")
-            entry.dataVersion.write(to: &json)
-            json.member("connected", entry.connection != 0)
-            guard let report = detector.report(.firstHand(LiveID(number: UInt32(index)))) else { return }
+            entry.applied.dataVersion.write(to: &json)
+            json.member("connected", entry.connections.current != 0)
+            guard let report = detector.report(.firstHand(id)) else { return }
             if report.excludedAt != nil { json.member("aside", report.silence.map { "\($0)" }) }
             if report.state == .inDoubt { json.member("closing", true) }
             if report.leasedSince != nil { json.member("held", max(0, report.expiry.milliseconds(since: now))) }
@@ -55,11 +55,11 @@ extension BrokerRegistry {
 
     /// Adds the elements of `brokers`, starting at the table index `place`.
     func encodeBrokers(from place: Int, limit: Int, now: Instant, to json: inout JSONWriter) -> Int? {
-        let end = min(tables.live.count, place + limit)
-        for index in min(place, end)..<end where tables.live[index].isInUse {
-            encodeStatus(of: index, now: now, to: &json)
+        let end = min(tables.live.bound, place + limit)
+        for id in tables.live.ids(in: min(place, end)..<end) {
+            encodeStatus(of: id, now: now, to: &json)
         }
-        return end < tables.live.count ? end : nil
+        return end < tables.live.bound ? end : nil
     }
 
     /// Adds the members `learned` and `contested`, each if there is any such replica.
@@ -72,11 +72,11 @@ extension BrokerRegistry {
     func forEachBroker(
         from place: Int, limit: Int, now: Instant, _ body: (ReplicaIdentity, Duration) -> Void
     ) -> Int? {
-        let end = min(tables.live.count, place + limit)
-        for index in min(place, end)..<end where tables.live[index].isInUse {
-            body(tables.identity(of: LiveID(number: UInt32(index))), now - tables.live[index].lastHeard)
+        let end = min(tables.live.bound, place + limit)
+        for id in tables.live.ids(in: min(place, end)..<end) {
+            body(tables.identity(of: id), now - tables.live[id].times.lastHeard)
         }
-        return end < tables.live.count ? end : nil
+        return end < tables.live.bound ? end : nil
     }
 
     /// Adds the member `learned` of the node's status (29001), by cluster, broker name and id; nothing when there is none.
@@ -107,13 +107,13 @@ extension BrokerRegistry {
     /// The first-hand brokers whose last heartbeat is older than `Lateness.certain`.
     func silentBrokers(now: Instant) -> [(broker: ReplicaIdentity, silence: Duration)] {
         var silent: [(broker: ReplicaIdentity, silence: Duration)] = []
-        for index in tables.live.indices where tables.live[index].isInUse {
-            let silence = now - tables.live[index].lastHeard
-            guard silence.wholeNanoseconds > Lateness.certain(timeout: tables.live[index].timeout) else { continue }
+        for id in tables.live.ids {
+            let silence = now - tables.live[id].times.lastHeard
+            guard silence.wholeNanoseconds > Lateness.certain(timeout: tables.live[id].times.timeout) else { continue }
             // The old address of a broker that has moved is silent too, but clients are not sent there.
-            let (group, address) = (tables.live[index].group, tables.live[index].address)
-            guard tables.groups[group.index].slots.contains(where: { $0.address == address }) else { continue }
-            silent.append((tables.identity(of: LiveID(number: UInt32(index))), silence))
+            let (group, address) = (tables.live[id].key.group, tables.live[id].key.address)
+            guard tables.groups[group].slots.contains(where: { $0.address == address }) else { continue }
+            silent.append((tables.identity(of: id), silence))
         }
         return silent
     }
@@ -124,8 +124,8 @@ extension BrokerRegistry {
             let lost = Set(events.lost.missed(at: arrival.wallTime).map(\.replica))
             finalSilences = finalSilences.filter { lost.contains($0.key) }
         }
-        let silence = arrival.now - tables.live[id.index].lastHeard
-        let isLate = silence.wholeNanoseconds > tables.live[id.index].tolerance
+        let silence = arrival.now - tables.live[id].times.lastHeard
+        let isLate = silence.wholeNanoseconds > tables.live[id].times.tolerance
         finalSilences[broker] = isLate || detector.report(.firstHand(id))?.excludedAt != nil ? silence : nil
     }
 
@@ -134,22 +134,19 @@ extension BrokerRegistry {
 
     var brokersAtOneAddress: [[(broker: ReplicaIdentity, connection: UInt64, overlaps: Bool)]] {
         // Nearly always, each broker has its own address.
-        var (first, shared) = ([Int](repeating: -1, count: tables.addressNames.bound), [Int: [Int]]())
-        for index in tables.live.indices where tables.live[index].isInUse && tables.live[index].connection != 0 {
-            let address = tables.live[index].address.index
-            if first[address] < 0 {
-                first[address] = index
+        var (first, shared) = ([LiveID?](repeating: nil, count: tables.names.addresses.bound), [UInt32: [LiveID]]())
+        for id in tables.live.ids where tables.live[id].connections.current != 0 {
+            let address = tables.live[id].key.address.index
+            if let earlier = first[address] {
+                shared[earlier.number, default: [earlier]].append(id)
             } else {
-                shared[first[address], default: [first[address]]].append(index)
+                first[address] = id
             }
         }
-        return shared.sorted { $0.key < $1.key }.map { _, indices in
-            let newest = indices.reduce(Instant.never) { max($0, tables.live[$1].createdAt) }
-            return indices.map {
-                (
-                    tables.identity(of: LiveID(number: UInt32($0))), tables.live[$0].connection,
-                    tables.live[$0].lastHeard > newest
-                )
+        return shared.sorted { $0.key < $1.key }.map { _, ids in
+            let newest = ids.reduce(Instant.never) { max($0, tables.live[$1].times.createdAt) }
+            return ids.map {
+                (tables.identity(of: $0), tables.live[$0].connections.current, tables.live[$0].times.lastHeard > newest)
             }
         }
     }
@@ -157,14 +154,14 @@ extension BrokerRegistry {
     /// Whether a broker with this name and id is registered first-hand.
     func isRegistered(_ name: String, id: Int64) -> Bool {
         guard let group = name.withBytes({ tables.group(named: $0) }) else { return false }
-        return tables.groups[group.index].slot(id) != nil
+        return tables.groups[group].slot(id) != nil
     }
 
     /// The names of all brokers that have topics here, first-hand or learned, in no particular order.
     var brokersWithTopics: [String] {
         var names: [String] = []
-        for index in tables.groups.indices where tables.groups[index].topicCount > 0 {
-            names.append(tables.groupNames.text(of: GroupID(number: UInt32(index))))
+        for id in tables.groups.ids where tables.groups[id].topicCount > 0 {
+            names.append(tables.names.groups.text(of: id))
         }
         for case let entry? in learnedTable.entries where !entry.places.isEmpty { names.append(entry.identity.name) }
         return names
@@ -173,7 +170,7 @@ extension BrokerRegistry {
     /// The served groups whose master is missing or excluded, by name.
     func masterless() -> [(group: ServedGroup, why: MasterAbsence)] {
         let candidates = sortedShownGroups { group in
-            !excludesNobody || group.firstHand.map { tables.groups[$0.index].smallestID } != 0
+            !excludesNobody || group.firstHand.map { tables.groups[$0].smallestID } != 0
         }
         return candidates.compactMap { shown in
             let group = served(shown)
@@ -191,23 +188,24 @@ extension BrokerRegistry {
                     learnedTable.topics[$0.topic.index][Int($0.position)].permission & PermissionBits.write == 0
                 }
         }
-        guard let id = group.firstHand, tables.groups[id.index].topicCount > 0 else { return false }
+        guard let id = group.firstHand, tables.groups[id].topicCount > 0 else { return false }
         let unregistered = unregisteredTopics(of: group)
-        return tables.groups[id.index].topics.allSatisfy {
-            unregistered.contains($0) || (tables.entry(of: id, in: $0)?.permission ?? 0) & PermissionBits.write == 0
+        return tables.groups[id].topics.allSatisfy {
+            unregistered.contains($0)
+                || (tables.topics.entry(of: id, in: $0)?.permission ?? 0) & PermissionBits.write == 0
         }
     }
 
     /// Whether a table still stores the topic's name, for whatever reason.
     func inspectIsNamed(topic: String) -> Bool {
-        topic.withBytes { tables.topicNames.lookup($0) != nil || learnedTable.topicNames.lookup($0) != nil }
+        topic.withBytes { tables.names.topics.lookup($0) != nil || learnedTable.topicNames.lookup($0) != nil }
     }
 
     /// Whether a broker of this name has topics here, and none of them are still entering the tables.
     func hasTopics(ofBroker name: String, entering: LiveID?) -> Bool {
         guard let group = name.withBytes({ shownGroup(named: $0) }) else { return false }
-        if let id = group.firstHand, tables.groups[id.index].topicCount > 0,
-            entering.map({ tables.live[$0.index].group }) != id
+        if let id = group.firstHand, tables.groups[id].topicCount > 0,
+            entering.map({ tables.live[$0].key.group }) != id
         {
             return true
         }

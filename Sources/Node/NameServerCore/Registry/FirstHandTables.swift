@@ -6,25 +6,25 @@ import Remoting
 
 extension BrokerRegistry {
     /// Every first-hand entry, by number.
-    var firstHandTokens: [ReplicaToken] {
-        tables.live.indices.compactMap { tables.live[$0].isInUse ? ReplicaToken(number: UInt32($0)) : nil }
-    }
+    var firstHandTokens: [ReplicaToken] { tables.live.ids }
 
     /// The first-hand entry of a replica, whether or not another has taken its place in the group; nil for none.
     func token(of replica: ReplicaIdentity) -> ReplicaToken? {
-        tables.live(of: replica).flatMap { tables.live[$0.index].brokerID == replica.id ? $0 : nil }
+        tables.live(of: replica).flatMap { tables.live[$0].registered.brokerID == replica.id ? $0 : nil }
     }
 
     /// The replica's last heartbeat, probe answers and state; nil if it has no first-hand entry.
     func hearing(of replica: ReplicaToken) -> Hearing? {
-        guard let live = tables.inUse(replica), let report = detector.report(.firstHand(live)) else { return nil }
-        let entry = tables.live[live.index]
+        guard let live = tables.live.inUse(replica), let report = detector.report(.firstHand(live)) else { return nil }
+        let entry = tables.live[live]
         var hearing = Hearing(
-            lastHeard: entry.lastHeard, registeredAt: entry.registeredAt, isConnected: entry.connection != 0,
-            interval: Duration(wholeNanoseconds: entry.interval), timeout: Duration(wholeNanoseconds: entry.timeout),
+            lastHeard: entry.times.lastHeard, registeredAt: entry.times.registeredAt,
+            isConnected: entry.connections.current != 0,
+            interval: Duration(wholeNanoseconds: entry.times.interval),
+            timeout: Duration(wholeNanoseconds: entry.times.timeout),
             aside: report.excludedAt == nil ? nil : report.silence, heldUntil: report.keptUntil)
         hearing.add(report)
-        hearing.isDisplaced = entry.isDisplaced
+        hearing.isDisplaced = entry.displacement.isDisplaced
         return hearing
     }
 
@@ -39,22 +39,22 @@ extension BrokerRegistry {
 
     /// What the replica registered, without its topics; nil when it has no first-hand entry, and without tracking.
     func summary(of replica: ReplicaToken) -> RegistrationSummary? {
-        guard let live = tables.inUse(replica), let hash = firstHand?.registrationHash(of: live, tables) else {
+        guard let live = tables.live.inUse(replica), let hash = firstHand?.registrationHash(of: live, tables) else {
             return nil
         }
-        let entry = tables.live[live.index]
+        let entry = tables.live[live]
         return RegistrationSummary(
-            identity: tables.identity(of: live), haAddress: entry.haAddress, zone: firstHand?.zone(of: live),
-            actingMaster: entry.actingMaster, timeoutMillis: entry.timeout / 1_000_000,
-            version: RegistrationVersion(entry.dataVersion),
+            identity: tables.identity(of: live), haAddress: entry.registered.haAddress, zone: firstHand?.zone(of: live),
+            actingMaster: entry.registered.actingMaster, timeoutMillis: entry.times.timeout / 1_000_000,
+            version: RegistrationVersion(entry.applied.dataVersion),
             registrationHash: hash, topicCount: entry.topics.image?.values.count ?? 0,
             residueCount: firstHand?.residueCount(of: live, tables) ?? 0)
     }
 
     /// An upper bound of the bytes that `encodeImages` writes for this replica. The sum is a bound for several replicas.
     func imageSize(of replica: ReplicaToken) -> Int {
-        guard let live = tables.inUse(replica), firstHand != nil else { return 0 }
-        guard let image = tables.live[live.index].topics.image else { return RegistrationImage.countBytes }
+        guard let live = tables.live.inUse(replica), firstHand != nil else { return 0 }
+        guard let image = tables.live[live].topics.image else { return RegistrationImage.countBytes }
         return image.encodedBytes
             + (image.mappings.isEmpty ? RegistrationImage.countBytes : ImageMapping.leastImageBytes)
     }
@@ -63,13 +63,13 @@ extension BrokerRegistry {
     func encodeImages(of replicas: [ReplicaToken], into output: inout ByteWriter) {
         var encoder = ImageEncoder()
         for replica in replicas {
-            guard let live = tables.inUse(replica), let image = tables.live[live.index].topics.image else {
+            guard let live = tables.live.inUse(replica), let image = tables.live[live].topics.image else {
                 encoder.beginReplica(topics: 0)
                 continue
             }
             encoder.beginReplica(topics: image.values.count)
-            tables.live[live.index].topics.forEachInImage { id, value in
-                encoder.add(value, number: id.number, name: tables.topicNames.bytes(of: id))
+            tables.live[live].topics.forEachInImage { id, value in
+                encoder.add(value, number: id.number, name: tables.names.topics.bytes(of: id))
             }
             for (topic, mapping) in image.mappings { encoder.add(mapping, number: topic.number) }
         }
@@ -78,9 +78,9 @@ extension BrokerRegistry {
 
     /// Starts to keep registration images and to append `.firstHand` directives.
     mutating func trackFirstHand(hash: KeyedHash) {
-        precondition(firstHand == nil && tables.liveCount == 0, "tracking starts with \(tables.liveCount) entries")
+        precondition(firstHand == nil && tables.live.count == 0, "tracking starts with \(tables.live.count) entries")
         firstHand = FirstHandTracking(hash: hash)
-        tables.silence = SilenceOrder()
+        tables.trackSilence()
     }
 
     /// Computes all registration hashes and the digest of the key-values again, with another key.

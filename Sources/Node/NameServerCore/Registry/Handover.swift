@@ -11,7 +11,7 @@ extension BrokerRegistry {
     /// The first replica that is served whose number is at least `number`; nil when there is none.
     func served(from number: UInt64) -> ServedRegistration? {
         var number = number
-        while number < UInt64(tables.live.count) {
+        while number < UInt64(tables.live.bound) {
             if let served = served(ReplicaToken(number: UInt32(number))) { return served }
             number += 1
         }
@@ -32,16 +32,16 @@ extension BrokerRegistry {
 
     private func served(_ replica: ReplicaToken) -> ServedRegistration? {
         // While a replica's registration is incomplete, its learned entry has all topics and is sent instead.
-        guard let live = tables.inUse(replica), var summary = summary(of: replica), let hash = imageHash,
+        guard let live = tables.live.inUse(replica), var summary = summary(of: replica), let hash = imageHash,
             learnedTable.entryGivingWay(to: summary.identity) == nil
         else { return nil }
         var bytes = imageSize(of: replica)
         firstHand?.forEachChangedTopic(of: live, tables) { id, registered, served in
-            let name = tables.topicNames.bytes(of: id)
+            let name = tables.names.topics.bytes(of: id)
             for case let topic? in [registered, served] {
                 summary.registrationHash ^= topic.hash(name: name, under: hash)
             }
-            if served == nil, let mapping = tables.live[live.index].topics.image?.mappings[id] {
+            if served == nil, let mapping = tables.live[live].topics.image?.mappings[id] {
                 summary.registrationHash ^= mapping.hash(name: name, under: hash)
             }
             summary.topicCount += (served == nil ? 0 : 1) - (registered == nil ? 0 : 1)
@@ -55,8 +55,8 @@ extension BrokerRegistry {
 
     private func orderedTopics(of live: LiveID) -> OrderedTopics? {
         let ids =
-            tables.orderedTopics.isEmpty ? [] : tables.live[live.index].topics.ids.filter(tables.orderedTopics.contains)
-        return OrderedTopics(hashes: ids.map { OrderedTopics.hash(tables.topicNames.bytes(of: $0)) })
+            tables.topics.ordered.isEmpty ? [] : tables.live[live].topics.ids.filter(tables.topics.ordered.contains)
+        return OrderedTopics(hashes: ids.map { OrderedTopics.hash(tables.names.topics.bytes(of: $0)) })
     }
 
     /// Adds what the failure detector knows. Nil for a replica that is known to be dead.
@@ -80,7 +80,7 @@ extension BrokerRegistry {
         for number in numbers {
             if number >= Self.firstLearned {
                 encodeLearnedImage(Int(clamping: number - Self.firstLearned), into: &encoder)
-            } else if let live = tables.inUse(ReplicaToken(number: UInt32(number))) {
+            } else if let live = tables.live.inUse(ReplicaToken(number: UInt32(number))) {
                 firstHand?.encodeWholeImage(of: live, tables, into: &encoder)
             } else {
                 encoder.beginReplica(topics: 0)
@@ -97,7 +97,7 @@ extension BrokerRegistry {
         for place in entry.places {
             let name = learnedTable.topicNames.bytes(of: place.topic)
             // Both tables number their names. In one run a name has one number, the first-hand one if there is any.
-            let number = tables.topicNames.lookup(name)?.number ?? place.topic.number | 1 << 31
+            let number = tables.names.topics.lookup(name)?.number ?? place.topic.number | 1 << 31
             encoder.add(
                 learnedTable.topics[place.topic.index][Int(place.position)].topic, number: number, name: name)
             if let mapping = entry.mappings[place.topic] { encoder.add(mapping, number: number) }

@@ -43,10 +43,9 @@ extension BrokerRegistry {
         guard tables.isUntouched(since: id), tables.isRegistered(body, crc32: crc32, by: id) else { return false }
         counters.registrations += 1
         counters.heartbeats += 1
-        if tables.live[id.index].connection != arrival.connection { moved(id, arrival, &directives) }
+        if tables.live[id].connections.current != arrival.connection { moved(id, arrival, &directives) }
         heartbeatReceived(id, arrival, &directives)
-        tables.live[id.index].registeredAt = arrival.now
-        if tables.live[id.index].topics.repeated() { recordChanged(id) }
+        tables.registrationRepeated(id, at: arrival.now)
         return true
     }
 
@@ -56,10 +55,10 @@ extension BrokerRegistry {
         _ directives: inout [Directive]
     ) -> Bool {
         guard body.topics.isEmpty, body.mappingInfos.isEmpty,
-            tables.live[id.index].topics.isOneTable(of: body.topicCount),
-            body.filterServers == tables.live[id.index].filterServers,
-            body.dataVersion != tables.live[id.index].dataVersion,
-            tables.isUntouched(since: id), tables.live[id.index].connection == arrival.connection,
+            tables.live[id].topics.isOneTable(of: body.topicCount),
+            body.filterServers == tables.live[id].registered.filterServers,
+            body.dataVersion != tables.live[id].applied.dataVersion,
+            tables.isUntouched(since: id), tables.live[id].connections.current == arrival.connection,
             // Any registration also settles its conflicts with rivals and with learned brokers.
             contested.isEmpty,
             learnedTable.isEmpty || learnedTable.entries(excludedBy: tables.identity(of: id)).isEmpty,
@@ -70,8 +69,7 @@ extension BrokerRegistry {
         counters.decodedBodies += 1
         counters.partlyReadBodies += 1
         heartbeatReceived(id, arrival, &directives)
-        tables.live[id.index].registeredAt = arrival.now
-        tables.remember(body, fingerprint, of: id, arrival)
+        tables.versionRegistered(id, body, fingerprint, arrival)
         firstHand?.report(id, tables, &directives)
         return true
     }
@@ -90,8 +88,8 @@ extension BrokerRegistry {
     /// A heartbeat of any kind.
     @inline(__always)
     mutating func heartbeatReceived(_ id: LiveID, _ arrival: Arrival, _ directives: inout [Directive]) {
-        tables.heard(id, at: arrival.now)
-        detect(.heartbeat(.firstHand(id), overdueAfter: tables.live[id.index].tolerance), arrival, &directives)
+        tables.heartbeat(id, at: arrival.now)
+        detect(.heartbeat(.firstHand(id), overdueAfter: tables.live[id].times.tolerance), arrival, &directives)
     }
 
     /// Takes 904 or 322. The entry keeps the connection of its last registration. If that has closed, the entry is bound to this
@@ -105,7 +103,7 @@ extension BrokerRegistry {
             if let id = learnedSender(of: beat) { learnedHeartbeat(id, arrival, &directives) }
             return nil
         }
-        if tables.live[id.index].connection == 0, arrival.connection != 0 { moved(id, arrival, &directives) }
+        if tables.live[id].connections.current == 0, arrival.connection != 0 { moved(id, arrival, &directives) }
         heartbeatReceived(id, arrival, &directives)
         return id
     }
@@ -129,23 +127,16 @@ extension BrokerRegistry {
         _ version: DataVersion?, _ beat: LightHeartbeat, _ arrival: Arrival, _ directives: inout [Directive]
     ) -> DataVersion? {
         guard let id = lightHeartbeat(beat, arrival, &directives) else { return nil }
-        let known = tables.live[id.index].dataVersion
+        let known = tables.live[id].applied.dataVersion
         guard known == version else { return known }
         // Overdue topics are removed first, so that the result does not depend on when the timer runs.
-        if tables.topicWindows.due(of: id) ?? .distantFuture < arrival.now {
+        if tables.live.topicWindows.due(of: id) ?? .distantFuture < arrival.now {
             expireTopics(of: id, now: arrival.now, &directives)
         }
-        tables.live[id.index].topics.queriedAt = arrival.now
+        tables.versionConfirmed(id, at: arrival.now)
         return known
     }
 
     /// The first-hand entries that have been silent for `Silence.unusual` or longer, in no particular order.
-    func lateReplicas(at now: Instant) -> [ReplicaToken] {
-        guard let silence = tables.silence else { return [] }
-        let candidates = silence.candidates(at: now) { tables.live[$0.index].lastHeard }
-        return candidates.compactMap { id in
-            let entry = tables.live[id.index]
-            return entry.lastHeard.advanced(byNanoseconds: entry.tolerance) <= now ? id : nil
-        }
-    }
+    func lateReplicas(at now: Instant) -> [ReplicaToken] { tables.live.late(at: now) }
 }

@@ -23,25 +23,25 @@ struct LapsedBroker {
 
     /// Takes the topics from an entry that is about to be removed.
     init(_ live: LiveID, keptUntil: Instant, _ tables: inout RouteTables, _ tracking: inout FirstHandTracking?) {
-        let entry = tables.live[live.index]
+        let entry = tables.live[live]
         var request = RegistrationRequest(of: live, in: tables)
-        request.zone = entry.zone
-        (self.request, self.keptUntil, registeredAt, topics) = (request, keptUntil, entry.registeredAt, entry.topics)
-        isAdministered = tracking?.administered[entry.group] != nil
-        added = (tracking?.administered[entry.group]?.added ?? []).sorted().map { tables.topicNames.text(of: $0) }
+        request.zone = entry.registered.zone
+        (self.request, self.keptUntil, registeredAt) = (request, keptUntil, entry.times.registeredAt)
+        isAdministered = tracking?.administered[entry.key.group] != nil
+        added = (tracking?.administered[entry.key.group]?.added ?? []).sorted().map { tables.names.topics.text(of: $0) }
         registrationHash = tracking?.registrationHash(of: live, tables)
-        tables.live[live.index].topics = ReplicaTopics()
+        topics = tables.takeRecord(of: live)
 
-        (body.dataVersion, body.filterServers) = (entry.dataVersion, entry.filterServers)
-        for id in tables.topics(of: entry.group) {
-            guard let queues = tables.entry(of: entry.group, in: id) else { continue }
-            let name = tables.topicNames.text(of: id)
+        (body.dataVersion, body.filterServers) = (entry.applied.dataVersion, entry.registered.filterServers)
+        for id in tables.topics(of: entry.key.group) {
+            guard let queues = tables.topics.entry(of: entry.key.group, in: id) else { continue }
+            let name = tables.names.topics.text(of: id)
             var config = TopicConfig(
                 topicName: name, readQueueNums: queues.readQueues, writeQueueNums: queues.writeQueues,
                 perm: queues.permission)
-            (config.topicSysFlag, config.order) = (queues.systemFlag, tables.orderedTopics.contains(id))
+            (config.topicSysFlag, config.order) = (queues.systemFlag, tables.topics.ordered.contains(id))
             body.append(config, named: name)
-            for mapping in tables.mappings[id] ?? [] where mapping.owner == entry.group {
+            for mapping in tables.topics.mappings[id] ?? [] where mapping.owner == entry.key.group {
                 body.mappingInfos.append(TopicQueueMapping(topic: name, info: mapping.info))
             }
         }
@@ -72,7 +72,7 @@ struct LapsedBrokers {
 
     /// Forgets some replicas of a group.
     mutating func forget(from name: String, _ tables: inout RouteTables, where isGone: (LapsedBroker) -> Bool) {
-        for broker in remove(from: name, where: isGone) { broker.topics.release(&tables.topicNames) }
+        for broker in remove(from: name, where: isGone) { tables.release(broker.topics) }
     }
 
     mutating func forgetOutdated(now: Instant, _ tables: inout RouteTables) {

@@ -34,7 +34,7 @@ extension BrokerRegistry {
     func shownGroup(_ id: GroupID) -> ShownGroup {
         ShownGroup(
             firstHand: id,
-            learned: learnedTable.isEmpty ? nil : learnedTable.group(named: tables.groupNames.bytes(of: id)))
+            learned: learnedTable.isEmpty ? nil : learnedTable.group(named: tables.names.groups.bytes(of: id)))
     }
 
     func shownGroup(_ id: LearnedGroupID) -> ShownGroup {
@@ -43,7 +43,7 @@ extension BrokerRegistry {
 
     /// The broker name; valid until the tables change.
     @inline(__always) func name(of group: ShownGroup) -> UnsafeRawBufferPointer {
-        if let id = group.firstHand { return tables.groupNames.bytes(of: id) }
+        if let id = group.firstHand { return tables.names.groups.bytes(of: id) }
         guard let id = group.learned else { preconditionFailure("a group of neither table") }
         return learnedTable.groupNames.bytes(of: id)
     }
@@ -64,16 +64,16 @@ extension BrokerRegistry {
             served.replicas.append(replica(.learned(slot.replica), id: slot.brokerID, at: summary.identity.address))
         }
         if let id = group.firstHand {
-            let own = tables.groups[id.index]
-            (served.cluster, served.zone) = (tables.clusterNames.text(of: own.cluster), own.zone)
+            let own = tables.groups[id]
+            (served.cluster, served.zone) = (tables.names.clusters.text(of: own.cluster), own.zone)
             served.actsAsMaster = own.actsAsMaster
             for slot in own.slots {
-                let live = tables.live(cluster: slot.cluster, address: slot.address, group: id)
+                let live = tables.live(of: slot, in: id)
                 var replica = replica(
-                    live.map { .firstHand($0) }, id: slot.brokerID, at: tables.addressNames.text(of: slot.address))
+                    live.map { .firstHand($0) }, id: slot.brokerID, at: tables.names.addresses.text(of: slot.address))
                 // Apache looks filter servers up under the group's cluster, not the replica's (protocol.md 2.6 step 2).
-                if let owner = tables.live(cluster: own.cluster, address: slot.address, group: id) {
-                    replica.filterServers = tables.live[owner.index].filterServers
+                if let owner = tables.live(of: ReplicaKey(cluster: own.cluster, group: id, address: slot.address)) {
+                    replica.filterServers = tables.live[owner].registered.filterServers
                 }
                 served.replicas.append(replica)
             }
@@ -98,7 +98,7 @@ extension BrokerRegistry {
 
     /// Whether the group has a master, even an excluded one.
     func hasMaster(_ group: ShownGroup) -> Bool {
-        if let id = group.firstHand, tables.groups[id.index].slot(0) != nil { return true }
+        if let id = group.firstHand, tables.groups[id].slot(0) != nil { return true }
         return group.learned.map { learnedTable.groups[$0.index].slot(0) != nil } ?? false
     }
 
@@ -116,7 +116,7 @@ extension BrokerRegistry {
         guard let id = group.learned else { return nil }
         if let master = learnedTable.groups[id.index].slot(0) { return master.replica }
         guard let slot = learnedTable.groups[id.index].slots.first, slot.mayAct else { return nil }
-        if let firstHand = group.firstHand, let smallest = tables.groups[firstHand.index].smallestID,
+        if let firstHand = group.firstHand, let smallest = tables.groups[firstHand].smallestID,
             smallest < slot.brokerID
         {
             return nil
@@ -127,20 +127,21 @@ extension BrokerRegistry {
     /// Whether the group's master is learned and a slave is first-hand. The master's queues then outrank the first-hand ones.
     func isMasterLearned(_ group: ShownGroup) -> Bool {
         guard let firstHand = group.firstHand, let learned = group.learned else { return false }
-        return tables.groups[firstHand.index].slot(0) == nil && learnedTable.groups[learned.index].slot(0) != nil
+        return tables.groups[firstHand].slot(0) == nil && learnedTable.groups[learned.index].slot(0) != nil
     }
 
     private func firstHandEntry(of group: ShownGroup, in topic: ShownTopic) -> QueueEntry? {
         guard let group = group.firstHand, let topic = topic.firstHand else { return nil }
-        return tables.entry(of: group, in: topic)
+        return tables.topics.entry(of: group, in: topic)
     }
 
     /// Calls `body` with each group's queues of the topic, in no particular order; also with those of excluded groups.
     @inline(__always) func forEachQueue(of topic: ShownTopic, _ body: (ShownQueue) -> Void) {
         guard learnedTable.isEmpty else { return forEachQueueOfBothTables(of: topic, body) }
-        guard let id = topic.firstHand, id.index < tables.topics.count else { return }
-        for entry in tables.topics[id.index].entries {
-            body(ShownQueue(group: ShownGroup(firstHand: entry.group), settings: tables.queueSettings[entry.settings]))
+        guard let id = topic.firstHand, id.index < tables.topics.bound else { return }
+        for entry in tables.topics[id].entries {
+            body(
+                ShownQueue(group: ShownGroup(firstHand: entry.group), settings: tables.topics.settings[entry.settings]))
         }
     }
 
@@ -157,9 +158,9 @@ extension BrokerRegistry {
                 body(ShownQueue(group: group, settings: queue.settings))
             }
         }
-        guard let id = topic.firstHand, id.index < tables.topics.count else { return }
-        for entry in tables.topics[id.index].entries where replaced.isEmpty || !replaced.contains(entry.group) {
-            var queue = ShownQueue(group: shownGroup(entry.group), settings: tables.queueSettings[entry.settings])
+        guard let id = topic.firstHand, id.index < tables.topics.bound else { return }
+        for entry in tables.topics[id].entries where replaced.isEmpty || !replaced.contains(entry.group) {
+            var queue = ShownQueue(group: shownGroup(entry.group), settings: tables.topics.settings[entry.settings])
             // Only a slave has the topic, so the master may not take sends for it.
             if isMasterLearned(queue.group) { queue.settings.permission &= ~PermissionBits.write }
             body(queue)
@@ -168,9 +169,9 @@ extension BrokerRegistry {
 
     /// Whether one of the topic's queues passes the test. It stops at the first one, where that is first-hand.
     func hasQueue(of topic: ShownTopic, where passes: (ShownQueue) -> Bool) -> Bool {
-        if let id = topic.firstHand, id.index < tables.topics.count {
-            for entry in tables.topics[id.index].entries {
-                let queue = ShownQueue(group: shownGroup(entry.group), settings: tables.queueSettings[entry.settings])
+        if let id = topic.firstHand, id.index < tables.topics.bound {
+            for entry in tables.topics[id].entries {
+                let queue = ShownQueue(group: shownGroup(entry.group), settings: tables.topics.settings[entry.settings])
                 if !isMasterLearned(queue.group), passes(queue) { return true }
             }
         }
@@ -192,7 +193,7 @@ extension BrokerRegistry {
         }
         guard let id = group.firstHand else { return queues }
         for topic in tables.topics(of: id) where replaced.isEmpty || !replaced.contains(topic) {
-            guard var settings = tables.entry(of: id, in: topic)?.settings else { continue }
+            guard var settings = tables.topics.entry(of: id, in: topic)?.settings else { continue }
             if outranks { settings.permission &= ~PermissionBits.write }
             queues.append((shownTopic(topic), settings))
         }
@@ -206,9 +207,9 @@ extension BrokerRegistry {
         if master.isLearned {
             registered = learnedTable[master.entry].places.compactMap { shownTopic($0.topic).firstHand }[...]
         } else {
-            let entry = tables.live[master.entry.index]
-            let count = tables.groups[id.index].topicCount
-            guard entry.underWay == 0, let known = entry.topics.registered else { return [] }
+            let entry = tables.live[master.entry]
+            let count = tables.groups[id].topicCount
+            guard entry.applied.underWay == 0, let known = entry.topics.registered else { return [] }
             if tables.isUntouched(since: master.entry),
                 entry.topics.current.count == count || known.count == count && !entry.topics.mayHaveDeleted
             {
@@ -216,10 +217,10 @@ extension BrokerRegistry {
             }
             registered = known
         }
-        var isRegistered = [Bool](repeating: false, count: tables.topicNames.bound)
+        var isRegistered = [Bool](repeating: false, count: tables.names.topics.bound)
         for topic in registered { isRegistered[topic.index] = true }
-        return Set(tables.groups[id.index].topics.filter { !isRegistered[$0.index] })
-            .subtracting(tables.groups[id.index].addedTopics)
+        return Set(tables.groups[id].topics.filter { !isRegistered[$0.index] })
+            .subtracting(tables.groups[id].addedTopics)
     }
 
     /// What static topics map to, by broker name, unless their broker is excluded; nil for none.
@@ -227,7 +228,7 @@ extension BrokerRegistry {
         of topic: ShownTopic, showsExcluded: (String) -> Bool
     ) -> [(brokerName: String, info: TopicQueueMappingInfo)]? {
         var shown: [(brokerName: String, info: TopicQueueMappingInfo)] = []
-        for mapping in topic.firstHand.flatMap({ tables.mappings[$0] }) ?? []
+        for mapping in topic.firstHand.flatMap({ tables.topics.mappings[$0] }) ?? []
         where excludesNobody || showsExcluded(mapping.brokerName) || !isExcluded(shownGroup(mapping.owner)) {
             shown.append((mapping.brokerName, mapping.info))
         }
@@ -248,8 +249,8 @@ extension BrokerRegistry {
     /// Each group's queues of the topic by broker name, also those of excluded groups.
     func queues(of topic: ShownTopic) -> ContiguousArray<ShownQueue> {
         var queues: ContiguousArray<ShownQueue> = []
-        if let id = topic.firstHand, id.index < tables.topics.count {
-            queues.reserveCapacity(tables.topics[id.index].entries.count)
+        if let id = topic.firstHand, id.index < tables.topics.bound {
+            queues.reserveCapacity(tables.topics[id].entries.count)
         }
         forEachQueue(of: topic) { queues.append($0) }
         queues.sort { precedes($0.group, $1.group) }
@@ -261,19 +262,19 @@ extension BrokerRegistry {
     /// The topic of this name, if it has a broker.
     func routedTopic(named name: UnsafeRawBufferPointer) -> ShownTopic? {
         let topic = ShownTopic(
-            firstHand: tables.topicNames.lookup(name),
+            firstHand: tables.names.topics.lookup(name),
             learned: learnedTable.isEmpty ? nil : learnedTable.topic(named: name))
         return isShown(topic) ? topic : nil
     }
 
     /// Whether a cluster or a broker group has this name.
     func isClusterOrGroup(_ name: UnsafeRawBufferPointer) -> Bool {
-        tables.clusterNames.lookup(name) != nil || knownGroup(named: name) != nil
+        tables.names.clusters.lookup(name) != nil || knownGroup(named: name) != nil
             || !learnedTable.isEmpty && learnedTable.clusters.keys.contains { $0.utf8.elementsEqual(name) }
     }
 
     /// The end of the positions of `routedName`.
-    var topicPositions: Int { 2 * max(tables.topicNames.bound, learnedTable.topicNames.bound) }
+    var topicPositions: Int { 2 * max(tables.names.topics.bound, learnedTable.topicNames.bound) }
 
     /// For a walk through all topics in several steps: a topic keeps its position. It may have two, and many positions are empty.
     func routedName(at position: Int) -> UnsafeRawBufferPointer? {
@@ -283,11 +284,11 @@ extension BrokerRegistry {
     /// The same for every name that a table holds, with or without a route.
     func topicName(at position: Int) -> UnsafeRawBufferPointer? {
         let (number, isLearned) = (UInt32(position / 2), position % 2 == 1)
-        guard number < (isLearned ? learnedTable.topicNames.bound : tables.topicNames.bound) else { return nil }
+        guard number < (isLearned ? learnedTable.topicNames.bound : tables.names.topics.bound) else { return nil }
         let name =
             isLearned
             ? learnedTable.topicNames.bytes(of: .init(number: number))
-            : tables.topicNames.bytes(of: .init(number: number))
+            : tables.names.topics.bytes(of: .init(number: number))
         return name.baseAddress == nil ? nil : name
     }
 
@@ -295,8 +296,8 @@ extension BrokerRegistry {
     /// true for a topic that is only learned in another way.
     func mayBeOrdered(_ topic: ShownTopic) -> Bool {
         var isRegistered = false
-        if let id = topic.firstHand, tables.isTopic(id) {
-            if tables.orderedTopics.contains(id) { return true }
+        if let id = topic.firstHand, tables.topics.exists(id) {
+            if tables.topics.ordered.contains(id) { return true }
             isRegistered = true
         }
         guard let id = topic.learned else { return !isRegistered }
@@ -311,7 +312,7 @@ extension BrokerRegistry {
 
     /// The name; valid until the tables change.
     @inline(__always) func name(of topic: ShownTopic) -> UnsafeRawBufferPointer {
-        if let id = topic.firstHand { return tables.topicNames.bytes(of: id) }
+        if let id = topic.firstHand { return tables.names.topics.bytes(of: id) }
         guard let id = topic.learned else { preconditionFailure("a topic of neither table") }
         return learnedTable.topicNames.bytes(of: id)
     }
@@ -319,16 +320,16 @@ extension BrokerRegistry {
     func shownTopic(_ id: TopicID) -> ShownTopic {
         ShownTopic(
             firstHand: id,
-            learned: learnedTable.isEmpty ? nil : learnedTable.topic(named: tables.topicNames.bytes(of: id)))
+            learned: learnedTable.isEmpty ? nil : learnedTable.topic(named: tables.names.topics.bytes(of: id)))
     }
 
     func shownTopic(_ id: LearnedTopicID) -> ShownTopic {
-        ShownTopic(firstHand: tables.topicNames.lookup(learnedTable.topicNames.bytes(of: id)), learned: id)
+        ShownTopic(firstHand: tables.names.topics.lookup(learnedTable.topicNames.bytes(of: id)), learned: id)
     }
 
     /// Whether the topic has at least one broker.
     func isShown(_ topic: ShownTopic) -> Bool {
-        if let id = topic.firstHand, tables.isTopic(id) { return true }
+        if let id = topic.firstHand, tables.topics.exists(id) { return true }
         var isShown = false
         forEachQueue(of: topic) { _ in isShown = true }
         return isShown
@@ -345,7 +346,7 @@ extension BrokerRegistry {
         shown.reserveCapacity(firstHand.count + learned.count)
         var next = 0
         for id in firstHand {
-            let name = tables.topicNames.bytes(of: id)
+            let name = tables.names.topics.bytes(of: id)
             var topic = ShownTopic(firstHand: id)
             while next < learned.count {
                 let other = learnedTable.topicNames.bytes(of: learned[next])
@@ -388,10 +389,7 @@ extension BrokerRegistry {
 
     /// All groups, excluded ones too, in no particular order.
     var knownGroups: [ShownGroup] {
-        var groups: [ShownGroup] = []
-        for index in tables.groups.indices where tables.groups[index].exists {
-            groups.append(shownGroup(GroupID(number: UInt32(index))))
-        }
+        var groups = tables.groups.ids.map { shownGroup($0) }
         for index in learnedTable.groups.indices where !learnedTable.groups[index].slots.isEmpty {
             let group = shownGroup(LearnedGroupID(number: UInt32(index)))
             if group.firstHand == nil { groups.append(group) }
@@ -411,11 +409,11 @@ extension BrokerRegistry {
     /// the cluster it registered with, as a registration does.
     func sortedShownClusters() -> [(name: String, groups: [String])] {
         var names: [String: Set<String>] = [:]
-        for (index, cluster) in tables.clusters.enumerated() {
+        for (index, cluster) in tables.groups.clusters.enumerated() {
             // A name without a group is listed all the same (protocol.md 2.9).
-            let listed = cluster.groups.filter { !tables.exists($0) || !isExcluded(shownGroup($0)) }
-            let shown = Set(listed.map { tables.groupNames.text(of: $0) })
-            if !shown.isEmpty { names[tables.clusterNames.text(of: ClusterID(number: UInt32(index)))] = shown }
+            let listed = cluster.groups.filter { !tables.groups.exists($0) || !isExcluded(shownGroup($0)) }
+            let shown = Set(listed.map { tables.names.groups.text(of: $0) })
+            if !shown.isEmpty { names[tables.names.clusters.text(of: ClusterID(number: UInt32(index)))] = shown }
         }
         for entry in learnedTable.entries {
             guard let entry, !entry.isGivingWay, !isExcluded(shownGroup(entry.group)) else { continue }
@@ -432,9 +430,9 @@ extension BrokerRegistry {
         var groups: [ShownGroup] = []
         var known: Set<LearnedGroupID> = []
         if let cluster = tables.cluster(named: name) {
-            for id in tables.clusters[cluster.index].groups {
+            for id in tables.groups.clusters[cluster.index].groups {
                 // A list may name a group that is gone, or only learned (protocol.md 2.9).
-                guard let group = shownGroup(named: tables.groupNames.bytes(of: id)) else { continue }
+                guard let group = shownGroup(named: tables.names.groups.bytes(of: id)) else { continue }
                 groups.append(group)
                 if let learned = group.learned { known.insert(learned) }
             }

@@ -12,24 +12,20 @@ extension BrokerRegistry {
         lapsed.deleteTopic(name, in: cluster)
         deleteLearnedTopic(name, in: cluster, arrival, &directives)
         guard let topic = tables.topic(named: name) else { return }
-        var groups = tables.topics[topic.index].entries.map(\.group)
+        var groups = tables.topics[topic].entries.map(\.group)
         if let cluster {
             guard let id = tables.cluster(named: cluster) else { return }
-            groups.removeAll { !tables.isListed($0, in: id) }
+            groups.removeAll { !tables.groups.isListed($0, in: id) }
         }
         guard !groups.isEmpty else { return }
-        let text = tables.topicNames.text(of: topic)
+        let text = tables.names.topics.text(of: topic)
         removals.record(text, .init(cause: .deleted, at: arrival.wallTime))
-        let tick = tables.tick()
         for group in groups {
-            tables.removeEntry(of: group, from: topic, at: tick)
-            tables.groups[group.index].revisedAt = tick
+            tables.removeQueues(of: group, from: topic)
             firstHand?.topicDeleted(topic, in: group, &tables)
         }
         for group in groups {
-            guard let live = tables.topicSource(of: group), ReplicaTopics.removeDeleted(of: live, &tables) else {
-                continue
-            }
+            guard let live = tables.topicSource(of: group), tables.removeDeletedTopics(of: live) else { continue }
             firstHand?.recount(live, tables)
             firstHand?.report(live, tables, &directives)
         }
@@ -74,13 +70,10 @@ extension BrokerRegistry {
     private mutating func putTopic(
         _ name: UnsafeRawBufferPointer, _ entries: [QueueEntry], _ arrival: Arrival, _ directives: inout [Directive]
     ) {
-        let tick = tables.tick()
         var changed = 0
         for entry in entries {
-            let (topic, change) = tables.put(entry, underName: name, at: tick)
+            let (topic, change) = tables.putByRequest(entry, underName: name)
             if change != .same { changed += 1 }
-            tables.groups[entry.group.index].revisedAt = tick
-            tables.groups[entry.group.index].addedTopics.insert(topic)
             firstHand?.topicPut(topic, in: entry.group, &tables)
         }
         if firstHand != nil { directives.append(.firstHand(.administered)) }
@@ -99,7 +92,7 @@ extension BrokerRegistry {
             ShownGroup(firstHand: tables.group(named: $0), learned: learnedTable.group(named: $0))
         }
         if !isMasterLearned(group), let live = group.firstHand.flatMap({ tables.topicSource(of: $0) }) {
-            let version = tables.live[live.index].dataVersion
+            let version = tables.live[live].applied.dataVersion
             registration = (
                 firstHand?.registrationHash(of: live, tables) ?? 0,
                 RegistrationVersion(version)

@@ -19,6 +19,9 @@ struct PermissionOrder {
     /// The sum of the orders for those replicas; nil if the order was given at a peer, whose copy already shows it.
     fileprivate var change: Change?
 
+    /// Ends the order for the first-hand topics.
+    mutating func end() { topics = nil }
+
     fileprivate enum Change {
         case wipe, grant, grantThenWipe
 
@@ -35,9 +38,7 @@ struct PermissionOrder {
 
 extension RouteTables {
     /// Whether an order keeps a registration under a known DataVersion from changing the group's permissions.
-    func hasOrder(_ group: GroupID) -> Bool { !orders.isEmpty && orders[groupNames.text(of: group)]?.topics != nil }
-
-    mutating func endOrder(_ group: GroupID) { orders[groupNames.text(of: group)]?.topics = nil }
+    func hasOrder(_ group: GroupID) -> Bool { !orders.isEmpty && orders[names.groups.text(of: group)]?.topics != nil }
 }
 
 extension BrokerRegistry {
@@ -51,7 +52,7 @@ extension BrokerRegistry {
         let change: PermissionOrder.Change = grants ? .grant : .wipe
         let wasGranted = tables.orders[name].map { !$0.learned.isEmpty && $0.change ?? .wipe != .wipe } ?? false
         var order = PermissionOrder(grants: grants, change: wasGranted && !grants ? .grantThenWipe : change)
-        defer { tables.orders[name] = order }
+        defer { tables.setOrder(order, of: name) }
         lapsed.changePermissions(of: name, change.applied)
         for broker in lapsed[name] { order.lapsed[broker.request.identity] = Set(broker.topics.ids) }
         guard let group = name.withBytes({ knownGroup(named: $0) }) else { return 0 }
@@ -62,7 +63,7 @@ extension BrokerRegistry {
             count = max(count, learnedTable[id].places.count)
         }
         if let id = group.firstHand {
-            count = max(count, tables.changePermissions(of: id, at: tables.tick(), change.applied))
+            count = max(count, tables.changePermissions(of: id, change.applied))
             order.topics = Set(tables.topics(of: id))
             firstHand?.markAdministered(id)
             if firstHand != nil { directives.append(.firstHand(.administered)) }
@@ -80,8 +81,14 @@ extension BrokerRegistry {
 
     private mutating func apply(_ change: PermissionOrder.Change?, to id: LearnedID) {
         guard let change, let hash = imageHash else { return }
-        learnedTable.changePermissions(of: id, hash: hash) { change.applied(to: $1.permission) }
-        stamp(group: learnedTable[id].identity.name)
+        learnedTable.changePermissions(of: id, hash: hash, &tables) { change.applied(to: $1.permission) }
+    }
+
+    /// Changes the order for a broker name, if there is one.
+    private mutating func editOrder(of name: String, _ edit: (inout PermissionOrder) -> Void) {
+        guard var order = tables.orders[name] else { return }
+        edit(&order)
+        tables.setOrder(order, of: name)
     }
 
     // MARK: What continues or ends an order
@@ -90,8 +97,10 @@ extension BrokerRegistry {
     mutating func updateOrder(after step: RegistrationUnderWay) {
         let group = step.registration.names.group
         guard step.isNewVersion, step.standing.contributesTopics, tables.hasOrder(group) else { return }
-        if step.body.topicCount >= tables.groups[group.index].topicCount { return tables.endOrder(group) }
-        tables.orders[step.registration.request.name]?.topics?.subtract(step.topics.compactMap { $0 })
+        let namesAll = step.body.topicCount >= tables.groups[group].topicCount
+        editOrder(of: step.registration.request.name) { order in
+            if namesAll { order.end() } else { order.topics?.subtract(step.topics.compactMap { $0 }) }
+        }
     }
 
     /// Call it when a replica was learned, for the first time or again.
@@ -103,18 +112,19 @@ extension BrokerRegistry {
         {
             return apply(order.change, to: id)
         }
-        tables.orders[identity.name]?.learned[identity] = nil
+        editOrder(of: identity.name) { $0.learned[identity] = nil }
         guard new.isWiped, tables.orders[identity.name]?.grants != true else { return }
-        tables.orders[identity.name, default: PermissionOrder(grants: false)].learned[identity] = version
+        var order = tables.orders[identity.name] ?? PermissionOrder(grants: false)
+        order.learned[identity] = version
+        tables.setOrder(order, of: identity.name)
     }
 
     mutating func suspendOrder(ofLapsed broker: ReplicaIdentity) {
-        let topics = tables.orders[broker.name]?.topics
-        tables.orders[broker.name]?.lapsed[broker] = topics
+        editOrder(of: broker.name) { $0.lapsed[broker] = $0.topics }
     }
 
     mutating func resumeOrder(ofLapsed broker: ReplicaIdentity) {
-        if let topics = tables.orders[broker.name]?.lapsed[broker] { tables.orders[broker.name]?.topics = topics }
+        editOrder(of: broker.name) { $0.topics = $0.lapsed[broker] ?? $0.topics }
     }
 
     /// A learned master that registers here under the same DataVersion keeps the permissions that an operator has set, as it would
@@ -129,18 +139,18 @@ extension BrokerRegistry {
         var inherited: Set<TopicID> = []
         for place in learnedTable[id].places {
             let queue = learnedTable.topics[place.topic.index][Int(place.position)]
-            guard let topic = tables.topicNames.lookup(learnedTable.topicNames.bytes(of: place.topic)),
-                var entry = tables.entry(of: group, in: topic), entry.permission != queue.permission,
+            guard let topic = tables.names.topics.lookup(learnedTable.topicNames.bytes(of: place.topic)),
+                var entry = tables.topics.entry(of: group, in: topic), entry.permission != queue.permission,
                 (entry.readQueues, entry.writeQueues) == (queue.topic.readQueues, queue.topic.writeQueues)
             else { continue }
             entry.permission = queue.permission
             if entry.permission & PermissionBits.write == 0 { order.grants = false }
-            tables.put(entry, in: topic, at: tables.tick())
+            tables.put(entry, in: topic)
             inherited.insert(topic)
         }
         guard !inherited.isEmpty else { return }
         order.topics = inherited.union(order.topics ?? [])
-        (tables.orders[identity.name], tables.groups[group.index].revisedAt) = (order, now)
+        tables.setOrder(order, of: identity.name)
         firstHand?.markAdministered(group)
     }
 
@@ -149,7 +159,8 @@ extension BrokerRegistry {
         for (name, var order) in tables.orders {
             order.learned = order.learned.filter { learnedTable.anyEntry(of: $0.key) != nil }
             order.lapsed = order.lapsed.filter { entry in lapsed[name].contains { $0.request.identity == entry.key } }
-            tables.orders[name] = order.topics == nil && order.learned.isEmpty && order.lapsed.isEmpty ? nil : order
+            tables.setOrder(
+                order.topics == nil && order.learned.isEmpty && order.lapsed.isEmpty ? nil : order, of: name)
         }
     }
 
@@ -167,7 +178,7 @@ extension BrokerRegistry {
         if let topic { return topic.firstHand.map(topics.contains) == true }
         let unregistered = unregisteredTopics(of: group)
         return topics.contains {
-            tables.entry(of: id, in: $0)?.settings.isWritable == false && !unregistered.contains($0)
+            tables.topics.entry(of: id, in: $0)?.settings.isWritable == false && !unregistered.contains($0)
         }
     }
 

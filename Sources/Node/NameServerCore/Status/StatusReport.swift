@@ -100,19 +100,18 @@ extension NameServer {
     /// they show that a learned master is excluded.
     package mutating func briefStatus(now: Instant) -> NodeStatus {
         var brokers: [NodeStatus.Broker] = []
-        for index in registry.tables.sortedLive(named: nil) {
-            let id = LiveID(number: UInt32(index))
+        for id in registry.tables.sortedLive(named: nil) {
             let identity = registry.tables.identity(of: id)
             var broker = NodeStatus.Broker(
                 briefWith: identity.name, id: identity.id, address: identity.address,
-                ageMillis: now.milliseconds(since: registry.tables.live[index].lastHeard),
-                timeoutMillis: registry.tables.live[index].timeout / 1_000_000)
+                ageMillis: now.milliseconds(since: registry.tables.live[id].times.lastHeard),
+                timeoutMillis: registry.tables.live[id].times.timeout / 1_000_000)
             if let report = registry.detector.report(.firstHand(id)), report.excludedAt != nil {
                 broker.aside = report.silence.map { "\($0)" }
             }
             brokers.append(broker)
         }
-        let topics = registry.servedTopicCount() ?? registry.tables.topicCount
+        let topics = registry.servedTopicCount() ?? registry.tables.topics.count
         return NodeStatus(
             briefWith: brokers, servedTopics: topics,
             obstacles: learnedCount == 0 ? [] : StatusReport.obstacles(self, wiped: wipedBrokers))

@@ -159,3 +159,23 @@ struct NameTable<Kind>: ~Copyable {
         UInt32(truncatingIfNeeded: UniversalHash.hash(name) >> 32)
     }
 }
+
+/// The interned names of the first-hand tables.
+struct TableNames: ~Copyable {
+    var topics = NameTable<TopicKind>()
+    var groups = NameTable<GroupKind>()
+    var clusters = NameTable<ClusterKind>()
+    var addresses = NameTable<AddressKind>()
+
+    mutating func retain(_ key: ReplicaKey) {
+        clusters.retain(key.cluster)
+        groups.retain(key.group)
+        addresses.retain(key.address)
+    }
+
+    mutating func release(_ key: ReplicaKey) {
+        clusters.release(key.cluster)
+        groups.release(key.group)
+        addresses.release(key.address)
+    }
+}

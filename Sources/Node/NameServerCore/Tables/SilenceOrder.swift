@@ -91,22 +91,3 @@ struct SilenceOrder {
         return found
     }
 }
-
-extension RouteTables {
-    /// A sign of life of the entry.
-    @inline(__always)
-    mutating func heard(_ id: LiveID, at now: Instant) {
-        live[id.index].heard(at: now)
-        noteHeard(id)
-    }
-
-    /// The entry's time stamp, or what it tolerates, has moved.
-    @inline(__always)
-    mutating func noteHeard(_ id: LiveID) { silence?.heard(id, tolerance: live[id.index].tolerance) }
-}
-
-extension LiveEntry {
-    /// Nanoseconds of silence from which on it counts as late.
-    @inline(__always)
-    var tolerance: Int64 { Silence.unusual(interval: interval, timeout: timeout) }
-}

@@ -11,11 +11,11 @@ extension RouteTables {
     func notifySmallestID(
         of group: GroupID, offline: String?, haAddress: String?, _ directives: inout [Directive]
     ) {
-        let slots = groups[group.index].slots
+        let slots = groups[group].slots
         guard let smallest = slots.first else { return }
         var fields = [
             RemotingCommand.Field(name: "minBrokerId", value: "\(smallest.brokerID)"),
-            RemotingCommand.Field(name: "minBrokerAddr", value: addressNames.text(of: smallest.address)),
+            RemotingCommand.Field(name: "minBrokerAddr", value: names.addresses.text(of: smallest.address)),
         ]
         if let offline { fields.append(.init(name: "offlineBrokerAddr", value: offline)) }
         if let haAddress { fields.append(.init(name: "haBrokerAddr", value: haAddress)) }
@@ -24,6 +24,6 @@ extension RouteTables {
         command.fields = fields
         let isEveryoneTold = offline != nil || slots.count == 1
         let told = isEveryoneTold ? slots[...] : slots.dropFirst()
-        directives.append(.notify(told.map { addressNames.text(of: $0.address) }, command))
+        directives.append(.notify(told.map { names.addresses.text(of: $0.address) }, command))
     }
 }

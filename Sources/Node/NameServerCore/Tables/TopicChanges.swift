@@ -1,5 +1,7 @@
 /// The topics of one table that have changed since `TopicScan` last took them.
 struct TopicChanges {
+    typealias List = (numbers: ContiguousArray<UInt32>, names: [String])
+
     /// Beyond so many names, a pass over all topics costs little more than judging these.
     private static let nameLimit = 65_536
 
@@ -26,7 +28,7 @@ struct TopicChanges {
     }
 
     /// Empties the list. Returns nil if any topic may have changed.
-    mutating func take() -> (numbers: ContiguousArray<UInt32>, names: [String])? {
+    mutating func take() -> List? {
         for number in numbers { isListed[Int(number)] = false }
         defer { (isComplete, numbers, names) = (true, [], []) }
         return isComplete ? (numbers, names) : nil

@@ -1,3 +1,4 @@
+import Basics
 import NodeReport
 import Remoting
 
@@ -34,12 +35,12 @@ struct KeptEntry {
 
 /// A topic: who serves it.
 struct Topic {
-    /// Ordered by group number; at most one per group. No topic without at least one.
-    var entries: ContiguousArray<KeptEntry> = []
-    /// The tick of the last change to `entries`.
-    var changedAt: UInt64 = 0
+    /// Ordered by group number, with at most one for each group. Each of these groups exists, and lists the topic.
+    fileprivate(set) var entries: ContiguousArray<KeptEntry> = []
+    /// The tick of the last change of the topic's own part of its route: entries, mappings and order.
+    fileprivate(set) var changedAt: UInt64 = 0
     /// `TopicReport.key` of the name, while there are entries.
-    var key: UInt32 = 0
+    fileprivate(set) var key: UInt32 = 0
 
     func position(of group: GroupID) -> Int? {
         let place = place(of: group)
@@ -59,8 +60,10 @@ struct Topic {
         return low
     }
 
-    /// Doubling would waste what millions of entries cannot spare.
-    mutating func insert(_ entry: KeptEntry, at place: Int) {
+    /// Grows the array by an eighth, because doubling would waste too much memory with millions of entries.
+    fileprivate mutating func insert(_ entry: KeptEntry, at place: Int) {
+        assert(place == 0 || entries[place - 1].group < entry.group)
+        assert(place == entries.count || entry.group < entries[place].group)
         if entries.count == entries.capacity { entries.reserveCapacity(entries.count + entries.count / 8 + 1) }
         entries.insert(entry, at: place)
     }
@@ -71,135 +74,146 @@ enum EntryChange {
     case same, added, altered
 }
 
-extension RouteTables {
-    /// The number of a topic that has at least one broker.
-    func topic(named name: UnsafeRawBufferPointer) -> TopicID? {
-        guard let id = topicNames.lookup(name), isTopic(id) else { return nil }
-        return id
+/// The first-hand topics, with the queues that each broker group has of them.
+///
+/// Each change of a topic stamps it with the tick that the caller gives.
+struct TopicTable: ~Copyable {
+    typealias Names = NameTable<TopicKind>
+
+    /// By `TopicID`. An element with entries is a topic, and holds a reference to its name.
+    private var topics: ContiguousArray<Topic> = []
+    /// How many elements of `topics` have entries.
+    private(set) var count = 0
+    /// Each entry holds one reference to its settings.
+    private(set) var settings = SettingsTable()
+    /// The mappings of static topics, ordered by broker name. No list is empty, and each holds a reference to its topic's name.
+    private(set) var mappings: [TopicID: ContiguousArray<TopicMapping>] = [:]
+    /// The topics that any broker has registered as ordered or FIFO. A topic stays here until it loses its last entry.
+    private(set) var ordered: Set<TopicID> = []
+    /// Contains every topic, and may contain some that are gone.
+    private(set) var directory = TopicDirectory<TopicKind>()
+    private var changes = TopicChanges()
+    private let inPlace = InPlace()
+
+    // MARK: Reading
+
+    /// The number must be below `bound`.
+    subscript(id: TopicID) -> Topic {
+        @inline(__always) get { topics[id.index] }
     }
 
-    func isTopic(_ id: TopicID) -> Bool { id.index < topics.count && !topics[id.index].entries.isEmpty }
+    /// A name with this number or a larger one has never been a topic.
+    var bound: Int { topics.count }
 
-    func entry(of group: GroupID, in topic: TopicID) -> QueueEntry? {
-        guard topic.index < topics.count, let position = topics[topic.index].position(of: group) else { return nil }
-        return whole(topics[topic.index].entries[position])
+    /// Whether a group has queues of the topic.
+    func exists(_ id: TopicID) -> Bool { id.index < topics.count && !topics[id.index].entries.isEmpty }
+
+    func entry(of group: GroupID, in id: TopicID) -> QueueEntry? {
+        guard id.index < topics.count, let position = topics[id.index].position(of: group) else { return nil }
+        return QueueEntry(group: group, settings: settings[topics[id.index].entries[position].settings])
     }
 
-    func whole(_ entry: KeptEntry) -> QueueEntry {
-        QueueEntry(group: entry.group, settings: queueSettings[entry.settings])
+    /// All topics in byte order.
+    mutating func sorted(by names: borrowing Names) -> ContiguousArray<TopicID> {
+        directory.sort(by: names) { topics[$0.index].entries.isEmpty }
+        return directory.ids
     }
 
-    /// Puts the entry under the topic's name, creating the topic or replacing the group's entry.
-    @discardableResult
-    mutating func put(
-        _ entry: QueueEntry, underName name: UnsafeRawBufferPointer, at tick: UInt64
-    ) -> (id: TopicID, change: EntryChange) {
-        let id = topicNames.retain(name)
-        defer { topicNames.release(id) }
-        return (id, put(entry, in: id, at: tick))
-    }
+    /// See `TopicChanges.take`.
+    mutating func takeChanges() -> TopicChanges.List? { changes.take() }
 
-    /// Puts the entry into a topic whose name somebody holds, creating the topic or replacing the group's entry.
-    @discardableResult
-    mutating func put(_ entry: QueueEntry, in id: TopicID, at tick: UInt64) -> EntryChange {
+    // MARK: Queues
+
+    /// Adds or replaces the group's entry, and returns the former settings. The caller must hold a reference to the name.
+    mutating func put(_ entry: QueueEntry, in id: TopicID, at tick: UInt64, _ names: inout Names) -> QueueSettings? {
         while topics.count <= id.index { topics.append(Topic()) }
         let place = topics[id.index].place(of: entry.group)
         if place < topics[id.index].entries.count, topics[id.index].entries[place].group == entry.group {
             let old = topics[id.index].entries[place].settings
-            if queueSettings[old] == entry.settings { return .same }
-            groups[entry.group.index].sum.subtract(queueSettings[old], key: topics[id.index].key)
-            groups[entry.group.index].sum.add(entry.settings, key: topics[id.index].key)
-            topics[id.index].entries[place].settings = queueSettings.retain(entry.settings)
-            queueSettings.release(old)
-            topicChanged(id, at: tick)
-            return .altered
+            let former = settings[old]
+            if former == entry.settings { return former }
+            topics[id.index].entries[place].settings = settings.retain(entry.settings)
+            settings.release(old)
+            stamp(id, at: tick)
+            return former
         }
         let isNew = topics[id.index].entries.isEmpty
-        topics[id.index].insert(
-            KeptEntry(group: entry.group, settings: queueSettings.retain(entry.settings)), at: place)
-        topicChanged(id, at: tick)
-        groups[entry.group.index].servesTopic(id)
-        if isNew { topicAppeared(id) }
-        groups[entry.group.index].sum.add(entry.settings, key: topics[id.index].key)
-        return .added
+        topics[id.index].insert(KeptEntry(group: entry.group, settings: settings.retain(entry.settings)), at: place)
+        stamp(id, at: tick)
+        guard isNew else { return nil }
+        names.retain(id)
+        topics[id.index].key = TopicReport.key(names.bytes(of: id))
+        count += 1
+        directory.added(id)
+        // Names that came and went since the last listing stay in the directory until it is sorted.
+        if directory.ids.count > 2 * count + 1_024 { _ = sorted(by: names) }
+        return nil
     }
 
-    private mutating func topicChanged(_ id: TopicID, at tick: UInt64) {
+    /// Removes the group's entry, and the topic with its last one. Returns the former settings; nil if there was no entry.
+    mutating func removeEntry(of group: GroupID, from id: TopicID, at tick: UInt64, _ names: inout Names)
+        -> QueueSettings?
+    {
+        guard id.index < topics.count, let position = topics[id.index].position(of: group) else { return nil }
+        let old = topics[id.index].entries.remove(at: position).settings
+        let former = settings[old]
+        settings.release(old)
+        stamp(id, at: tick)
+        guard topics[id.index].entries.isEmpty else { return former }
+        // An array that was emptied still holds its memory.
+        topics[id.index].entries = []
+        count -= 1
+        ordered.remove(id)
+        directory.removed()
+        changes.add(name: names.bytes(of: id))
+        names.release(id)
+        return former
+    }
+
+    /// Records that a broker has registered the topic as ordered or FIFO.
+    mutating func markOrdered(_ id: TopicID, at tick: UInt64) {
+        if exists(id), ordered.insert(id).inserted { stamp(id, at: tick) }
+    }
+
+    /// Records a change outside the tables that affects the route of a name. `id` is its topic, if there is one.
+    mutating func routingChanged(of name: UnsafeRawBufferPointer, _ id: TopicID?, at tick: UInt64) {
+        changes.add(name: name)
+        if let id { topics[id.index].changedAt = tick }
+    }
+
+    private mutating func stamp(_ id: TopicID, at tick: UInt64) {
         topics[id.index].changedAt = tick
         changes.add(id)
     }
 
-    /// Notes that a broker has registered the topic as ordered or FIFO.
-    mutating func markOrdered(_ id: TopicID, at tick: UInt64) {
-        if isTopic(id), orderedTopics.insert(id).inserted { topicChanged(id, at: tick) }
-    }
+    // MARK: Static topics
 
-    private mutating func topicAppeared(_ id: TopicID) {
-        topicNames.retain(id)
-        topics[id.index].key = TopicReport.key(topicNames.bytes(of: id))
-        topicCount += 1
-        topicDirectory.added(id)
-        // Names that came and went since the last listing stay in the directory until it is put in order.
-        if topicDirectory.ids.count > 2 * topicCount + 1_024 { sortTopicDirectory() }
-    }
-
-    /// Removes the group's entry; the topic goes with its last one. Says whether there was one.
-    @discardableResult
-    mutating func removeEntry(of group: GroupID, from id: TopicID, at tick: UInt64) -> Bool {
-        guard id.index < topics.count, let position = topics[id.index].position(of: group) else { return false }
-        let settings = topics[id.index].entries.remove(at: position).settings
-        groups[group.index].sum.subtract(queueSettings[settings], key: topics[id.index].key)
-        queueSettings.release(settings)
-        topicChanged(id, at: tick)
-        groups[group.index].topicCount -= 1
-        if topics[id.index].entries.isEmpty {
-            // An array that was emptied still holds its memory.
-            topics[id.index].entries = []
-            topicCount -= 1
-            orderedTopics.remove(id)
-            topicDirectory.removed()
-            changes.add(name: topicNames.bytes(of: id))
-            topicNames.release(id)
+    /// Stores the mapping under the topic and its broker name, and returns the topic's number.
+    mutating func put(
+        _ mapping: TopicMapping, underName name: UnsafeRawBufferPointer, at tick: UInt64, _ names: inout Names
+    ) -> TopicID {
+        let id = names.retain(name)
+        while topics.count <= id.index { topics.append(Topic()) }
+        var list = mappings[id] ?? []
+        if !list.isEmpty { names.release(id) }
+        if let place = list.firstIndex(where: { $0.brokerName == mapping.brokerName }) {
+            list[place] = mapping
+        } else {
+            let place = list.firstIndex { mapping.brokerName.precedes($0.brokerName) } ?? list.count
+            list.insert(mapping, at: place)
         }
-        return true
+        mappings[id] = list
+        topics[id.index].changedAt = tick
+        return id
     }
 
-    /// All topics in byte order.
-    mutating func sortedTopics() -> ContiguousArray<TopicID> {
-        sortTopicDirectory()
-        return topicDirectory.ids
-    }
-
-    private mutating func sortTopicDirectory() {
-        topicDirectory.sort(by: topicNames) { topics[$0.index].entries.isEmpty }
-    }
-
-    /// The topics that have an entry of the group, each once, in no particular order.
-    mutating func topics(of group: GroupID) -> ContiguousArray<TopicID> {
-        guard groups[group.index].exists else { return [] }
-        if groups[group.index].topics.count != groups[group.index].topicCount { compactTopics(of: group) }
-        return groups[group.index].topics
-    }
-
-    /// A group's topic list only grows while it registers: an entry that was removed leaves its topic behind, and one that
-    /// comes back stands there twice. Here the list is put right, before anybody walks it or when it has grown too long.
-    private mutating func compactTopics(of group: GroupID) {
-        var kept = groups[group.index].topics
-        kept.sort()
-        var previous: TopicID?
-        kept.removeAll { id in
-            defer { previous = id }
-            return id == previous || entry(of: group, in: id) == nil
-        }
-        precondition(
-            kept.count == groups[group.index].topicCount,
-            "group \(group.number) lists \(kept.count) topics and counts \(groups[group.index].topicCount)")
-        groups[group.index].topics = kept
-    }
-
-    /// Keeps the list of a group that churns at most about twice as long as it need be.
-    mutating func boundTopicList(of group: GroupID) {
-        if groups[group.index].topics.count > 2 * groups[group.index].topicCount + 64 { compactTopics(of: group) }
+    /// Removes the topic's mappings that the group has registered.
+    mutating func removeMappings(of group: GroupID, from id: TopicID, at tick: UInt64, _ names: inout Names) {
+        guard var list = mappings[id] else { return }
+        list.removeAll { $0.owner == group }
+        topics[id.index].changedAt = tick
+        mappings[id] = list.isEmpty ? nil : list
+        if list.isEmpty { names.release(id) }
     }
 }
 

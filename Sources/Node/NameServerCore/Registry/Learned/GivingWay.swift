@@ -23,8 +23,7 @@ extension BrokerRegistry {
             }
             if learned.isGivingWay { continue }
             unwatch(id, arrival, &directives)
-            learnedTable.beginGivingWay(id, end: arrival.now.advanced(byNanoseconds: limits.topicWindow))
-            stamp(group: replica.name)
+            learnedTable.beginGivingWay(id, end: arrival.now.advanced(byNanoseconds: limits.topicWindow), &tables)
             noteDrop(of: learned.replica, .heardFirstHand, LearnedDrop.heardFirstHand.rawValue, arrival, &directives)
             directives.append(.learnedDropped(replica, .heardFirstHand))
         }
@@ -38,8 +37,8 @@ extension BrokerRegistry {
         let group = step.registration.names.group
         if step.registration.request.brokerID == 0 { inheritPermissions(of: id, by: step) }
         let isComplete = learnedTable[id].places.allSatisfy { place in
-            let topic = tables.topicNames.lookup(learnedTable.topicNames.bytes(of: place.topic))
-            return topic.flatMap { tables.entry(of: group, in: $0) } != nil
+            let topic = tables.names.topics.lookup(learnedTable.topicNames.bytes(of: place.topic))
+            return topic.flatMap { tables.topics.entry(of: group, in: $0) } != nil
         }
         // With this setting a registration is the whole table, so no piece follows.
         let isWhole = properties.deleteTopicWithBrokerRegistration && step.body.mappingInfos.isEmpty
@@ -51,9 +50,7 @@ extension BrokerRegistry {
         if let id = learnedTable.entryGivingWay(to: replica) { endGivingWay(id) }
     }
 
-    mutating func endGivingWay(_ id: LearnedID) {
-        stamp(group: learnedTable.remove(id).summary.identity.name)
-    }
+    mutating func endGivingWay(_ id: LearnedID) { learnedTable.remove(id, &tables) }
 
     /// Whether a master's registration has waited in its connection while a later one, learned from a peer, replaced its entry.
     func hasLearnedLater(than registration: IncomingRegistration, _ body: RegistrationBody) -> Bool {

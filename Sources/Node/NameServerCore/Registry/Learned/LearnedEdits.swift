@@ -16,12 +16,12 @@ extension BrokerRegistry {
         var groups: Set<LearnedGroupID> = []
         for id in learnedTable.topics[topic.index].map(\.replica)
         where cluster?.elementsEqual(learnedTable[id].identity.cluster.utf8) ?? true {
-            learnedTable[deletions: id][text] = arrival.now.advanced(byNanoseconds: limits.topicWindow)
-            if learnedTable.removeTopic(named: name, from: id, hash: hash) { groups.insert(learnedTable.group(of: id)) }
+            let end = arrival.now.advanced(byNanoseconds: limits.topicWindow)
+            learnedTable.deleteTopic(named: name, from: id, until: end, hash: hash, &tables)
+            groups.insert(learnedTable.group(of: id))
         }
         guard !groups.isEmpty else { return }
         removals.record(text, .init(cause: .deleted, at: arrival.wallTime))
-        for group in groups.sorted() { stamp(group: learnedTable.groupNames.text(of: group)) }
         events.note(
             .topicDeleted, nil, .topicDeleted(topic: text, groups: groups.count, isLearned: true),
             "topic \(text) deleted from \(groups.count) learned broker groups by request", arrival,
@@ -32,19 +32,15 @@ extension BrokerRegistry {
     mutating func keep(_ deletions: [String: Instant], on id: LearnedID) {
         guard let hash = imageHash else { return }
         // A deletion ends once the peer lacks the topic too, so that the topic can be created again.
-        for (name, end) in deletions.sorted(by: { $0.key < $1.key })
-        where name.withBytes({ learnedTable.removeTopic(named: $0, from: id, hash: hash) }) {
-            learnedTable[deletions: id][name] = end
+        for (name, end) in deletions.sorted(by: { $0.key < $1.key }) {
+            name.withBytes { learnedTable.deleteTopic(named: $0, from: id, until: end, hash: hash, &tables) }
         }
     }
 
     /// Ends deletions that peers have had time to follow. A topic that they still report is one that its broker still has, and
     /// it returns with the broker's registration, as it does for a first-hand broker.
     mutating func endLearnedDeletions(now: Instant, _ directives: inout [Directive]) {
-        for index in learnedTable.entries.indices {
-            let id = LearnedID(number: UInt32(index))
-            guard learnedTable[deletions: id].values.contains(where: { $0 < now }) else { continue }
-            learnedTable[deletions: id] = learnedTable[deletions: id].filter { $0.value >= now }
+        for id in learnedTable.endDeletions(now: now) {
             directives.append(
                 .learnedChanged(learnedTable[id].identity, learnedTable[id].replica.summary.registrationHash))
         }

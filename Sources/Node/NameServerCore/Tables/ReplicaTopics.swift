@@ -84,6 +84,11 @@ struct ReplicaTopics {
         ids.prefix(spans.reduce(0) { $0 + ($1.namedAt == .distantFuture ? 0 : $1.count) })
     }
 
+    /// Whether the spans and the image have as many topics as `ids`. That always holds.
+    var isConsistent: Bool {
+        spans.reduce(0) { $0 + $1.count } == ids.count && image?.values.count ?? ids.count == ids.count
+    }
+
     private var currentSpan: Int { spans.last?.number ?? 0 }
 
     /// Whether the broker has exactly so many topics, all from the last registration.
@@ -268,15 +273,14 @@ struct ReplicaTopics {
 
     /// Removes the `outdated` topics that the group no longer has, so that they do not count as topics and no peer learns them.
     /// Returns whether there were any.
-    @discardableResult static func removeDeleted(of live: LiveID, _ tables: inout RouteTables) -> Bool {
-        let (index, group) = (live.index, tables.live[live.index].group)
-        guard tables.live[index].topics.spans.count > 1,
-            tables.live[index].topics.mayHaveDeleted || !tables.isUntouched(since: live)
-        else { return false }
-        let deleted = tables.live[index].topics.ids.indices { tables.entry(of: group, in: $0) == nil }
-        let places = deleted.intersection(RangeSet(tables.live[index].topics.outdated.indices))
-        tables.live[index].topics.mayHaveDeleted = places != deleted
-        if !places.isEmpty { tables.live[index].topics.remove(at: Array(places.ranges), &tables.topicNames) }
+    mutating func removeDeleted(
+        from group: GroupID, isUntouched: Bool, _ table: borrowing TopicTable, _ names: inout Names
+    ) -> Bool {
+        guard spans.count > 1, mayHaveDeleted || !isUntouched else { return false }
+        let deleted = ids.indices { table.entry(of: group, in: $0) == nil }
+        let places = deleted.intersection(RangeSet(outdated.indices))
+        mayHaveDeleted = places != deleted
+        if !places.isEmpty { remove(at: Array(places.ranges), &names) }
         return !places.isEmpty
     }
 

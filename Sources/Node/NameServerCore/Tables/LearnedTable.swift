@@ -92,6 +92,9 @@ struct LearnedImage {
 }
 
 /// The learned replicas of one node, at most one per (broker name, id) and (broker name, address).
+///
+/// Routes merge a learned group with the first-hand group of the same name. So each method that changes what routes show takes the
+/// first-hand tables, and stamps both groups with their next tick.
 struct LearnedTable: ~Copyable {
     private(set) var topicNames = NameTable<LearnedTopicKind>()
     private(set) var groupNames = NameTable<LearnedGroupKind>()
@@ -109,12 +112,14 @@ struct LearnedTable: ~Copyable {
     /// How many learned replicas registered under each cluster name.
     private(set) var clusters: [String: Int] = [:]
     /// The registration connections of the entries that have replaced a first-hand one.
-    var connections: [LearnedID: UInt64] = [:]
+    private(set) var connections: [LearnedID: UInt64] = [:]
     private var byAddress: [String: [LearnedID]] = [:]
     private var expiry = ExpiryQueue()
     private(set) var topicCount = 0
     private var directory = TopicDirectory<LearnedTopicKind>()
-    var changes = TopicChanges()
+    private var changes = TopicChanges()
+    /// No learned replica has changed after this tick.
+    private(set) var changedAt: UInt64 = 0
 
     var isEmpty: Bool { count + givingWayCount == 0 }
 
@@ -171,12 +176,24 @@ struct LearnedTable: ~Copyable {
 
     // MARK: Changing
 
-    mutating func stamp(group name: UnsafeRawBufferPointer, at tick: UInt64) {
-        if let id = groupNames.lookup(name) { groups[id.index].changedAt = tick }
+    /// Outdates the cached answers that contain the group of this name, or any learned replica.
+    mutating func routingChanged(ofGroup name: UnsafeRawBufferPointer, _ tables: inout RouteTables) {
+        tables.routingChanged(ofGroup: name)
+        changedAt = tables.now
+        if let id = groupNames.lookup(name) { groups[id.index].changedAt = changedAt }
     }
 
+    private mutating func stamp(_ id: LearnedID, _ tables: inout RouteTables) {
+        routingChanged(ofGroup: groupNames.bytes(of: group(of: id)), &tables)
+    }
+
+    /// See `TopicChanges.take`.
+    mutating func takeChangedTopics() -> TopicChanges.List? { changes.take() }
+
+    mutating func setConnection(_ connection: UInt64?, of id: LearnedID) { connections[id] = connection }
+
     /// Adds a replica. No entry of its group may have its id or its address.
-    mutating func add(_ replica: LearnedReplica, _ image: LearnedImage) -> LearnedID {
+    mutating func add(_ replica: LearnedReplica, _ image: LearnedImage, _ tables: inout RouteTables) -> LearnedID {
         let identity = replica.summary.identity
         precondition(entries(excludedBy: identity).isEmpty, "\(identity.label) is to stand where another one stands")
         let group = identity.name.withBytes { groupNames.retain($0) }
@@ -194,6 +211,7 @@ struct LearnedTable: ~Copyable {
         let place = slots.firstIndex { identity.id < $0.brokerID } ?? slots.count
         groups[group.index].slots.insert(slot, at: place)
         expiry.set(id, due: replica.usableUntil)
+        stamp(id, &tables)
         return id
     }
 
@@ -232,7 +250,11 @@ struct LearnedTable: ~Copyable {
     }
 
     /// Adds or changes a topic of a replica, and updates the registration hash.
-    mutating func put(_ topic: ImageTopic, named name: UnsafeRawBufferPointer, on id: LearnedID, hash: KeyedHash) {
+    mutating func put(
+        _ topic: ImageTopic, named name: UnsafeRawBufferPointer, on id: LearnedID, hash: KeyedHash,
+        _ tables: inout RouteTables
+    ) {
+        stamp(id, &tables)
         var entry = self[id]
         entry.deletions[String(decoding: name, as: UTF8.self)] = nil
         let number = topicNames.lookup(name)
@@ -252,9 +274,12 @@ struct LearnedTable: ~Copyable {
     }
 
     /// Removes a topic from a replica, and updates the registration hash. Returns whether the replica had it.
-    mutating func removeTopic(named name: UnsafeRawBufferPointer, from id: LearnedID, hash: KeyedHash) -> Bool {
+    private mutating func removeTopic(
+        named name: UnsafeRawBufferPointer, from id: LearnedID, hash: KeyedHash, _ tables: inout RouteTables
+    ) -> Bool {
         guard let topic = topicNames.lookup(name), let queue = topics[topic.index].first(where: { $0.replica == id })
         else { return false }
+        stamp(id, &tables)
         takeQueue(at: self[id].places[Int(queue.place)])
         guard var entry = entries[id.index].take(), let last = entry.places.popLast() else { return false }
         if Int(queue.place) < entry.places.count {
@@ -272,8 +297,10 @@ struct LearnedTable: ~Copyable {
 
     /// Changes the permission of every topic of a replica, and updates the registration hash.
     mutating func changePermissions(
-        of id: LearnedID, hash: KeyedHash, _ permission: (UnsafeRawBufferPointer, ImageTopic) -> Int32
+        of id: LearnedID, hash: KeyedHash, _ tables: inout RouteTables,
+        _ permission: (UnsafeRawBufferPointer, ImageTopic) -> Int32
     ) {
+        stamp(id, &tables)
         var difference: UInt64 = 0
         for place in self[id].places {
             let (name, old) = (topicNames.bytes(of: place.topic), topics[place.topic.index][Int(place.position)].topic)
@@ -287,9 +314,13 @@ struct LearnedTable: ~Copyable {
     }
 
     /// Gives each topic the permission that it has in `earlier`.
-    mutating func restore(_ earlier: [String: ImageTopic], on id: LearnedID, hash: KeyedHash) {
+    mutating func restore(
+        _ earlier: [String: ImageTopic], on id: LearnedID, hash: KeyedHash, _ tables: inout RouteTables
+    ) {
         if earlier.isEmpty { return }
-        changePermissions(of: id, hash: hash) { (earlier[String(decoding: $0, as: UTF8.self)] ?? $1).permission }
+        changePermissions(of: id, hash: hash, &tables) {
+            (earlier[String(decoding: $0, as: UTF8.self)] ?? $1).permission
+        }
         if self[id].replica.summary.registrationHash != self[id].learnedHash {
             entries[id.index]?.replica.isAsRegistered = false
         }
@@ -312,9 +343,26 @@ struct LearnedTable: ~Copyable {
         }
     }
 
-    subscript(deletions id: LearnedID) -> [String: Instant] {
-        get { entries[id.index]?.deletions ?? [:] }
-        set { entries[id.index]?.deletions = newValue }
+    /// Removes a topic as `removeTopic` does, and remembers the deletion until `end`.
+    mutating func deleteTopic(
+        named name: UnsafeRawBufferPointer, from id: LearnedID, until end: Instant, hash: KeyedHash,
+        _ tables: inout RouteTables
+    ) {
+        guard removeTopic(named: name, from: id, hash: hash, &tables) else { return }
+        entries[id.index]?.deletions[String(decoding: name, as: UTF8.self)] = end
+    }
+
+    /// Forgets the deletions that ended before `now`, and returns the replicas that had any.
+    mutating func endDeletions(now: Instant) -> [LearnedID] {
+        var changed: [LearnedID] = []
+        for index in entries.indices {
+            guard let deletions = entries[index]?.deletions, deletions.values.contains(where: { $0 < now }) else {
+                continue
+            }
+            entries[index]?.deletions = deletions.filter { $0.value >= now }
+            changed.append(LearnedID(number: UInt32(index)))
+        }
+        return changed
     }
 
     private mutating func topicAppeared(_ id: LearnedTopicID) {
@@ -338,17 +386,19 @@ struct LearnedTable: ~Copyable {
     }
 
     /// Marks the replica as first-hand. Its learned topics are served until `end` at the latest.
-    mutating func beginGivingWay(_ id: LearnedID, end: Instant) {
+    mutating func beginGivingWay(_ id: LearnedID, end: Instant, _ tables: inout RouteTables) {
         precondition(!self[id].isGivingWay, "learned entry \(id.number) gives way already")
         entries[id.index]?.isGivingWay = true
         count -= 1
         givingWayCount += 1
         expiry.set(id, due: end)
+        stamp(id, &tables)
     }
 
     /// Removes a replica and its queues.
     @discardableResult
-    mutating func remove(_ id: LearnedID) -> LearnedReplica {
+    mutating func remove(_ id: LearnedID, _ tables: inout RouteTables) -> LearnedReplica {
+        stamp(id, &tables)
         let entry = self[id]
         let identity = entry.identity
         for place in entry.places {
@@ -369,6 +419,12 @@ struct LearnedTable: ~Copyable {
         unused.append(id)
         if entry.isGivingWay { givingWayCount -= 1 } else { count -= 1 }
         return entry.replica
+    }
+
+    mutating func removeAll(_ tables: inout RouteTables) {
+        for index in entries.indices where entries[index] != nil { stamp(LearnedID(number: UInt32(index)), &tables) }
+        self = LearnedTable()
+        changedAt = tables.now
     }
 
     /// Removes a queue by moving the topic's last queue to its position.

@@ -1,0 +1,145 @@
+// Questions to `RouteTables` that need more than one of its tables.
+
+import Basics
+import Remoting
+
+extension RouteTables {
+    // MARK: By name
+
+    /// The number of a topic that has at least one broker.
+    func topic(named name: UnsafeRawBufferPointer) -> TopicID? {
+        guard let id = names.topics.lookup(name), topics.exists(id) else { return nil }
+        return id
+    }
+
+    /// The number of a group that exists.
+    func group(named name: UnsafeRawBufferPointer) -> GroupID? {
+        guard let id = names.groups.lookup(name), groups.exists(id) else { return nil }
+        return id
+    }
+
+    /// The number of a cluster that lists at least one broker.
+    func cluster(named name: UnsafeRawBufferPointer) -> ClusterID? {
+        guard let id = names.clusters.lookup(name), groups.exists(id) else { return nil }
+        return id
+    }
+
+    // MARK: Live entries
+
+    func live(of key: ReplicaKey) -> LiveID? {
+        var next = live.first(at: key.address)
+        while let id = next, live[id].key != key { next = live.next(atAddressOf: id) }
+        return next
+    }
+
+    /// The live entry of the replica that has a slot of the group.
+    func live(of slot: ReplicaSlot, in group: GroupID) -> LiveID? {
+        live(of: ReplicaKey(cluster: slot.cluster, group: group, address: slot.address))
+    }
+
+    /// The live entry for the names in a request. Every real broker gives its broker name. Without one, this is the entry that
+    /// registered last.
+    func live(
+        clusterName: UnsafeRawBufferPointer, addressText: UnsafeRawBufferPointer, groupName: UnsafeRawBufferPointer?
+    ) -> LiveID? {
+        guard let address = names.addresses.lookup(addressText) else { return nil }
+        // Walking the address's entries and comparing the names saves hashing them.
+        var next = live.first(at: address)
+        var latest: LiveID?
+        while let id = next {
+            let key = live[id].key
+            if names.clusters.bytes(of: key.cluster).isSame(as: clusterName) {
+                if let groupName {
+                    if names.groups.bytes(of: key.group).isSame(as: groupName) { return id }
+                } else if latest.map({ live[$0].times.registeredAt < live[id].times.registeredAt }) ?? true {
+                    latest = id
+                }
+            }
+            next = live.next(atAddressOf: id)
+        }
+        return latest
+    }
+
+    /// The live entry of the broker at that address, under any id.
+    func live(of replica: ReplicaIdentity) -> LiveID? {
+        replica.cluster.withBytes { cluster in
+            replica.name.withBytes { name in
+                replica.address.withBytes { live(clusterName: cluster, addressText: $0, groupName: name) }
+            }
+        }
+    }
+
+    /// The live entries with this advertised address, the newest first.
+    func live(at address: String) -> [LiveID] {
+        var found: [LiveID] = []
+        var next = address.withBytes { names.addresses.lookup($0) }.flatMap { live.first(at: $0) }
+        while let id = next {
+            found.append(id)
+            next = live.next(atAddressOf: id)
+        }
+        return found
+    }
+
+    /// The live entries, sorted by cluster, broker name and id. `name` selects one group.
+    func sortedLive(named name: String?) -> [LiveID] {
+        var ids = live.ids
+        if let name {
+            let group = name.withBytes { names.groups.lookup($0) }
+            ids.removeAll { live[$0].key.group != group }
+        }
+        return ids.sorted { left, right in
+            let (first, second) = (live[left].key, live[right].key)
+            if first.cluster != second.cluster { return names.clusters.precedes(first.cluster, second.cluster) }
+            if first.group != second.group { return names.groups.precedes(first.group, second.group) }
+            let (firstID, secondID) = (live[left].registered.brokerID, live[right].registered.brokerID)
+            return firstID != secondID ? firstID < secondID : names.addresses.precedes(first.address, second.address)
+        }
+    }
+
+    func identity(of id: LiveID) -> ReplicaIdentity {
+        let key = live[id].key
+        return ReplicaIdentity(
+            cluster: names.clusters.text(of: key.cluster), name: names.groups.text(of: key.group),
+            id: live[id].registered.brokerID, address: live[id].addressText)
+    }
+
+    // MARK: A replica and its group
+
+    /// Whether nothing has changed the group or its queues since the replica's last registration, such as another replica, an
+    /// expiry or the requests 104, 205, 216, 217 and 327. Then a repetition of that registration can change nothing.
+    func isUntouched(since id: LiveID) -> Bool {
+        live[id].applied.revisedAt == groups[live[id].key.group].revisedAt
+    }
+
+    /// Whether the replica has the slot that it registered for, and no other.
+    func isInPlace(_ id: LiveID) -> Bool {
+        let (slots, slot) = (groups[live[id].key.group].slots, live[id].slot)
+        return slots.contains(slot) && slots.allSatisfy { $0 == slot || $0.address != slot.address }
+    }
+
+    /// The replica that supplies the group's topics: the one with the smallest id that contributes any.
+    func topicSource(of group: GroupID) -> LiveID? {
+        for slot in groups[group].slots {
+            if let id = live(of: slot, in: group), live[id].applied.contributes { return id }
+        }
+        return nil
+    }
+
+    /// Whether the topics of a replica that is in its place enter the tables; see `RegistrationStanding`.
+    func contributesTopics(_ id: LiveID) -> Bool {
+        let brokerID = live[id].registered.brokerID
+        return brokerID == 0
+            || live[id].registered.actingMaster != nil && groups[live[id].key.group].smallestID == brokerID
+    }
+
+    /// Whether so many new topics are within the limit. Deleted topics that only a slave's record still has do not count: they stay
+    /// in its hash for as long as it sends QUERY_DATA_VERSION.
+    func hasRoom(forTopics new: Int, limit: Int) -> Bool {
+        if names.topics.count + new <= limit { return true }
+        var deleted: Set<TopicID> = []
+        for id in live.ids where !live[id].applied.contributes {
+            for topic in live[id].topics.outdated where !topics.exists(topic) { deleted.insert(topic) }
+        }
+        return names.topics.count - deleted.count + new <= limit
+    }
+}
