@@ -27,7 +27,6 @@ final class ClientConnection: StreamHandler {
     /// Outlives its connections. Checking that would cost a fifth of a lookup once the node has a weak reference: then
     /// each check goes to memory of its own.
     private unowned(unsafe) let node: NameServerNode
-    private let hot: UnsafeMutablePointer<NameServerNode.HotState>
     /// What answers are written to: the accepted stream, or TLS over it.
     private var stream: any ByteStream
     /// TLS over the accepted stream, once its first byte has asked for it.
@@ -59,7 +58,6 @@ final class ClientConnection: StreamHandler {
 
     init(node: NameServerNode, stream: any ByteStream, viewPort: UInt16) {
         self.node = node
-        hot = node.hot
         self.stream = stream
         tellsAt = node.platform.now
         id = stream.id
@@ -74,8 +72,10 @@ final class ClientConnection: StreamHandler {
         _ stream: any ByteStream, received bytes: UnsafeRawBufferPointer, output: inout ByteWriter
     ) -> Consumption {
         if let secured, stream !== secured { return secured.stream(stream, received: bytes, output: &output) }
-        hot.pointee.underWay.pointee = RequestUnderWay(code: RequestUnderWay.unread, connection: id)
-        defer { hot.pointee.underWay.pointee = RequestUnderWay() }
+        // Each read of the property retains the node, so the path of a request gets it as a parameter.
+        let node = node
+        node.underWay.pointee = RequestUnderWay(code: RequestUnderWay.unread, connection: id)
+        defer { node.underWay.pointee = RequestUnderWay() }
         var skipped = 0
         do throws(RemotingError) {
             if isGreeting {
@@ -102,11 +102,11 @@ final class ClientConnection: StreamHandler {
             var consumption = try Consumption.frames(
                 in: UnsafeRawBufferPointer(rebasing: bytes[skipped...]), limit: node.options.frameLimit
             ) { frame throws(RemotingError) in
-                let mayGoOn = try handle(frame, &turn, output: &output)
+                let mayGoOn = try handle(frame, at: node, &turn, output: &output)
                 return mayGoOn && output.count < Self.turnBytes && waitCount == 0 && !isClosed
             }
-            if turn.lookups > 0, hot.pointee.latency.answered(lookups: turn.lookups, since: turn.start) {
-                hot.pointee.latency.measured(since: turn.start, now: node.platform.now)
+            if turn.lookups > 0, node.latency.answered(lookups: turn.lookups, since: turn.start) {
+                node.latency.measured(since: turn.start, now: node.platform.now)
             }
             consumption.consumed += skipped - turn.unread
             if consumption.consumed < bytes.count, consumption.needed == 0, waitCount == 0 {
@@ -134,22 +134,22 @@ final class ClientConnection: StreamHandler {
         if case .plainText = reason,
             case .frame(let frame)? = try? Frame.first(in: .init(rebasing: bytes[(header ?? 0)...]))
         {
-            isRequest = (try? hot.pointee.header.decode(frame)) != nil
+            isRequest = (try? node.header.decode(frame)) != nil
         }
         // With --tls, Hearsay's commands first check without TLS that this is no replication port.
-        if !isRequest || hot.pointee.header.field("hearsayUsesTLS") == nil {
+        if !isRequest || node.header.field("hearsayUsesTLS") == nil {
             node.logRefusal(foreign ?? reason, of: proxied?.address ?? stream.remoteAddress)
         }
-        if isRequest, isClientLookup || hot.pointee.header.code == RequestCode.registerBroker {
+        if isRequest, isClientLookup || node.header.code == RequestCode.registerBroker {
             node.findings.refused(client: clientHost, because: reason.text(node.options))
         }
         stream.closeAfterWriting()
         return Consumption(consumed: bytes.count)
     }
 
-    /// Whether the request in `hot.header` is a lookup, and not one of Hearsay's own tools.
+    /// Whether the request in the node's `header` is a lookup, and not one of Hearsay's own tools.
     private var isClientLookup: Bool {
-        hot.pointee.header.code == RequestCode.getRouteInfoByTopic && hot.pointee.header.field("hearsayInspects") == nil
+        node.header.code == RequestCode.getRouteInfoByTopic && node.header.field("hearsayInspects") == nil
     }
 
     /// Puts TLS between the accepted stream and this connection; its first record begins behind a PROXY header.
@@ -188,15 +188,17 @@ final class ClientConnection: StreamHandler {
 
     /// Answers a frame; says whether the turn, which begins with its first frame, has time for another.
     @inline(__always)
-    private func handle(_ frame: Frame, _ turn: inout Turn, output: inout ByteWriter) throws(RemotingError) -> Bool {
-        hot.pointee.underWay.pointee.code = RequestUnderWay.unread
-        try hot.pointee.header.decode(frame)
-        hot.pointee.underWay.pointee.code = max(RequestUnderWay.unread, hot.pointee.header.code)
-        let code = hot.pointee.header.code
-        if unconditional.isSuperset(of: hot.pointee.classes[code]),
+    private func handle(_ frame: Frame, at node: NameServerNode, _ turn: inout Turn, output: inout ByteWriter)
+        throws(RemotingError) -> Bool
+    {
+        node.underWay.pointee.code = RequestUnderWay.unread
+        try node.header.decode(frame)
+        node.underWay.pointee.code = max(RequestUnderWay.unread, node.header.code)
+        let code = node.header.code
+        if unconditional.isSuperset(of: node.classes[code]),
             code == RequestCode.getRouteInfoByTopic || !isClientsOnly
         {
-            return serve(frame, &turn, &output)
+            return serve(frame, at: node, &turn, &output)
         }
         return serveIfAllowed(frame, &turn, &output)
     }
@@ -205,27 +207,26 @@ final class ClientConnection: StreamHandler {
     @inline(never)
     private func serveIfAllowed(_ frame: Frame, _ turn: inout Turn, _ output: inout ByteWriter) -> Bool {
         let (access, origin) = (node.access, origin)
-        if hot.pointee.header.isResponse { return true }
+        if node.header.isResponse { return true }
         if !turn.isCurrent { readClocks(&turn) }
         // Looking at signatures takes time.
         turn.isCurrent = false
         var accessKey: String?
         if let reason = access.refusal(
-            of: hot.pointee.header, body: frame.body, from: origin, accessKey: &accessKey, output: &output)
+            of: node.header, body: frame.body, from: origin, accessKey: &accessKey, output: &output)
         {
-            if hot.pointee.header.code == RequestCode.registerBroker, let name = hot.pointee.header.string("brokerName")
-            {
+            if node.header.code == RequestCode.registerBroker, let name = node.header.string("brokerName") {
                 node.findings.refused(
-                    name, id: hot.pointee.header.integer("brokerId") ?? 0, host: remoteAddress.host, because: reason)
+                    name, id: node.header.integer("brokerId") ?? 0, host: remoteAddress.host, because: reason)
             } else if isClientLookup {
                 node.findings.refused(client: clientHost, because: reason)
             }
             return hasTime(&turn)
         }
-        guard RequestClass(of: hot.pointee.header.code) == .administer else { return serve(frame, &turn, &output) }
-        var record = AuditRecord(hot.pointee.header, body: frame.body, from: origin, accessKey: accessKey)
+        guard RequestClass(of: node.header.code) == .administer else { return serve(frame, at: node, &turn, &output) }
+        var record = AuditRecord(node.header, body: frame.body, from: origin, accessKey: accessKey)
         let (start, heldStart) = (output.count, heldAnswer.count)
-        let mayGoOn = serve(frame, &turn, &output)
+        let mayGoOn = serve(frame, at: node, &turn, &output)
         if node.keyValues?.audit(record, of: self) == true { return mayGoOn }
         record.result = heldAnswer.withUnsafeBytes { held in
             // An answer that waits for the disk is no longer in the output.
@@ -240,7 +241,7 @@ final class ClientConnection: StreamHandler {
         var origin = RequestOrigin(
             peer: stream.remoteAddress, forwarding: proxied.map { .proxied($0.address) } ?? .direct)
         origin.isOwnHost = stream.localAddress?.host == origin.peer.host
-        if caller.view != .mainPort { origin.portClasses = hot.pointee.core.views[Int(caller.view)].classes }
+        if caller.view != .mainPort { origin.portClasses = node.core.views[Int(caller.view)].classes }
         if caller.view == .mainPort, viewPort != 0 { origin.portClasses = [] }
         origin.isClientsOnly = isClientsOnly
         return origin
@@ -248,9 +249,9 @@ final class ClientConnection: StreamHandler {
 
     /// The policy or the views have changed, or who speaks here has become known.
     func policyChanged() {
-        let view = hot.pointee.core.views.firstIndex { $0.port == viewPort }
+        let view = node.core.views.firstIndex { $0.port == viewPort }
         caller.view = view.map { ViewIndex($0) } ?? .mainPort
-        isClientsOnly = view.map { hot.pointee.core.views[$0].clientsOnly } ?? false
+        isClientsOnly = view.map { node.core.views[$0].clientsOnly } ?? false
         unconditional = node.access.policy.unconditional(for: origin)
         if view == nil, viewPort != 0 { abandon() }
     }
@@ -258,57 +259,58 @@ final class ClientConnection: StreamHandler {
     /// Counts this connection's lookups from now on, or tries again with the next one.
     @inline(never)
     private func becomeCaller(now: Instant) {
-        guard hot.pointee.header.field("hearsayInspects") == nil else {
+        guard node.header.field("hearsayInspects") == nil else {
             awaitsFirstLookup = false
             return
         }
-        caller.slot = hot.pointee.core.addCaller(
-            at: proxied?.address ?? stream.remoteAddress, language: hot.pointee.header.language,
-            version: hot.pointee.header.version, view: caller.view, now: now)
-        if secured != nil { hot.pointee.core.noteTLS(of: caller) }
-        if hasListed { hot.pointee.core.noteListing(by: caller, now: now) }
+        caller.slot = node.core.addCaller(
+            at: proxied?.address ?? stream.remoteAddress, language: node.header.language,
+            version: node.header.version, view: caller.view, now: now)
+        if secured != nil { node.core.noteTLS(of: caller) }
+        if hasListed { node.core.noteListing(by: caller, now: now) }
         awaitsFirstLookup = caller.slot == 0
     }
 
     /// Serves a request that may be served.
     @inline(__always)
-    private func serve(_ frame: Frame, _ turn: inout Turn, _ output: inout ByteWriter) -> Bool {
+    private func serve(_ frame: Frame, at node: NameServerNode, _ turn: inout Turn, _ output: inout ByteWriter) -> Bool
+    {
         if !turn.isCurrent { readClocks(&turn) }
         if turn.now >= tellsAt {
             tellsAt = turn.now + Self.tellingInterval
             node.makeRoom(for: self)
         }
-        let code = hot.pointee.header.code
+        let code = node.header.code
         if code == RequestCode.getRouteInfoByTopic {
             if awaitsFirstLookup { becomeCaller(now: turn.now) }
         } else if code == RequestCode.getAllTopicListFromNameServer {
             hasListed = true
-            hot.pointee.core.noteListing(by: caller, now: turn.now)
+            node.core.noteListing(by: caller, now: turn.now)
         } else if code >= RequestCode.getNodeStatus {
             awaitsFirstLookup = false
             if node.refusesWithoutStore(&output) { return true }
-            if !hot.pointee.header.isResponse, !hot.pointee.header.isOneway, node.answerStatus(&output) { return true }
+            if !node.header.isResponse, !node.header.isOneway, node.answerStatus(&output) { return true }
         } else if code <= RequestCode.deleteKVConfig || code == RequestCode.getKVListByNamespace
-            || hot.pointee.replicatesPermissions
+            || node.replicatesPermissions
         {
             if node.refusesWithoutStore(&output) || node.refusesUnorderedWrite(of: self, &output) { return true }
         }
         let answerStart = output.count
-        let handled = hot.pointee.core.handle(
-            hot.pointee.header, body: frame.body, from: id, as: caller, now: turn.now, wallTime: turn.wallTime,
-            output: &output, directives: &hot.pointee.directives)
+        let handled = node.core.handle(
+            node.header, body: frame.body, from: id, as: caller, now: turn.now, wallTime: turn.wallTime,
+            output: &output, directives: &node.directives)
         // A lookup takes a fraction of a microsecond, and a read holds some four hundred at most; who asks for more does not.
         turn.isCurrent =
-            hot.pointee.header.code == RequestCode.getRouteInfoByTopic && output.count - answerStart < Self.shortAnswer
+            node.header.code == RequestCode.getRouteInfoByTopic && output.count - answerStart < Self.shortAnswer
         switch handled {
         case .done:
-            if !hot.pointee.directives.isEmpty, node.advance(for: self) { hold(&output, from: answerStart) }
+            if !node.directives.isEmpty, node.advance(for: self) { hold(&output, from: answerStart) }
         case .store(let write):
             if let keyValues = node.keyValues {
                 beginWaiting()
                 keyValues.add(write, of: self)
             } else {
-                hot.pointee.core.finish(write, output: &output, directives: &hot.pointee.directives)
+                node.core.finish(write, output: &output, directives: &node.directives)
                 node.advance()
             }
         case .decode(let pending):
@@ -320,7 +322,7 @@ final class ClientConnection: StreamHandler {
             node.registrations.wait(self, for: bytes)
         }
         if waitCount > 0 {
-            hot.pointee.latency.waits(RequestKind(hot.pointee.header.code), on: id, since: turn.start)
+            node.latency.waits(RequestKind(node.header.code), on: id, since: turn.start)
             return false
         }
         if turn.isCurrent {
@@ -328,8 +330,8 @@ final class ClientConnection: StreamHandler {
             return true
         }
         let hasTime = hasTime(&turn)
-        hot.pointee.latency.record(
-            RequestKind(hot.pointee.header.code), turn.now.nanoseconds - turn.start.nanoseconds)
+        node.latency.record(
+            RequestKind(node.header.code), turn.now.nanoseconds - turn.start.nanoseconds)
         return hasTime
     }
 
@@ -382,7 +384,7 @@ final class ClientConnection: StreamHandler {
     func endWaiting() {
         waitCount -= 1
         guard waitCount == 0, !isClosed else { return }
-        hot.pointee.latency.leaves(id, now: node.platform.now)
+        node.latency.leaves(id, now: node.platform.now)
         heldAnswer.withUnsafeBytes { stream.write($0) }
         heldAnswer = []
         if isDraining { stream.closeAfterWriting() } else { stream.resumeReading() }
@@ -405,8 +407,8 @@ final class ClientConnection: StreamHandler {
         let isGRPC = secured?.wantsHTTP2 == true
         secured = nil
         isClosed = true
-        hot.pointee.core.callerClosed(caller)
-        if waitCount > 0 { hot.pointee.latency.leaves(id, now: node.platform.now) }
+        node.core.callerClosed(caller)
+        if waitCount > 0 { node.latency.leaves(id, now: node.platform.now) }
         node.connectionCounts.closed(for: reason)
         switch reason {
         case _ where isGRPC: node.logRefusal(.grpc, of: proxied?.address ?? stream.remoteAddress)

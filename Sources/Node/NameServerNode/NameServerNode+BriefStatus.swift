@@ -9,12 +9,12 @@ import Serving
 
 extension NameServerNode {
     /// See `NameServer.briefStatus`.
-    package func briefStatus() -> NodeStatus { hot.pointee.core.briefStatus(now: platform.now) }
+    package func briefStatus() -> NodeStatus { core.briefStatus(now: platform.now) }
 
     /// The members of GET_GOSSIP_STATUS that say what the node serves, and whether it agrees with its peers; nil in mode off.
     package func briefGossipReport() -> GossipReport? {
         guard let gossip else { return nil }
-        let status = gossip.core.pointee.status(tables: hot.pointee.core, now: platform.now)
+        let status = gossip.core.status(tables: core, now: platform.now)
         var report = GossipReport()
         (report.mode, report.state) = (gossip.options.settings.mode.name, NodePhase(rawValue: status.state.name))
         report.peers = status.peers.map { peer in
@@ -40,7 +40,7 @@ extension NameServerNode {
             )
             return brief
         }
-        let counters = gossip.core.pointee.counters
+        let counters = gossip.core.counters
         report.counters = ["alarms": counters.alarms, "bytesSent": counters.bytesSent]
         return report
     }

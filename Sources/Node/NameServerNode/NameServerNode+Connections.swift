@@ -25,7 +25,7 @@ extension NameServerNode: ListenerHandler {
         displace(
             room.spoke(place) { id in
                 // A large registration may be on its way into the tables.
-                hot.pointee.core.hasBroker(on: id) || connections[id]?.isWaiting == true
+                core.hasBroker(on: id) || connections[id]?.isWaiting == true
             })
     }
 

@@ -19,8 +19,8 @@ extension NameServerNode {
         var waits = false
         while true {
             gossip?.carryOut()
-            while let directive = hot.pointee.directives.popLast() { hot.pointee.due.append(directive) }
-            guard let directive = hot.pointee.due.popLast() else { return waits }
+            while let directive = directives.popLast() { due.append(directive) }
+            guard let directive = due.popLast() else { return waits }
             if carryOut(directive, for: connection) { waits = true }
         }
     }
@@ -51,11 +51,11 @@ extension NameServerNode {
         case .firstHand(let change):
             gossip?.hand { $0.changed(change, tables: $1, now: $2, wallTime: platform.wallTime) }
         case .learnedDropped(let replica, let drop): gossip?.learnedDropped(replica, drop)
-        case .learnedChanged(let replica, let hash): gossip?.core.pointee.learnedChanged(replica, registration: hash)
+        case .learnedChanged(let replica, let hash): gossip?.core.learnedChanged(replica, registration: hash)
         case .watch, .probe: break  // Deprecated, and never sent.
         case .event(let event):
             if event.kind == .propertiesChanged { settingsChanged() }
-            if event.kind == .closing, let broker = event.broker { gossip?.core.pointee.survivedClose(broker) }
+            if event.kind == .closing, let broker = event.broker { gossip?.core.survivedClose(broker) }
             log.event(event, now: platform.now)
             history?.add(event)
             findings.take(event)
@@ -67,8 +67,8 @@ extension NameServerNode {
 
     /// Hands an event to the failure detector, within `advance`.
     func detect(_ event: DetectorEvent) {
-        hot.pointee.core.detect(
-            event, now: platform.now, wallTime: platform.wallTime, directives: &hot.pointee.directives)
+        core.detect(
+            event, now: platform.now, wallTime: platform.wallTime, directives: &directives)
     }
 
     /// Logs the event, and passes it to the history and to event streams.
@@ -88,8 +88,8 @@ extension NameServerNode {
                 log.persistFailed(path: path, error: error)
                 var answer = ByteWriter()
                 advance {
-                    hot.pointee.core.takeBack(
-                        write, refusal: "\(error)", output: &answer, directives: &hot.pointee.directives)
+                    core.takeBack(
+                        write, refusal: "\(error)", output: &answer, directives: &directives)
                     connection?.replaceHeldAnswer(with: answer.bytes)
                 }
             }

@@ -12,7 +12,7 @@ extension NameServerNode {
         json.member("node", name)
         json.member("nodeList", listed.map(\.address.description))
         json.member("nodeNames", listed.map(\.name))
-        guard let gossip else { return json.member("incarnation", "\(hot.pointee.core.startedAt.nanoseconds)") }
+        guard let gossip else { return json.member("incarnation", "\(core.startedAt.nanoseconds)") }
         gossip.encodeMembership(to: &json)
     }
 }

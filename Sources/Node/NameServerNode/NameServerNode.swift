@@ -30,9 +30,21 @@ public final class NameServerNode {
     /// As in `options`, until `join` changes them.
     var name: String
     var listedAddress: Address?
-    /// Behind a pointer: class properties would pay for dynamic exclusivity checks on each request (half of the user
-    /// time of a plain design, measured before the project began).
-    let hot: UnsafeMutablePointer<HotState>
+
+    /// The tables, and the answer to every request.
+    var core: NameServer
+    /// The header of the request that is being served. All connections reuse it.
+    var header = CommandHeader()
+    /// A pointer, because a crash report reads it from a signal handler.
+    let underWay: UnsafeMutablePointer<RequestUnderWay>
+    let classes = RequestClassTable()
+    var latency = RequestLatency()
+    private(set) var replicatesPermissions = false
+    /// What the core has asked for, until `advance` carries it out.
+    var directives: [Directive] = []
+    /// The directives that `advance` has taken from there, the next one last.
+    var due: [Directive] = []
+
     private(set) var shutdownPhase = ShutdownPhase.running
 
     /// Nil in mode disabled.
@@ -65,12 +77,12 @@ public final class NameServerNode {
     private(set) lazy var findings = NodeFindings(node: self)
     private(set) lazy var pauses = PauseDetector(node: self)
     private lazy var removalTimer = RemovalTimer(node: self) {
-        $0.hot.pointee.core.removeDue(
-            now: $0.platform.now, wallTime: $0.platform.wallTime, directives: &$0.hot.pointee.directives)
+        $0.core.removeDue(
+            now: $0.platform.now, wallTime: $0.platform.wallTime, directives: &$0.directives)
     }
     /// A timer of its own, because it also runs under Apache's rule.
     private lazy var imageTimer = RemovalTimer(node: self) {
-        $0.hot.pointee.core.expireImageTopics(now: $0.platform.now, &$0.hot.pointee.directives)
+        $0.core.expireImageTopics(now: $0.platform.now, &$0.directives)
     }
     private(set) lazy var prober = Prober(node: self)
     private(set) lazy var probeTargets = ProbeTargets(node: self)
@@ -79,22 +91,6 @@ public final class NameServerNode {
     private var onStopped: (() -> Void)?
     private var answeringLimit = Instant.zero
     private var answered = 0
-
-    /// What every request touches.
-    struct HotState: ~Copyable {
-        var core: NameServer
-        var header = CommandHeader()
-        let underWay = UnsafeMutablePointer<RequestUnderWay>.allocate(capacity: 1)
-        let classes = RequestClassTable()
-        var latency = RequestLatency()
-        /// Whether permissions are replicated.
-        var replicatesPermissions = false
-        var directives: [Directive] = []
-        /// Those that `advance` has taken out of there, the next one last.
-        var due: [Directive] = []
-
-        deinit { underWay.deallocate() }
-    }
 
     /// Reads the KV file and prepares the tables; `start` opens the port.
     ///
@@ -115,34 +111,30 @@ public final class NameServerNode {
         room = ConnectionRoom(limit: options.stream.connectionLimit, newcomerLimit: options.newcomerLimit)
         let path = options.properties.kvConfigPath
         var files = path.isEmpty ? nil : try KeyValueFiles(path, limit: options.kvFileLimit, on: platform, log)
-        let core = NameServer(
+        core = NameServer(
             name: options.name, software: options.software, properties: options.properties, limits: options.limits,
             kv: files?.found.file ?? KVConfigFile(), detector: FailureDetector(options), startedAt: platform.now)
-        hot = .allocate(capacity: 1)
-        hot.initialize(to: HotState(core: core))
-        hot.pointee.underWay.initialize(to: RequestUnderWay())
-        hot.pointee.core.commit = options.commit
+        underWay = .allocate(capacity: 1)
+        underWay.initialize(to: RequestUnderWay())
+        core.commit = options.commit
         if let gossip = options.gossip { prepare(gossip, &files) }
         if let history = options.history { self.history = HistoryKeeper(node: self, history) }
-        let stamps = gossip?.core.pointee.keyValueStamps ?? files?.unsavedStamps(on: platform, log)
+        let stamps = gossip?.core.keyValueStamps ?? files?.unsavedStamps(on: platform, log)
         if let files { keyValues = KeyValueKeeper(node: self, files, stamps: stamps) }
     }
 
     private func prepare(_ options: GossipOptions, _ files: inout KeyValueFiles?) {
         let settings = options.settings
         guard settings.mode != .off else { return }
-        hot.pointee.core.trackFirstHand(hash: settings.hash)
+        core.trackFirstHand(hash: settings.hash)
         gossip = GossipShell(node: self, platform: platform, options: options, log: log)
-        hot.pointee.replicatesPermissions = settings.replicatesPermissions
+        replicatesPermissions = settings.replicatesPermissions
         if settings.mode >= .protect, let gossip { files?.restoreStamps(to: gossip, on: platform, log) }
-        if files?.isAbsent ?? true { gossip?.core.pointee.copyKeyValuesAtStart() }
-        advance { hot.pointee.directives.append(.firstHand(.administered)) }
+        if files?.isAbsent ?? true { gossip?.core.copyKeyValuesAtStart() }
+        advance { directives.append(.firstHand(.administered)) }
     }
 
-    deinit {
-        hot.deinitialize(count: 1)
-        hot.deallocate()
-    }
+    deinit { underWay.deallocate() }
 
     /// Opens the port and starts the scan.
     public func start() throws(PlatformError) {
@@ -175,7 +167,7 @@ public final class NameServerNode {
     public func shutdown(completion: @escaping () -> Void) {
         guard shutdownPhase == .running else { return }
         onStopped = completion
-        let properties = hot.pointee.core.properties
+        let properties = core.properties
         let wait = properties.enableShutdownGracefully ? Duration.seconds(properties.shutdownWaitTimeSeconds) : .zero
         log.stopping(wait: wait, deadline: options.shutdownDeadline)
         serving.handle(.stop)
@@ -206,7 +198,7 @@ public final class NameServerNode {
     /// Whether requests came since the last look, or wait for the disk with others behind them.
     private var isStillAnswering: Bool {
         let before = answered
-        answered = hot.pointee.core.counters.requests
+        answered = core.counters.requests
         guard platform.now < answeringLimit else { return false }
         return answered != before || connections.values.contains { $0.isWaiting }
     }
@@ -234,7 +226,7 @@ public final class NameServerNode {
             listener?.close()
             for port in viewPorts { port.close() }
             answeringLimit = platform.now + Self.longestAnswering
-            answered = hot.pointee.core.counters.requests
+            answered = core.counters.requests
             advanceShutdown(to: .answering, for: Self.answeringTime)
         case .answering:
             if isStillAnswering { return advanceShutdown(to: .answering, for: Self.answeringTime) }
@@ -263,7 +255,7 @@ public final class NameServerNode {
     private func scan() {
         advance {
             if pauses.hasBacklog { return scanTimer.start(at: platform.now) }
-            hot.pointee.core.scan(now: platform.now, wallTime: platform.wallTime, directives: &hot.pointee.directives)
+            core.scan(now: platform.now, wallTime: platform.wallTime, directives: &directives)
             scanTimer.start(at: platform.now + options.scanInterval)
         }
     }
@@ -278,8 +270,8 @@ public final class NameServerNode {
         input()
         let waits = carryOutDirectives(for: connection)
         if isKeepingTables {
-            removalTimer.schedule(after: hot.pointee.core.nextDeadline)
-            imageTimer.schedule(after: hot.pointee.core.nextImageDeadline)
+            removalTimer.schedule(after: core.nextDeadline)
+            imageTimer.schedule(after: core.nextImageDeadline)
         }
         gossip?.schedule()
         return waits
@@ -289,31 +281,31 @@ public final class NameServerNode {
     func answerStatus(_ output: inout ByteWriter) -> Bool {
         func respond(_ body: (inout ByteWriter) -> Void) -> Bool {
             let mark = ResponseFrame.begin(
-                &output, code: ResponseCode.success, opaque: hot.pointee.header.opaque, remark: nil, fields: .absent)
+                &output, code: ResponseCode.success, opaque: header.opaque, remark: nil, fields: .absent)
             body(&output)
             ResponseFrame.end(&output, mark)
             return true
         }
         /// The answer for a feature that is turned off. The core would count it as a failed request.
         func respondThatItIsOff() -> Bool {
-            let (code, opaque) = (hot.pointee.header.code, hot.pointee.header.opaque)
+            let (code, opaque) = (header.code, header.opaque)
             let mark = ResponseFrame.begin(
                 &output, code: ResponseCode.requestCodeNotSupported, opaque: opaque,
                 remark: " request type \(code) not supported")
             ResponseFrame.end(&output, mark)
             return true
         }
-        switch hot.pointee.header.code {
+        switch header.code {
         case RequestCode.getNodeStatus:
-            hot.pointee.core.warnings = ReadinessReport(self).problems
-            hot.pointee.core.findings = findings.current.map { .init($0, sinceMillis: $1?.wholeMilliseconds) }
+            core.warnings = ReadinessReport(self).problems
+            core.findings = findings.current.map { .init($0, sinceMillis: $1?.wholeMilliseconds) }
         case RequestCode.getAllKVConfig:
-            return respond { $0.append(KVConfigFile(configTable: hot.pointee.core.keyValueTable).encoded()) }
+            return respond { $0.append(KVConfigFile(configTable: core.keyValueTable).encoded()) }
         case RequestCode.getHistory:
-            let question = HistoryLog.Question { hot.pointee.header.integer($0) }
+            let question = HistoryLog.Question { header.integer($0) }
             if let history { return respond { $0.appendObject { history.log.encode(question, to: &$0) } } }
             return respondThatItIsOff()
-        case RequestCode.getGossipStatus where hot.pointee.header.field("introduce") != nil:
+        case RequestCode.getGossipStatus where header.field("introduce") != nil:
             return respond { $0.appendObject { encodeIntroduction(to: &$0) } }
         case RequestCode.getGossipStatus:
             if let gossip { return respond { $0.appendObject { gossip.encodeStatus(to: &$0) } } }
@@ -330,10 +322,10 @@ public final class NameServerNode {
     public var httpAddress: Address? { http?.address }
 
     /// What the node is doing; stays where it is as long as the node.
-    public var requestUnderWay: UnsafePointer<RequestUnderWay> { UnsafePointer(hot.pointee.underWay) }
+    public var requestUnderWay: UnsafePointer<RequestUnderWay> { UnsafePointer(underWay) }
 
     /// Looks at the tables, for checks; nothing may be kept of them.
-    public func inspectTables<Result>(_ body: (borrowing NameServer) -> Result) -> Result { body(hot.pointee.core) }
+    public func inspectTables<Result>(_ body: (borrowing NameServer) -> Result) -> Result { body(core) }
 
     /// How many registrations went to another thread, for checks.
     public var inspectedLargeRegistrations: Int { registrations.count }
@@ -341,14 +333,14 @@ public final class NameServerNode {
     /// For checks: one page of `/api/topics`.
     public func inspectTopics(prefix: String, after: String?, limit: Int) -> [UInt8] {
         JSONWriter.object(.standard) {
-            hot.pointee.core.encodeTopics(prefix: prefix, after: after, limit: limit, to: &$0)
+            core.encodeTopics(prefix: prefix, after: after, limit: limit, to: &$0)
         }
     }
 
     /// Looks at the gossip core, for checks; nil in mode off.
     public func inspectGossip<Result>(_ body: (borrowing Gossip) -> Result) -> Result? {
-        guard let core = gossip?.core else { return nil }
-        return core.pointee.inspect(with: self, body)
+        guard let gossip else { return nil }
+        return gossip.core.inspect(with: self, body)
     }
 
     func connectionClosed(_ connection: ClientConnection) {
@@ -360,8 +352,8 @@ public final class NameServerNode {
             return
         }
         advance {
-            hot.pointee.core.connectionClosed(
-                connection.id, now: platform.now, wallTime: platform.wallTime, directives: &hot.pointee.directives)
+            core.connectionClosed(
+                connection.id, now: platform.now, wallTime: platform.wallTime, directives: &directives)
         }
     }
 }

@@ -53,7 +53,7 @@ final class PauseDetector {
             let due = max(min(gossip.wakesAt, nextTick), resumedAt)
             if now - due > gossip.options.settings.period {
                 (gossipDelay, resumedAt) = (now - due, now)
-                gossip.core.pointee.stoodStill(for: gossipDelay, now: now)
+                gossip.core.stoodStill(for: gossipDelay, now: now)
             }
         }
         if delay > Self.recordedDelay { node.history?.paused(for: delay) }

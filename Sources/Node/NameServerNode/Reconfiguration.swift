@@ -7,7 +7,7 @@ import Platform
 
 extension NameServerNode {
     /// RocketMQ's settings in force.
-    public var settings: NamesrvProperties { hot.pointee.core.properties }
+    public var settings: NamesrvProperties { core.properties }
 
     /// Takes over from other options: RocketMQ's settings and the limits of the tables as far as they count while a node runs,
     /// access and accounts, views, TLS, how long connections may idle, `http.brokerMetrics`, the list of nodes, the gossip keys, who may
@@ -31,8 +31,8 @@ extension NameServerNode {
         }
         log.logger.logLevel = level
         access.use(newAccess)
-        hot.pointee.core.change(new.limits)
-        hot.pointee.core.change(new.properties)
+        core.change(new.limits)
+        core.change(new.properties)
         useIdleTimeout(new.stream.idleTimeout)
         serving.listed.nodes = new.otherNodes
         if let gossip = new.gossip { self.gossip?.reconfigure(gossip) }
@@ -44,7 +44,7 @@ extension NameServerNode {
     package func join(_ new: NodeOptions) {
         guard shutdownPhase == .running else { return }
         (name, listedAddress) = (new.name, new.listedAddress)
-        hot.pointee.core.name = new.name
+        core.name = new.name
         serving.listed.nodes = new.otherNodes
         if let gossip = new.gossip { self.gossip?.join(gossip) }
     }

@@ -68,10 +68,10 @@ extension NameServerNode {
             about: "\(peer.host) \(text.filter { !$0.isNumber })")
     }
 
-    /// Refuses the request in `hot.header` if it needs a store that the node may not open, and returns whether it did.
+    /// Refuses the request in `header` if it needs a store that the node may not open, and returns whether it did.
     func refusesWithoutStore(_ output: inout ByteWriter) -> Bool {
-        guard let path = options.forbiddenStore, !hot.pointee.header.isResponse else { return false }
-        switch hot.pointee.header.code {
+        guard let path = options.forbiddenStore, !header.isResponse else { return false }
+        switch header.code {
         case RequestCode.putKVConfig, RequestCode.getKVConfig, RequestCode.deleteKVConfig,
             RequestCode.getKVListByNamespace, RequestCode.getAllKVConfig:
             refuse("key-values are not available: this node may not enter the directory of \(path)", &output)
@@ -80,21 +80,21 @@ extension NameServerNode {
         }
     }
 
-    /// Refuses the request in `hot.header` if it is a replicated write that cannot be ordered, and says whether it did.
+    /// Refuses the request in `header` if it is a replicated write that cannot be ordered, and says whether it did.
     func refusesUnorderedWrite(of connection: ClientConnection, _ output: inout ByteWriter) -> Bool {
-        switch hot.pointee.header.code {
+        switch header.code {
         case RequestCode.putKVConfig, RequestCode.deleteKVConfig:
             // An invalid request gets its own error, because a retry would not help.
-            guard let namespace = hot.pointee.header.string("namespace"), hot.pointee.header.field("key") != nil,
-                gossip?.core.pointee.replicates(namespace) == true
+            guard let namespace = header.string("namespace"), header.field("key") != nil,
+                gossip?.core.replicates(namespace) == true
             else { return false }
         case RequestCode.wipeWritePermOfBroker, RequestCode.addWritePermOfBroker:
             guard options.gossip?.settings.replicatesPermissions == true else { return false }
         default: return false
         }
-        guard !hot.pointee.header.isResponse else { return false }
+        guard !header.isResponse else { return false }
         advance()
-        guard gossip?.core.pointee.canOrderWrites(at: platform.now) == false else { return false }
+        guard gossip?.core.canOrderWrites(at: platform.now) == false else { return false }
         let text =
             "this node was paused and cannot order this write against those of its peers; retry in a few seconds"
         log.write(
@@ -105,9 +105,9 @@ extension NameServerNode {
     }
 
     private func refuse(_ text: String, _ output: inout ByteWriter) {
-        guard !hot.pointee.header.isOneway else { return }
+        guard !header.isOneway else { return }
         let mark = ResponseFrame.begin(
-            &output, code: ResponseCode.systemError, opaque: hot.pointee.header.opaque, remark: text)
+            &output, code: ResponseCode.systemError, opaque: header.opaque, remark: text)
         ResponseFrame.end(&output, mark)
     }
 }

@@ -66,7 +66,7 @@ final class RegistrationQueue {
             node.platform.offload({ registration.decode() }) { [weak self] body in
                 guard let self else { return }
                 decoding -= 1
-                node.hot.pointee.core.reuseBody(of: registration)
+                node.core.reuseBody(of: registration)
                 decoded.append(Decoded(registration: registration.withoutBody, body: body, connection: connection))
                 decodeNext()
                 scheduleTurn()
@@ -95,23 +95,22 @@ final class RegistrationQueue {
     }
 
     private func step() {
-        let hot = node.hot
         var output = ByteWriter()
         let connection: ClientConnection
         let isOver: Bool
-        hot.pointee.underWay.pointee = RequestUnderWay(
+        node.underWay.pointee = RequestUnderWay(
             code: RequestCode.registerBroker, connection: (applying ?? decoded[0].connection).id)
-        defer { hot.pointee.underWay.pointee = RequestUnderWay() }
+        defer { node.underWay.pointee = RequestUnderWay() }
         if let applying {
             connection = applying
-            isOver = hot.pointee.core.proceed(
-                atMost: Self.stepTopics, output: &output, directives: &hot.pointee.directives)
+            isOver = node.core.proceed(
+                atMost: Self.stepTopics, output: &output, directives: &node.directives)
         } else {
             let next = decoded.removeFirst()
             connection = next.connection
-            isOver = hot.pointee.core.begin(
+            isOver = node.core.begin(
                 next.registration, next.body, atMost: Self.stepTopics, output: &output,
-                directives: &hot.pointee.directives)
+                directives: &node.directives)
         }
         applying = isOver ? nil : connection
         node.advance()
@@ -122,7 +121,7 @@ final class RegistrationQueue {
     /// is one in a turn.
     private func wakeNext() -> Bool {
         while let next = waiting.first {
-            if !next.connection.isClosed, !node.hot.pointee.core.hasRoom(for: next.bytes) { return false }
+            if !next.connection.isClosed, !node.core.hasRoom(for: next.bytes) { return false }
             waiting.removeFirst()
             if next.connection.isClosed { continue }
             wokenLast = next.connection

@@ -43,7 +43,7 @@ extension NameServerNode {
         }
         for port in viewPorts where !views.contains(where: { $0.port == port.port }) { port.close() }
         viewPorts = viewPorts.filter { $0.listener != nil } + opened
-        hot.pointee.core.change(views: views)
+        core.change(views: views)
         for connection in connections.values { connection.policyChanged() }
     }
 }

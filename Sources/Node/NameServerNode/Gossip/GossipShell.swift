@@ -28,8 +28,7 @@ final class GossipShell {
 
     /// As at the start, but for `admits` and `nodes`, which follow a reload.
     private(set) var options: GossipOptions
-    /// Behind a pointer, as the node's own core: class properties pay for exclusivity checks.
-    let core: UnsafeMutablePointer<Gossip>
+    var core: Gossip
     var now: Instant { platform.now }
 
     private let platform: any Platform
@@ -65,15 +64,8 @@ final class GossipShell {
         addresses = options.peers
         listed = Dictionary(zip(options.settings.peers, 0...)) { first, _ in first }
         var random = SeededGenerator(seed: options.seed)
-        core = .allocate(capacity: 1)
-        core.initialize(
-            to: Gossip(options.settings, incarnation: random.next(), seed: random.next(), now: platform.now))
-        core.pointee.followNode()
-    }
-
-    deinit {
-        core.deinitialize(count: 1)
-        core.deallocate()
+        core = Gossip(options.settings, incarnation: random.next(), seed: random.next(), now: platform.now)
+        core.followNode()
     }
 
     /// Where the node listens for peers, with the port the system chose.
@@ -151,23 +143,23 @@ final class GossipShell {
     }
 
     private func reportProgress() {
-        let progress = core.pointee.progress(now: now)
-        if node.hot.pointee.core.serving.isNews(progress) { node.serving.handle(.gossip(progress)) }
+        let progress = core.progress(now: now)
+        if node.core.serving.isNews(progress) { node.serving.handle(.gossip(progress)) }
     }
 
     /// Sets the state that the peers see, and passes on `ServingState.waitsSince`.
     func announce(_ state: NodeState, waitsSince: Instant?) {
-        if let waitsSince { core.pointee.beginWaits(at: waitsSince) }
-        core.pointee.announce(state)
+        if let waitsSince { core.beginWaits(at: waitsSince) }
+        core.announce(state)
     }
 
     /// The end of a turn: sets the timer for what was handed in.
     func schedule() {
         guard isScheduleDue, !isStopped else { return }
         isScheduleDue = false
-        if core.pointee.state == .warming { reportProgress() }
+        if core.state == .warming { reportProgress() }
         // Never within the same turn: sockets come first.
-        let next = max(core.pointee.nextWake, now + .milliseconds(1))
+        let next = max(core.nextWake, now + .milliseconds(1))
         guard next < wakesAt || wakesAt < now else { return }
         wakesAt = next
         timer.start(at: next)
@@ -178,7 +170,7 @@ final class GossipShell {
     /// Passes an input to the core, within `NameServerNode.advance`.
     func hand(_ body: (inout Gossip, borrowing NameServer, Instant) -> Void) {
         guard !isStopped else { return }
-        body(&core.pointee, node.hot.pointee.core, now)
+        body(&core, node.core, now)
         isScheduleDue = true
     }
 
@@ -187,7 +179,7 @@ final class GossipShell {
 
     /// What the key-value files held at the start; see `Gossip.restoreKeyValues`.
     func restoreKeyValues(_ values: [String: [String: String]], stamps: KeptStamps) -> [String] {
-        core.pointee.restoreKeyValues(values, stamps: stamps, wallTime: platform.wallTime)
+        core.restoreKeyValues(values, stamps: stamps, wallTime: platform.wallTime)
     }
 
     /// The tables dropped something learned, though gossip did not ask for it.
@@ -213,8 +205,8 @@ final class GossipShell {
     }
 
     func received(_ frame: UnsafeRawBufferPointer, on link: LinkID) {
-        node.hot.pointee.underWay.pointee = RequestUnderWay(code: RequestUnderWay.gossip, connection: link.number)
-        defer { node.hot.pointee.underWay.pointee = RequestUnderWay() }
+        node.underWay.pointee = RequestUnderWay(code: RequestUnderWay.gossip, connection: link.number)
+        defer { node.underWay.pointee = RequestUnderWay() }
         input { $0.received(frame, on: link, tables: $1, now: $2) }
     }
 
@@ -258,24 +250,23 @@ final class GossipShell {
 
     /// Does what the core has decided, in order. The node carries out what follows from that in the tables.
     func carryOut() {
-        if isScheduleDue, core.pointee.doubtingPeers != doubtingPeers {
-            doubtingPeers = core.pointee.doubtingPeers
+        if isScheduleDue, core.doubtingPeers != doubtingPeers {
+            doubtingPeers = core.doubtingPeers
             node.detect(.connectedPeers(doubtingPeers))
         }
         if isScheduleDue {
             let nodes = max(node.serving.listed.nodes.count + 1, discovery?.nodeCount ?? 0)
-            node.hot.pointee.core.hasMajority = core.pointee.hasMajority(of: nodes, now: now)
-            node.hot.pointee.core.hearsMajority = core.pointee.hearsMajority(of: nodes, now: now)
+            node.core.hasMajority = core.hasMajority(of: nodes, now: now)
+            node.core.hearsMajority = core.hearsMajority(of: nodes, now: now)
         }
-        let directives = core.pointee.takeOutbox()
+        let directives = core.takeOutbox()
         for directive in directives { carryOut(directive) }
-        guard directives.isEmpty, core.pointee.mustSwitchKey else { return }
-        core.pointee.switchKey(tables: &node.hot.pointee.core, now: now)
+        guard directives.isEmpty, core.mustSwitchKey else { return }
+        core.switchKey(tables: &node.core, now: now)
         isScheduleDue = true
     }
 
     private func carryOut(_ directive: GossipDirective) {
-        let hot = node.hot
         let (now, wallTime) = (now, platform.wallTime)
         switch directive {
         case .dial(let contact): dial(contact)
@@ -292,32 +283,31 @@ final class GossipShell {
         case .ask, .bringBack, .giveUp, .hold, .putAside, .release: break  // Deprecated, and never sent.
         case .evidence(let replica, let evidence): node.detect(.broker(.firstHand(replica), .peer(evidence)))
         case .learnedEvidence(let replica, let evidence):
-            if let id = hot.pointee.core.brokerID(of: replica) { node.detect(.broker(id, .peer(evidence))) }
+            if let id = node.core.brokerID(of: replica) { node.detect(.broker(id, .peer(evidence))) }
         case .unregister(let replica, let peer):
-            hot.pointee.core.unregister(
-                replica, saidTo: peer, now: now, wallTime: wallTime, directives: &hot.pointee.directives)
+            node.core.unregister(
+                replica, saidTo: peer, now: now, wallTime: wallTime, directives: &node.directives)
         case .learn(let replicas, let images): learn(replicas, images: images, now, wallTime)
         case .extend(let identity, let until, let isProvisional):
-            hot.pointee.core.extendLearned(identity, usableUntil: until, isProvisional: isProvisional)
+            node.core.extendLearned(identity, usableUntil: until, isProvisional: isProvisional)
         case .forget(let identity, let cause):
-            hot.pointee.core.forgetLearned(
-                identity, cause: cause, now: now, wallTime: wallTime, directives: &hot.pointee.directives)
-            core.pointee.learnedLeft(identity, tables: hot.pointee.core)
+            node.core.forgetLearned(
+                identity, cause: cause, now: now, wallTime: wallTime, directives: &node.directives)
+            core.learnedLeft(identity, tables: node.core)
         case .applyKeyValues(let operations):
-            hot.pointee.core.applyKeyValues(
-                operations, now: now, wallTime: wallTime, directives: &hot.pointee.directives)
+            node.core.applyKeyValues(
+                operations, now: now, wallTime: wallTime, directives: &node.directives)
         case .applyPermissions(let operations):
             for operation in operations {
-                hot.pointee.core.applyWritePermission(
+                node.core.applyWritePermission(
                     broker: operation.brokerName, grants: operation.grants, origin: operation.node, now: now,
-                    wallTime: wallTime, directives: &hot.pointee.directives)
+                    wallTime: wallTime, directives: &node.directives)
             }
         }
     }
 
     /// Whom the tables would not take is not told of again at once; those whose time is over are nobody's loss.
     private func learn(_ replicas: [LearnedReplica], images: [UInt8], _ now: Instant, _ wallTime: WallTime) {
-        let hot = node.hot
         var replicas = replicas
         // A peer's loopback address leads to another host here, unless the whole cluster runs on one.
         for index in replicas.indices where replicas[index].probeTarget?.address.isLoopback == true {
@@ -325,22 +315,22 @@ final class GossipShell {
                 options.listen.isLoopback || Address(replicas[index].summary.identity.address)?.isLoopback == true
             if !isLocal { replicas[index].probeTarget = nil }
         }
-        let outcomes = hot.pointee.core.learn(
-            replicas, images: images, now: now, wallTime: wallTime, directives: &hot.pointee.directives)
+        let outcomes = node.core.learn(
+            replicas, images: images, now: now, wallTime: wallTime, directives: &node.directives)
         for (replica, outcome) in zip(replicas, outcomes) where outcome != .learned && outcome != .outdated {
-            core.pointee.refusedToLearn(replica.summary.identity, now: now)
+            core.refusedToLearn(replica.summary.identity, now: now)
         }
     }
 
     private func dial(_ contact: Int) {
         if options.awaitsName {
             let problem = "\(node.name) waits for DNS to find its own entry in the list of nodes"
-            return core.pointee.dialFailed(contact: contact, problem: problem, now: now)
+            return core.dialFailed(contact: contact, problem: problem, now: now)
         }
         let connection = GossipConnection(shell: self, contact: contact)
         let address = addresses[contact]
         guard mayTalk(to: address.host) || !address.isNumeric else {
-            core.pointee.dialFailed(
+            core.dialFailed(
                 contact: contact,
                 problem: "plaintext gossip with \(address) is refused; configure gossip.preSharedKeys",
                 now: now)
@@ -371,7 +361,7 @@ final class GossipShell {
         guard address != options.listen, mayTalk(to: address.host),
             !listed.values.contains(where: { addresses[$0] == address })
         else { return nil }
-        if let contact = retired.first(where: { core.pointee.replaceContact($0, now: now) }) {
+        if let contact = retired.first(where: { core.replaceContact($0, now: now) }) {
             input { _, _, _ in addresses[contact] = address }
             return contact
         }
@@ -388,7 +378,7 @@ extension GossipShell: ListenerHandler {
         if options.awaitsName { return nil }
         let host = stream.remoteAddress.host
         guard !isStopped, options.admits(host), mayTalk(to: host) else {
-            core.pointee.refusedLink()
+            core.refusedLink()
             log.gossipRefused(
                 stream.remoteAddress,
                 mayTalk(to: host)

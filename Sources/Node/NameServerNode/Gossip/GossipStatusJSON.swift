@@ -13,17 +13,17 @@ import Serving
 extension GossipShell {
     /// Adds the members of the answer.
     func encodeStatus(to json: inout JSONWriter) {
-        let status = core.pointee.status(tables: node.hot.pointee.core, now: now)
+        let status = core.status(tables: node.core, now: now)
         let settings = options.settings
         json.member("node", settings.node)
         json.member("mode", settings.mode.name)
         json.member("state", status.state.name)
         json.member("label", settings.label)
-        json.member("incarnation", hexadecimal(core.pointee.incarnation))
+        json.member("incarnation", hexadecimal(core.incarnation))
         if let keyring = options.keyring { json.member("keys", keyring.all.map(\.id)) }
         json.member("protocol", GossipFrame.version)
         json.member("uptimeMillis", status.uptime.wholeMilliseconds)
-        json.member("warmUpLeftMillis", node.hot.pointee.core.serving.startTimeLeft(now: now)?.wholeMilliseconds)
+        json.member("warmUpLeftMillis", node.core.serving.startTimeLeft(now: now)?.wholeMilliseconds)
         json.member("localHealth", status.localHealth)
         json.member("stallMillis", status.stalled.wholeMilliseconds)
         json.member("peers", status.peers) { encode($1, &$0) }
@@ -38,7 +38,7 @@ extension GossipShell {
             json.member("divergences", status.divergences.count)
         }
         json.member("counters") { json in
-            for (name, value) in core.pointee.counters.named {
+            for (name, value) in core.counters.named {
                 json.key(name)
                 json.add(value)
             }
@@ -53,13 +53,13 @@ extension GossipShell {
     /// Adds the members `mode`, `incarnation` and `peers`.
     func encodeMembership(to json: inout JSONWriter) {
         json.member("mode", options.settings.mode.name)
-        json.member("incarnation", hexadecimal(core.pointee.incarnation))
-        json.member("peers", core.pointee.status(tables: node.hot.pointee.core, now: now).peers) { encode($1, &$0) }
+        json.member("incarnation", hexadecimal(core.incarnation))
+        json.member("peers", core.status(tables: node.core, now: now).peers) { encode($1, &$0) }
     }
 
     /// Adds what gossip knows of one broker group: `mode`, `state`, and the entries of `encodeStatus` that are about it.
     func encodeAccount(of group: String, to json: inout JSONWriter) {
-        let status = core.pointee.status(tables: node.hot.pointee.core, now: now)
+        let status = core.status(tables: node.core, now: now)
         json.member("mode", options.settings.mode.name)
         json.member("state", status.state.name)
         json.member("brokers", status.replicas.filter { $0.identity.name == group }) { encode($1, &$0) }
@@ -128,24 +128,24 @@ extension GossipShell {
 
     /// Adds the member `absence` for a broker that is suspect or unreachable.
     private func encodeSilence(of replica: GossipStatus.Replica, _ json: inout JSONWriter) {
-        let (hot, now) = (node.hot, now)
-        guard let id = hot.pointee.core.brokerID(of: replica.identity),
-            let report = hot.pointee.core.detector.report(id),
+        let now = now
+        guard let id = node.core.brokerID(of: replica.identity),
+            let report = node.core.detector.report(id),
             report.state == .suspect || report.state == .unreachable
         else { return }
         let own = report.ownSign == .never ? [] : [(options.settings.node, now - report.ownSign)]
         json.member("absence") { json in
-            json.member("account", hot.pointee.core.silence(of: id, now))
+            json.member("account", node.core.silence(of: id, now))
             json.member("reason", report.silence.map { "\($0)" })
             json.member("asideMillis", report.excludedAt.map { now.milliseconds(since: $0) })
-            json.member("spared", hot.pointee.core.detector.isOutage)
+            json.member("spared", node.core.detector.isOutage)
             json.member("nodes", own + replica.signs.sorted { $0.key < $1.key }.map { ($0.key, $0.value) }) {
                 json, sign in
                 json.object { json in
                     json.member("node", sign.0)
                     json.member("machineAgeMillis", sign.1.wholeMilliseconds)
                     json.member("processAgeMillis", sign.1.wholeMilliseconds)
-                    json.member("saysGone", sign.1 >= hot.pointee.core.detector.timeouts.unreachable)
+                    json.member("saysGone", sign.1 >= node.core.detector.timeouts.unreachable)
                 }
             }
         }

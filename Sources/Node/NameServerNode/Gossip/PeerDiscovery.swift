@@ -24,7 +24,7 @@ final class PeerDiscovery {
 
     /// The discovered hosts in order, each with the name of its node if that has answered.
     var nodes: [(host: String, name: String?)] {
-        contacts.sorted { $0.key.host < $1.key.host }.map { ($0.key.host, shell.core.pointee.name(at: $0.value)) }
+        contacts.sorted { $0.key.host < $1.key.host }.map { ($0.key.host, shell.core.name(at: $0.value)) }
     }
 
     func lookUp() {
@@ -58,11 +58,11 @@ final class PeerDiscovery {
         let ipv6 = found.count { $0.host.contains(":") }
         nodeCount = max(ipv6, found.count - ipv6)
         for (address, contact) in contacts.sorted(by: { $0.value < $1.value }) where !found.contains(address) {
-            guard shell.core.pointee.retire(contact) else { continue }
+            guard shell.core.retire(contact) else { continue }
             contacts[address] = nil
             retired.append(contact)
         }
-        for peer in shell.core.pointee.forgetPeersWithoutContact(now: shell.now) {
+        for peer in shell.core.forgetPeersWithoutContact(now: shell.now) {
             shell.node.log.logger.info(
                 "\(peer) is no longer a peer: it is disconnected, and gossip.discovery has no address of it",
                 metadata: ["event": "discovery", "peer": peer])

@@ -36,7 +36,7 @@ extension HTTPShell {
             guard let limit = number(request, "limit", in: 1...Self.topicPage.most, default: Self.topicPage.usual)
             else { return badNumber("limit") }
             let (prefix, after) = (request.parameter("prefix") ?? "", request.parameter("after"))
-            return .object { node.hot.pointee.core.encodeTopics(prefix: prefix, after: after, limit: limit, to: &$0) }
+            return .object { node.core.encodeTopics(prefix: prefix, after: after, limit: limit, to: &$0) }
         case ("topics", 3): return route(of: request.path[2], showsValues: ValueReaders.admits(request, from: reader))
         case ("gossip", 2):
             guard let gossip = node.gossip else {

@@ -92,8 +92,8 @@ final class HTTPShell: HTTPHandler {
     func isFile(_ request: HTTPRequest) -> Bool { page != nil && request.isForConsoleFile }
 
     func respond(to request: HTTPRequest, _ reply: HTTPReply) {
-        node.hot.pointee.underWay.pointee.code = RequestUnderWay.http
-        defer { node.hot.pointee.underWay.pointee.code = RequestUnderWay.idle }
+        node.underWay.pointee.code = RequestUnderWay.http
+        defer { node.underWay.pointee.code = RequestUnderWay.idle }
         switch (request.path.first, request.path.count) {
         case (nil, _) where page == nil, ("api", 1): reply.send(IndexPage.response(hasPage: page != nil))
         case (nil, _), ("page", _): page?.respond(to: request, reply) ?? reply.send(.notFound)

@@ -24,7 +24,7 @@ extension HTTPShell {
         appendAccess(&text)
         if let gossip = node.gossip {
             appendGossip(gossip, &text)
-            appendPeers(gossip.core.pointee.figures(now: node.platform.now).peers, &text)
+            appendPeers(gossip.core.figures(now: node.platform.now).peers, &text)
         }
         appendProcess(&text)
     }
@@ -93,13 +93,13 @@ extension HTTPShell {
             "rocketmq_namesrv_request_handler_latency", .histogram,
             "Time from reading a request to answering it, in microseconds, by request class.")
         for kind in RequestKind.allCases {
-            let (counts, sum) = node.hot.pointee.latency.figures(kind)
+            let (counts, sum) = node.latency.figures(kind)
             text.histogram(counts, micros: RequestLatency.bounds, sum: sum, ("request_type", kind.label))
         }
         text.family(
             "rocketmq_namesrv_route_end_to_end_latency", .histogram,
             "Time from reading a route lookup to passing its answer to the connection, in microseconds.")
-        let (counts, sum) = node.hot.pointee.latency.figures(.routeRead)
+        let (counts, sum) = node.latency.figures(.routeRead)
         text.histogram(counts, micros: RequestLatency.bounds, sum: sum, ("result", "success"))
     }
 
@@ -247,8 +247,8 @@ extension HTTPShell {
     // MARK: Gossip
 
     private func appendGossip(_ gossip: GossipShell, _ text: inout MetricsText) {
-        let figures = gossip.core.pointee.figures(now: node.platform.now)
-        let counters = gossip.core.pointee.counters
+        let figures = gossip.core.figures(now: node.platform.now)
+        let counters = gossip.core.counters
         text.family("hearsay_gossip_info", .gauge, "Always 1. The labels give the gossip mode and the cluster label.")
         text.sample(1, ["mode": gossip.options.settings.mode.name, "label": gossip.options.settings.label])
         text.family("hearsay_gossip_state", .gauge, "1 for the current state of the node, 0 for the others.")

@@ -50,7 +50,7 @@ final class NodeFindings {
     }
 
     func stop() {
-        node.hot.pointee.core.scanTopics(now: node.platform.now, wallTime: node.platform.wallTime)
+        node.core.scanTopics(now: node.platform.now, wallTime: node.platform.wallTime)
         topicFile?.update(isLast: true)
         scanTimer.cancel()
         controller?.stop()
@@ -59,7 +59,7 @@ final class NodeFindings {
 
     /// Called once a second.
     func watchTopics() {
-        for id in node.hot.pointee.core.watchTopics(now: node.platform.now) {
+        for id in node.core.watchTopics(now: node.platform.now) {
             node.advance { node.detect(.broker(id, .portExpected)) }
         }
         scanTopics()
@@ -67,7 +67,7 @@ final class NodeFindings {
 
     /// Continues by itself until the scan is complete.
     private func scanTopics() {
-        if node.hot.pointee.core.scanTopics(now: node.platform.now, wallTime: node.platform.wallTime) {
+        if node.core.scanTopics(now: node.platform.now, wallTime: node.platform.wallTime) {
             scanTimer.start(at: node.platform.now + Self.scanPause)
         } else {
             topicFile?.update()

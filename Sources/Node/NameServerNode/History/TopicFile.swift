@@ -25,7 +25,7 @@ final class TopicFile {
         do {
             guard let content = try node.platform.files.read(path, limit: Self.fileLimit) else { return }
             guard let memory = try TopicMemory.decode(content) else { throw RemotingError(.body, "not a JSON object") }
-            node.hot.pointee.core.topicMemory = memory
+            node.core.topicMemory = memory
         } catch {
             revision = nil
             node.log.logger.warning(
@@ -39,7 +39,7 @@ final class TopicFile {
     /// Sites create topics all day, and each write encodes all of them. So it waits ten times as long while only working topics
     /// have changed, and fewer than one in 50.
     func update(isLast: Bool = false) {
-        let memory = node.hot.pointee.core.topicMemory
+        let memory = node.core.topicMemory
         guard memory.revision != revision else { return }
         let (pause, plain) = (Duration.milliseconds(memory.count / 2), memory.plainRevision - plainRevision)
         let isMinor = revision.map { memory.revision - $0 == plain } == true && 50 * plain < memory.count

@@ -126,8 +126,8 @@ final class KeyValueKeeper {
     private func answer(from start: Instant) {
         while let request = done.popFirst() {
             var output = ByteWriter()
-            node.hot.pointee.core.finish(
-                request.write, refusal: refusal, output: &output, directives: &node.hot.pointee.directives)
+            node.core.finish(
+                request.write, refusal: refusal, output: &output, directives: &node.directives)
             node.advance()
             if var audit = request.audit {
                 audit.result = AuditRecord.result(of: output.bytes[...])
@@ -145,11 +145,11 @@ final class KeyValueKeeper {
         // What is full is emptied by writing kvConfig.json; if that fails nobody knows when.
         if hasGivenUp || (journal.isFull && trouble != nil), !requested.isEmpty { return refuse() }
         var requests = journal.isFull ? [] : nextRequests()
-        let stamps = node.gossip?.core.pointee.stamps(
+        let stamps = node.gossip?.core.stamps(
             for: requests.lazy.map { (namespace: $0.write.change.namespace, key: $0.write.change.key) },
             wallTime: node.platform.wallTime)
         for index in requests.indices {
-            requests[index].write.change.replaced = node.hot.pointee.core.replaced(by: requests[index].write)
+            requests[index].write.change.replaced = node.core.replaced(by: requests[index].write)
             guard let stamp = stamps?[index], stamp > 0 else { continue }
             requests[index].write.change.stamp = stamp
             requests[index].write.change.node = node.name

@@ -35,7 +35,7 @@ final class ProbeTargets {
             node.options.probes.isInAdvertisedNetworks($0) ? nil : IPAddress(host: $0.host)
         }
         let isOther = host != nil && host != IPAddress(host: connection.clientHost)
-        node.hot.pointee.core.otherSources[broker] = isOther ? connection.clientHost : nil
+        node.core.otherSources[broker] = isOther ? connection.clientHost : nil
         // This is never an address from a PROXY header, which anybody can write.
         let source = ProbeTarget(connection.remoteAddress, isSecure: connection.isSecure)
         node.detect(.broker(broker, .connected(choose(for: broker, advertised: advertised, source: source))))
@@ -50,7 +50,7 @@ final class ProbeTargets {
 
     /// A broker has left the registry.
     func forget(_ broker: BrokerID) {
-        node.hot.pointee.core.otherSources[broker] = nil
+        node.core.otherSources[broker] = nil
         if names.removeValue(forKey: broker) != nil { waiting.removeAll { $0 == broker } }
         setAddress(nil, of: broker)
     }
@@ -115,7 +115,7 @@ final class ProbeTargets {
 
     private func lookUpAgain() {
         if waiting.isEmpty {
-            let unanswered = names.keys.filter { node.hot.pointee.core.detector.report($0)?.probe != .probed }
+            let unanswered = names.keys.filter { node.core.detector.report($0)?.probe != .probed }
             waiting += unanswered.sorted { $0.number < $1.number }
         }
         if !names.isEmpty { timer.start(at: node.platform.now + Self.lookupInterval) }

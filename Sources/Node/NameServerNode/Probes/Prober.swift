@@ -45,7 +45,7 @@ final class Prober {
             return node.detect(.broker(id.broker, .probeEnded(serial: id.serial, .failed)))
         }
         let connection = ProbeConnection(id, prober: self)
-        let timeout = node.hot.pointee.core.detector.timeouts.dial
+        let timeout = node.core.detector.timeouts.dial
         connections[id] = connection
         connection.stream =
             if let context {

@@ -29,7 +29,7 @@ final class ServingShell {
         }
         let known = options.allBrokerGroups.isEmpty ? files?.stored : KnownGroups(names: options.allBrokerGroups)
         let peers = node.inspectGossip { $0.progress(now: now) }
-        node.hot.pointee.core.serving = ServingState(
+        node.core.serving = ServingState(
             ServingSettings(options), known: known ?? KnownGroups(), peers: peers ?? PeerProgress(), now: now)
         isRunning = true
         handle(.timer)
@@ -45,16 +45,16 @@ final class ServingShell {
     /// The tables have changed.
     func changed(_ event: TableEvent) {
         files?.update()
-        let content = node.hot.pointee.core.content
+        let content = node.core.content
         if content == .empty, let hasTimedOut = isTimeout(event) { handle(.lastBrokerLeft(hasTimedOut: hasTimedOut)) }
-        if content != node.hot.pointee.core.serving.content { handle(.tables(content)) }
+        if content != node.core.serving.content { handle(.tables(content)) }
         let isArrival = event.kind == .registered || event.kind == .learned
         // A slave that is elected registers again. Only a starting node needs that frequent kind of event.
-        guard isArrival || event.kind == .reregistered && node.hot.pointee.core.serving.isStarting,
+        guard isArrival || event.kind == .reregistered && node.core.serving.isStarting,
             let broker = event.broker, broker.id == 0
         else { return }
         // The stored list has only groups with topics, so one without any does not show that the list is outdated.
-        let hasTopics = node.hot.pointee.core.hasTopics(ofBroker: broker.name)
+        let hasTopics = node.core.hasTopics(ofBroker: broker.name)
         handle(.master(broker.name, isFirstHand: event.kind != .learned && hasTopics))
     }
 
@@ -73,10 +73,10 @@ final class ServingShell {
 
     func handle(_ event: ServingEvent) {
         guard isRunning else { return }
-        for effect in node.hot.pointee.core.serving.handle(event, now: node.platform.now) { carryOut(effect) }
+        for effect in node.core.serving.handle(event, now: node.platform.now) { carryOut(effect) }
         node.gossip?.announce(
-            NodeState(node.hot.pointee.core.serving), waitsSince: node.hot.pointee.core.serving.waitsSince)
-        let next = node.hot.pointee.core.serving.nextTimer
+            NodeState(node.core.serving), waitsSince: node.core.serving.waitsSince)
+        let next = node.core.serving.nextTimer
         guard next != timerAt else { return }
         timerAt = next
         if let next { timer.start(at: next) } else { timer.cancel() }
