@@ -16,8 +16,8 @@ COPIED = ["Sources", "Tests", "docs/internals/failure-detection.md", "scripts/mu
 # Files that only the copy has, each with its origin.
 ADDED = {
     "Sources/sweep/main.swift": "scripts/mutants/Sweep.swift",
-    "Sources/sweep/PlantedBugRun.swift": "Tests/Lab/SimulatorTests/PlantedBugRun.swift",
-    "Sources/sweep/WrittenRuns.swift": "Tests/Lab/SimulatorTests/WrittenRuns.swift",
+    "Sources/sweep/PlantedBugRun.swift": "Tests/Verification/SimulatorTests/PlantedBugRun.swift",
+    "Sources/sweep/WrittenRuns.swift": "Tests/Verification/SimulatorTests/WrittenRuns.swift",
     "Sources/Protocol/Basics/Mutant.swift": "scripts/mutants/Mutant.swift",
 }
 # Behind Package.swift: keeps what the named targets need.

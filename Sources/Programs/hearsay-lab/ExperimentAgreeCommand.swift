@@ -3,6 +3,7 @@ import ClusterConfiguration
 import Commands
 import Experiments
 import Glibc
+import LocalSystem
 import TerminalText
 
 /// `hearsay experiment agree`: whether virtual time tells the truth.

@@ -3,6 +3,7 @@ import Basics
 import Commands
 import Experiments
 import Glibc
+import LocalSystem
 import Platform
 import TerminalText
 

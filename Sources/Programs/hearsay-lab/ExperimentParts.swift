@@ -2,6 +2,7 @@ import Arguments
 import ClusterConfiguration
 import Commands
 import Experiments
+import LocalSystem
 import TerminalText
 
 /// What the command line changes of a scenario's file.

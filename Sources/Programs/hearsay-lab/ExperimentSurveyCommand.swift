@@ -4,6 +4,8 @@ import ClusterConfiguration
 import Commands
 import Experiments
 import Glibc
+import LocalSystem
+import TerminalText
 
 /// `hearsay experiment survey`: the single faults of one cluster, and what to change.
 struct ExperimentSurveyCommand: ParsableCommand {

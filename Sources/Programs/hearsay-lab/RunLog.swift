@@ -2,6 +2,7 @@ import Commands
 import Experiments
 import FoundationEssentials
 import Glibc
+import LocalSystem
 
 /// What came of earlier runs, in a file of one JSON object a line.
 struct RunLog<Record: Codable> {

@@ -10,7 +10,8 @@ private enum Captures {
     /// The recordings that the replaying tests keep.
     static let files = [
         "ConformanceTests/Captures/nameserver-4.9.8", "ConformanceTests/Captures/nameserver-5.3.3",
-        "Peers/BrokerAgentTests/Captures/broker-4.9.8", "Peers/BrokerAgentTests/Captures/broker-5.3.3",
+        "BrokersAndClients/BrokerAgentTests/Captures/broker-4.9.8",
+        "BrokersAndClients/BrokerAgentTests/Captures/broker-5.3.3",
     ]
 
     static func events(_ name: String) throws -> [CaptureFile.Event] {

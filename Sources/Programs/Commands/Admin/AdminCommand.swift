@@ -1,6 +1,7 @@
 import Arguments
 import Basics
 import ClusterView
+import NodeStartup
 import Remoting
 import TerminalText
 

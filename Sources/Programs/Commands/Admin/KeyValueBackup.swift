@@ -1,6 +1,8 @@
 import Arguments
 import Basics
 import ClusterView
+import LocalSystem
+import NodeStartup
 import Platform
 import Remoting
 import RemotingTransport

@@ -5,6 +5,7 @@ import ClusterView
 import Doctor
 import EventLoop
 import Glibc
+import LocalSystem
 import Platform
 
 /// `hearsay doctor`: why a client on this host cannot send, or receives nothing.

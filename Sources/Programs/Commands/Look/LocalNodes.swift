@@ -1,6 +1,8 @@
 import Basics
 import ClusterConfiguration
 import Glibc
+import LocalSystem
+import NodeStartup
 
 /// Finds the nodes that run on this host, through /proc. Only this network namespace is seen.
 enum LocalNodes {

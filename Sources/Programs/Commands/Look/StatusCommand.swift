@@ -2,6 +2,7 @@ import Arguments
 import Basics
 import ClusterConfiguration
 import ClusterView
+import LocalSystem
 import Platform
 import ProblemCatalogue
 

@@ -3,7 +3,9 @@ import Basics
 import ClusterView
 import EventLoop
 import Glibc
+import LocalSystem
 import Migration
+import NodeStartup
 import Platform
 import RemotingTransport
 

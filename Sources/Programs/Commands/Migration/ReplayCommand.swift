@@ -2,6 +2,7 @@ import Arguments
 import Basics
 import EventLoop
 import Glibc
+import LocalSystem
 import Migration
 import Platform
 import TerminalText

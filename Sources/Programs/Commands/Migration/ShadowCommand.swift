@@ -3,6 +3,7 @@ import Basics
 import ClusterView
 import EventLoop
 import Glibc
+import LocalSystem
 import Migration
 import Platform
 import TerminalText

@@ -13,14 +13,6 @@ extension ExitCode {
     package static let wrongUsage = ExitCode(2)
 }
 
-/// Why a node's configuration cannot be used, besides the faults of a cluster.yaml.
-struct ConfigurationFailure: Error, CustomStringConvertible {
-    /// One line.
-    var description: String
-
-    init(_ message: some CustomStringConvertible) { description = withPunctuationHint(message.description) }
-}
-
 /// Writes one line to standard error.
 package func printError(_ line: String) { writeAll(2, printableLines(line)) }
 

@@ -3,6 +3,7 @@ import Basics
 import ClusterConfiguration
 import ClusterView
 import RouteClient
+import TerminalText
 
 /// Which NameServers a client command asks.
 struct NameServerOptions: ParsableArguments {

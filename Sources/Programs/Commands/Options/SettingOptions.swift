@@ -1,6 +1,7 @@
 import Arguments
 import ClusterConfiguration
 import Glibc
+import NodeStartup
 
 /// The flags that give settings to a node, for `serve` and `check`.
 struct SettingOptions: ParsableArguments {

@@ -1,5 +1,7 @@
 import AccessControl
 import Arguments
+import LocalSystem
+import NodeStartup
 import Platform
 import Remoting
 import RemotingTransport

@@ -1,6 +1,8 @@
 import Arguments
 import Demo
 import Glibc
+import LocalSystem
+import NodeStartup
 
 /// `hearsay demo`: `hearsay run` with a built-in cluster, clients and a story.
 struct DemoCommand: ParsableCommand {

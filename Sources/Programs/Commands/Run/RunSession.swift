@@ -6,6 +6,8 @@ import Demo
 import EventLoop
 import Glibc
 import LocalCluster
+import LocalSystem
+import NodeStartup
 import Platform
 import RemotingTransport
 

@@ -4,6 +4,7 @@ import Basics
 import ClusterConfiguration
 import Glibc
 import NameServerNode
+import NodeStartup
 import TerminalText
 
 /// `hearsay check cluster.yaml`: every mistake of a configuration file, each with its line.

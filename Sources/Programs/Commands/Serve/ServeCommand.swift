@@ -4,9 +4,10 @@ import ClusterConfiguration
 import ClusterPage
 import EventLoop
 import Glibc
+import LocalSystem
 import NameServerCore
 import NameServerNode
-import Platform
+import NodeStartup
 
 /// `hearsay serve`: one node.
 struct ServeCommand: ParsableCommand {
@@ -122,9 +123,11 @@ struct ServeCommand: ParsableCommand {
         for number in [SIGUSR1, SIGUSR2, SIGHUP] { signal(number, SIG_IGN) }
         CrashReport.answerQuit()
         let service = ServiceManager()
+        let flags: NodeFlags
         let configuration: ServeConfiguration
         do {
-            configuration = try ServeConfiguration.read(self)
+            flags = try nodeFlags()
+            configuration = try ServeConfiguration.read(flags)
         } catch let errors as ConfigurationErrors {
             service?.reportFailure("\(errors)")
             printError("\(errors)")
@@ -139,80 +142,62 @@ struct ServeCommand: ParsableCommand {
             writeAll(1, configuration.options.properties.textWithoutSecrets)
             return
         }
-        try serve(configuration, service)
-    }
-
-    private func serve(_ configuration: ServeConfiguration, _ service: ServiceManager?) throws {
-        var options = configuration.options
-        let source = configuration.source
-        source.pendingEntry?.prepare(&options, standIn: source.settings.node)
-        options.http?.page = { ClusterPage(of: $0) }
-        let signer = try signing.signer()
-        options.http?.pageSigner = signer
-        options.signer = signer
-        options.hostAddresses = { interfaceAddresses() }
-        options.allBrokerGroups = Set(brokerGroups)
-        let routes = try routes()
-        let shortage = options.keepWithin(openFiles: allowOpenFiles(options.openFiles))
+        var process = NodeProcess(flags, configuration, service: service, output: ServeOutput())
+        process.page = { ClusterPage(of: $0) }
+        process.signer = try signing.signer()
+        process.detours = try routes()
         do {
-            let (node, format) = (options.name, configuration.format)
-            ProgramOutput.neverWait { format.line(.linesLost($0), node: node, time: utcTimestamp()) }
-            let logger = Logger(
-                node: options.name, format: configuration.format, logLevel: configuration.level,
-                timestamp: { utcTimestamp() }, write: { writeAll(2, $0) })
-            for notice in configuration.notices { logger.warning(notice, metadata: ["event": "settings"]) }
-            if options.listen.host == source.settings.node.listen.host {
-                LateName(of: source)?.wait(logger, service: service, parent: exitWithParent ? getppid() : nil)
-            }
-            let loop = try EventLoop()
-            if let bytes = MemoryLimit.streamBytes { loop.ownedBytesLimit = min(loop.ownedBytesLimit, bytes) }
-            loop.onWarning = { logger.warning($0) }
-            try options.lockStore(isOwn: configuration.hasOwnStore, logger)
-            let server = try NameServerNode(platform: routed(loop, routes), options: options, logger: logger)
-            CrashReport.watch(
-                code: server.requestUnderWay.pointer(to: \.code)!,
-                connection: server.requestUnderWay.pointer(to: \.connection)!)
-            let stop = {
-                server.shutdown {
-                    loop.stop()
-                    endProgram(atTheLatestIn: 3)
-                }
-            }
-            for signal in stopSignals(and: SIGINT) { loop.onSignal(signal, stop) }
-            var reload = ConfigurationReload(self, server, started: configuration, logger: logger)
-            loop.onSignal(SIGHUP) { reload.run() }
-            for number in [SIGUSR1, SIGUSR2] {
-                loop.onSignal(number) { logger.notice("still serving", metadata: server.figures(now: loop.now)) }
-            }
-            try server.start()
-            let listening = "listening at \(server.address)"
-            service?.reportReady(source.pendingEntry?.notice ?? listening, on: loop)
-            source.pendingEntry?.search(on: loop, logger) { name in
-                let joined = try ServeConfiguration.read(self, running: name)
-                server.join(joined.options)
-                reload = ConfigurationReload(self, server, started: joined, logger: logger)
-                service?.report(listening)
-            }
-            if let shortage { logger.warning(shortage) }
-            if let hint = configuration.gossipHint { logger.info("\(hint)", metadata: ["event": "gossipOff"]) }
-            if let hint = configuration.httpHint { logger.info("\(hint)", metadata: ["event": "httpOff"]) }
-            let watch = exitWithParent ? ParentWatch(platform: loop, onGone: stop) : nil
-            watch?.start()
-            printLine(
-                "The Name Server boot success. serializeType=JSON, address \(server.address)")
-            if let http = server.httpAddress {
-                printLine("http://\(http)/ shows the cluster in a browser; /api lists health, metrics and tables")
-            }
-            withExtendedLifetime(Heap(trimmingOn: loop)) { loop.run() }
+            try process.run()
         } catch {
-            let reason = (error as? PlatformError).map(configuration.explained) ?? "\(error)"
-            service?.reportFailure(reason)
-            throw failUsage(reason)
+            throw failUsage(error)
         }
     }
 }
 
+/// What a running node writes to the standard streams.
+private struct ServeOutput: NodeProcessOutput {
+    func makeLogger(node: String, format: LogFormat, level: LogLevel) -> Logger {
+        ProgramOutput.neverWait { format.line(.linesLost($0), node: node, time: utcTimestamp()) }
+        return Logger(
+            node: node, format: format, logLevel: level, timestamp: { utcTimestamp() }, write: { writeAll(2, $0) })
+    }
+
+    func willStart(_ server: NameServerNode) {
+        CrashReport.watch(
+            code: server.requestUnderWay.pointer(to: \.code)!,
+            connection: server.requestUnderWay.pointer(to: \.connection)!)
+    }
+
+    func didStart(_ server: NameServerNode) {
+        printLine("The Name Server boot success. serializeType=JSON, address \(server.address)")
+        if let http = server.httpAddress {
+            printLine("http://\(http)/ shows the cluster in a browser; /api lists health, metrics and tables")
+        }
+    }
+
+    func didStop() { endProgram(atTheLatestIn: 3) }
+}
+
 extension ServeCommand {
+    private func nodeFlags() throws -> NodeFlags {
+        guard listen == nil || bind == nil else {
+            throw ConfigurationFailure("--bind and --listen cannot be used together")
+        }
+        var flags = NodeFlags(software: softwareVersion, commit: knownCommit)
+        flags.listen = try listen.map { try address($0, "--listen") }
+        flags.bind = try bind.map { try hostName($0, "--bind") }
+        // The nodes of `hearsay run` and of experiments are described by their file alone.
+        flags.overrides = try settings.overrides(readsEnvironment: !exitWithParent)
+        flags.http = try http.map { try address($0, "--http") }
+        (flags.config, flags.node, flags.configFile) = (config, node, configFile)
+        (flags.connections, flags.httpHosts, flags.allowAdmin) = (connections, httpHosts, allowAdmin)
+        (flags.stockRemoval, flags.noProbes, flags.exitWithParent) = (stockRemoval, noProbes, exitWithParent)
+        (flags.logLevel, flags.logFormat) = (logLevel, logFormat)
+        (flags.timeScale, flags.brokerGroups) = (timeScale?.factor ?? 1, brokerGroups)
+        (flags.namesrvAddr, flags.words) = (namesrvAddr, words)
+        return flags
+    }
+
     /// The detours that `hearsay run` makes.
     private func routes() throws -> [Address: Address] {
         var routes: [Address: Address] = [:]
@@ -224,24 +209,6 @@ extension ServeCommand {
             routes[from] = to
         }
         return routes
-    }
-
-    private func routed(_ loop: EventLoop, _ routes: [Address: Address]) -> any Platform {
-        routes.isEmpty ? loop : RoutedPlatform(loop) { routes[$0] ?? $0 }
-    }
-}
-
-extension NameServerNode {
-    /// What the node has and has done, for a line of log.
-    fileprivate func figures(now: Instant) -> Logger.Metadata {
-        inspectTables { tables in
-            let (figures, counters) = (tables.figures(now: now), tables.counters)
-            return [
-                "event": "state", "brokers": "\(figures.brokers)", "topics": "\(figures.topics)",
-                "pending": "\(figures.pendingRegistrations)", "requests": "\(counters.requests)",
-                "lookups": "\(counters.lookups)", "registrations": "\(counters.registrations)",
-            ]
-        }
     }
 }
 

@@ -4,6 +4,7 @@ import ClusterConfiguration
 import Glibc
 import NameServerCore
 import NameServerNode
+import NodeStartup
 import SecureTransport
 import TerminalText
 

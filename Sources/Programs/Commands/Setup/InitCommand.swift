@@ -3,8 +3,10 @@ import Basics
 import ClusterConfiguration
 import Doctor
 import Glibc
+import LocalSystem
 import NameServerCore
 import NameServerNode
+import NodeStartup
 import Platform
 import TerminalText
 

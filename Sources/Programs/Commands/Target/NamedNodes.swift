@@ -2,6 +2,9 @@ import Basics
 import ClusterConfiguration
 import ClusterView
 import Glibc
+import LocalSystem
+import NodeStartup
+import TerminalText
 
 /// The nodes as one source names them: a flag, a variable or a cluster.yaml.
 struct NamedNodes {

@@ -1,0 +1,104 @@
+import Basics
+import Glibc
+import Platform
+
+/// An environment variable, nil when it is not set.
+package func environment(_ name: String) -> String? {
+    guard let value = getenv(name) else { return nil }
+    return String(cString: value)
+}
+
+/// Makes a directory and those above it.
+package func makeDirectories(_ path: String) throws(PlatformError) {
+    var prefix = path.hasPrefix("/") ? "/" : ""
+    for part in path.split(separator: "/") {
+        prefix += part
+        if mkdir(prefix, 0o755) != 0, errno != EEXIST {
+            throw PlatformError(
+                operation: "make directory \(prefix)", name: "errno \(errno)", message: String(cString: strerror(errno))
+            )
+        }
+        prefix += "/"
+    }
+}
+
+/// Raises the limit of open files to `count`, or as far as the system lets us; answers the limit in force.
+@discardableResult package func allowOpenFiles(_ count: Int) -> Int {
+    let files = __rlimit_resource_t(RLIMIT_NOFILE.rawValue)
+    var limit = rlimit()
+    guard getrlimit(files, &limit) == 0 else { return .max }
+    if limit.rlim_cur < count {
+        var raised = limit
+        raised.rlim_cur = min(limit.rlim_max, rlim_t(count))
+        if setrlimit(files, &raised) == 0 { limit = raised }
+    }
+    return Int(clamping: limit.rlim_cur)
+}
+
+/// The wall clock as `2026-11-24T20:54:19.123Z`.
+package func utcTimestamp() -> String {
+    var time = timespec()
+    clock_gettime(CLOCK_REALTIME, &time)
+    var parts = tm()
+    gmtime_r(&time.tv_sec, &parts)
+    var buffer = [CChar](repeating: 0, count: 32)
+    let length = strftime(&buffer, buffer.count, "%Y-%m-%dT%H:%M:%S", &parts)
+    let millis = String(time.tv_nsec / 1_000_000 + 1000).dropFirst()
+    return String(decoding: buffer[..<length].map { UInt8(bitPattern: $0) }, as: UTF8.self) + ".\(millis)Z"
+}
+
+/// All bytes of a file, at most `limit`.
+package func readFile(_ path: String, limit: Int) throws(PlatformError) -> [UInt8] {
+    func failure(_ operation: String) -> PlatformError {
+        PlatformError(
+            operation: "\(operation) \(path)", name: "errno \(errno)", message: String(cString: strerror(errno)))
+    }
+    let descriptor = open(path, O_RDONLY)
+    guard descriptor >= 0 else { throw failure("open") }
+    defer { close(descriptor) }
+    var content = [UInt8](repeating: 0, count: limit + 1)
+    var count = 0
+    while count <= limit {
+        let more = content.withUnsafeMutableBytes { read(descriptor, $0.baseAddress! + count, $0.count - count) }
+        if more < 0, errno == EINTR { continue }
+        guard more >= 0 else { throw failure("read") }
+        if more == 0 { break }
+        count += more
+    }
+    guard count <= limit else {
+        throw PlatformError(operation: "read \(path)", name: "EFBIG", message: "longer than \(limit) bytes")
+    }
+    content.removeLast(content.count - count)
+    return content
+}
+
+/// The first line of a short file, which is a secret as a rule: as it was saved, with a mark in front or without.
+package func readFirstLine(_ path: String) throws(PlatformError) -> String {
+    let text = String(decoding: try readFile(path, limit: 4_096).withoutTextMark, as: UTF8.self)
+    return String(text.prefix { !$0.isNewline })
+}
+
+extension PlatformError {
+    /// Whether `readFile` found no such file.
+    package var isMissingFile: Bool { name == "errno \(ENOENT)" || name == "errno \(ENOTDIR)" }
+}
+
+/// Writes a file that must not exist yet.
+package func writeNewFile(_ path: String, _ content: [UInt8], mode: mode_t = 0o644) throws(PlatformError) {
+    func failure() -> PlatformError {
+        PlatformError(operation: "write \(path)", name: "errno \(errno)", message: String(cString: strerror(errno)))
+    }
+    let descriptor = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode)
+    guard descriptor >= 0 else { throw failure() }
+    defer { close(descriptor) }
+    var rest = content[...]
+    while !rest.isEmpty {
+        let count = rest.withUnsafeBytes { write(descriptor, $0.baseAddress, $0.count) }
+        guard count > 0 else {
+            let error = failure()
+            unlink(path)
+            throw error
+        }
+        rest = rest.dropFirst(count)
+    }
+}
