@@ -126,7 +126,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: hearsay
-          image: hearsay:0.9.0
+          image: hearsay:0.10.0
           # After a crash, `kubectl describe pod` shows the last lines of the log, with the crash report.
           terminationMessagePolicy: FallbackToLogsOnError
           args:
