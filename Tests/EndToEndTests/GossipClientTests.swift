@@ -1,5 +1,5 @@
 // A client that nobody here wrote, Apache's C++ client, while the node that it asks loses sight of the brokers, hears them
-// again, has its connections reset, and comes back empty (scenarios 4, 5, 7 and 12 of the gossip design).
+// again, has its connections reset, and comes back empty (scenarios 4, 5, 7 and 12 of docs/internals/simulator.md).
 
 import Glibc
 import TestSupport

@@ -1,5 +1,5 @@
-// Scenarios 4 to 7 and 21 of the gossip design with real processes: the link between one broker and two of three nodes
-// fails, while the third node hears the broker as ever. What the two do about it depends on their modes:
+// Scenarios 4 to 7 and 21 of docs/internals/simulator.md with real processes: the link between one broker and two of three
+// nodes fails, while the third node hears the broker as ever. What the two do about it depends on their modes:
 //
 //     mode       link cut for long   after it healed   late heartbeats   reset      flapping link
 //     off        evicts              had a gap         had a gap         no gap     evicts each time

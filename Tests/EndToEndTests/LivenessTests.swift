@@ -110,7 +110,7 @@ import Testing
         for node in cluster.nodes { #expect(try node.route("orders") == all, "\(node.name)") }
     }
 
-    /// The design's reason for many nodes: each decides by its own clock and what it heard itself.
+    /// Each node decides by its own clock and what it heard itself.
     @Test func aBrokerThatOneNodeCannotHearLeavesThatNodeOnly() throws {
         let cluster = try ClusterUnderTest.started(nodes: 2)
         let deaf = cluster.nodes[0]
