@@ -65,13 +65,16 @@ extension Release {
         }
     }
 
+    /// The numbers that `--version` prints: `[0, 9, 0]`.
+    func version() throws -> [Int] {
+        let process = try NodeProcess(executable(), arguments: ["--version"])
+        _ = try process.waitForExit()
+        return process.outputLines.joined().split { !$0.isNumber }.prefix(3).compactMap { Int($0) }
+    }
+
     /// The one with the highest version. The names of archives have no order.
     static func newest(of releases: [Release]) throws -> Release? {
-        let versions = try releases.map { release in
-            let process = try NodeProcess(release.executable(), arguments: ["--version"])
-            _ = try process.waitForExit()
-            return process.outputLines.joined().split { !$0.isNumber }.prefix(3).compactMap { Int($0) }
-        }
+        let versions = try releases.map { try $0.version() }
         return zip(releases, versions).max { $0.1.lexicographicallyPrecedes($1.1) }?.0
     }
 

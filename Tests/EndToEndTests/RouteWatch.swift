@@ -44,7 +44,7 @@ final class RouteWatch: Sendable {
     /// Asks no more.
     func stop() { record.stop() }
 
-    private static func answer(_ frame: RawFrame) throws -> Answer {
+    static func answer(_ frame: RawFrame) throws -> Answer {
         switch frame.code {
         case 0: .brokers(Set(RouteQueue.byBroker(try frame.json()).keys))
         case 17: .unknownTopic
