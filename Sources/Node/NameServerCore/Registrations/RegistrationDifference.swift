@@ -56,9 +56,11 @@ struct RegistrationDifference {
 
 extension RegistrationDifference {
     /// What a registration changes apart from topics. Create it before the replica's live entry is updated.
-    init(_ registration: IncomingRegistration, _ change: GroupChange, _ live: LiveID?, _ tables: borrowing RouteTables)
-    {
-        let request = registration.request
+    init(
+        _ registration: borrowing IncomingRegistration, _ change: GroupChange, _ live: LiveID?,
+        _ tables: borrowing RouteTables
+    ) {
+        let (request, newConnection) = (registration.request, registration.arrival.connection)
         if change.hasActingMasterChanged {
             isNewRole = true
             details.append("acting master \(request.actingMaster == true ? "on" : "off")")
@@ -73,7 +75,7 @@ extension RegistrationDifference {
         }
         guard let live else { return }
         let connection = tables.live[live].connections.current
-        if connection != registration.arrival.connection, connection != 0 || tables.live[live].applied.isVersionVoid {
+        if connection != newConnection, connection != 0 || tables.live[live].applied.isVersionVoid {
             isNewConnection = true
             details.append("new connection")
         }

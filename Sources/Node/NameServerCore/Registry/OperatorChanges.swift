@@ -71,8 +71,7 @@ extension BrokerRegistry {
         _ name: UnsafeRawBufferPointer, _ entries: [QueueEntry], _ arrival: Arrival, _ directives: inout [Directive]
     ) {
         var changed = 0
-        for entry in entries {
-            let (topic, change) = tables.putByRequest(entry, underName: name)
+        for (entry, (topic, change)) in zip(entries, tables.putByRequest(entries, underName: name)) {
             if change != .same { changed += 1 }
             firstHand?.topicPut(topic, in: entry.group, &tables)
         }

@@ -10,7 +10,7 @@ import Remoting
 ///
 /// Everyone may read the tables (TableQueries.swift), but only the methods in this file change them. Each takes the next tick of a
 /// counter, and stamps what it has changed with it. A cached route or a remembered registration stores the tick at which it was
-/// made, and is valid while none of its inputs has a later stamp. So no caller ever invalidates a cache.
+/// made, and is valid while none of its inputs has a later stamp.
 struct RouteTables: ~Copyable {
     private(set) var names = TableNames()
     private(set) var groups = GroupTable()
@@ -265,14 +265,17 @@ struct RouteTables: ~Copyable {
         return (id, put(entry, in: id))
     }
 
-    /// The same for request 217. The group's next registration is then read, even if the request has changed nothing.
-    mutating func putByRequest(_ entry: QueueEntry, underName name: UnsafeRawBufferPointer)
-        -> (id: TopicID, change: EntryChange)
+    /// The same for request 217. The next registrations of these groups are then read, even if the request has changed nothing.
+    mutating func putByRequest(_ entries: [QueueEntry], underName name: UnsafeRawBufferPointer)
+        -> [(id: TopicID, change: EntryChange)]
     {
-        let (id, change) = put(entry, underName: name)
-        groups.noteAdded(id, to: entry.group)
-        groups.revise(entry.group, at: now)
-        return (id, change)
+        let tick = tick()
+        for entry in entries { groups.revise(entry.group, at: tick) }
+        return entries.map { entry in
+            let (id, change) = put(entry, underName: name)
+            groups.noteAdded(id, to: entry.group)
+            return (id, change)
+        }
     }
 
     /// Removes a group's queues of a topic, and the topic with its last ones. Returns whether there were any.

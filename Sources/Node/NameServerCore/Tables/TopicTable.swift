@@ -125,6 +125,7 @@ struct TopicTable: ~Copyable {
     // MARK: Queues
 
     /// Adds or replaces the group's entry, and returns the former settings. The caller must hold a reference to the name.
+    @inline(__always)
     mutating func put(_ entry: QueueEntry, in id: TopicID, at tick: UInt64, _ names: inout Names) -> QueueSettings? {
         while topics.count <= id.index { topics.append(Topic()) }
         let place = topics[id.index].place(of: entry.group)

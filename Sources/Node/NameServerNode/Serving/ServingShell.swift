@@ -47,10 +47,11 @@ final class ServingShell {
         files?.update()
         let content = node.core.content
         if content == .empty, let hasTimedOut = isTimeout(event) { handle(.lastBrokerLeft(hasTimedOut: hasTimedOut)) }
-        if content != node.core.serving.content { handle(.tables(content)) }
+        // `node.core.serving` would copy the whole state, for each changed registration.
+        if content != node.inspectTables({ $0.serving.content }) { handle(.tables(content)) }
         let isArrival = event.kind == .registered || event.kind == .learned
         // A slave that is elected registers again. Only a starting node needs that frequent kind of event.
-        guard isArrival || event.kind == .reregistered && node.core.serving.isStarting,
+        guard isArrival || event.kind == .reregistered && node.inspectTables({ $0.serving.isStarting }),
             let broker = event.broker, broker.id == 0
         else { return }
         // The stored list has only groups with topics, so one without any does not show that the list is outdated.
