@@ -75,7 +75,8 @@ struct BrokerDiagnosis: Sendable {
 
     /// Nil for a group that is meant to be read-only.
     private func vacancy(_ readings: [NodeReading]) -> Problem? {
-        let reasons = readings.flatMap { $0.status?.masterless ?? [] }.filter { $0.name == key.name }.map(\.why)
+        let masterless = readings.flatMap { $0.status?.masterless ?? [] }
+        let reasons = masterless.filter { $0.name == key.name }.map(\.why)
         if reasons.contains(.readOnly) { return nil }
         if reasons.contains(.acting) || readings.contains(where: { $0.groups?[key.name]?.enableActingMaster == true }) {
             return .actingMaster

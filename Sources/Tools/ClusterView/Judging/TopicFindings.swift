@@ -121,8 +121,8 @@ extension ClusterJudgement {
 
     private func storeRepair(of group: String, topics: [String], spreads: Bool) -> StoreRepair {
         var repair = StoreRepair([group], topics: topics, spreads: spreads)
-        repair.slaves = readings.flatMap { $0.status?.brokers ?? [] }.filter { $0.name == group && $0.id != 0 }.map(
-            \.address)
+        let brokers = readings.flatMap { $0.status?.brokers ?? [] }
+        repair.slaves = brokers.filter { $0.name == group && $0.id != 0 }.map(\.address)
         return repair
     }
 

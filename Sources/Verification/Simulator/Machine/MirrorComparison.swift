@@ -25,7 +25,7 @@ final class MirrorComparison {
         }
         let common = min(ahead.count, bytes.count)
         let isSame = ahead.withUnsafeBytes { waiting in
-            (0..<common).reduce(0) { $0 | (waiting[$1] ^ bytes[$1]) } == 0
+            (0..<common).reduce(0) { (bits: UInt8, index: Int) in bits | (waiting[index] ^ bytes[index]) } == 0
         }
         if !isSame {
             hasEnded = true
