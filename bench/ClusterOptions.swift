@@ -36,7 +36,8 @@ struct ClusterOptions: ParsableArguments {
             let server =
                 Self.isProgram(text)
                 ? try Self.start(
-                    text == "hearsay" ? programs.node : Program(text), setups.removeFirst(), programs.pinning)
+                    text == "hearsay" ? programs.node : Program(text).optimised(), setups.removeFirst(),
+                    programs.pinning)
                 : try Self.running(text, pids, programs.pinning)
             if tls { server.useTLS() }
             return server
@@ -74,6 +75,7 @@ struct ClusterOptions: ParsableArguments {
         guard pids.isEmpty || pids.count == addresses.count else {
             throw LoadError(.usage, "give one --pid for each of the \(addresses.count) servers, or none")
         }
+        for pid in pids { try refuseUnoptimised(process: pid) }
         let server = try ServerUnderTest.running(at: addresses, processes: pids, pinning: pinning)
         server.onLeftovers = { writeLine(2, "hearsay-bench: \($0)") }
         Interruption.catchSignals()

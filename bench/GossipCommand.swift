@@ -8,7 +8,7 @@ import Remoting
 import TerminalText
 
 /// `hearsay-bench gossip`: what the nodes' gossip costs and how fast it is, beside the naive way.
-struct GossipCommand: ParsableCommand {
+struct GossipCommand: LongRunningCommand {
     static let configuration = CommandConfiguration(
         commandName: "gossip",
         abstract: "Measure gossip: bytes, round trips, detection time, CPU and warm-up, against a naive protocol.",
@@ -56,7 +56,8 @@ struct GossipCommand: ParsableCommand {
             let parts = parts.isEmpty ? Part.usual : parts
             // A missing program is reported before the other parts have taken minutes.
             let origin =
-                parts.contains(where: \.startsNodes) ? try Report(ofNodesOf: Program(hearsay)) : Report(of: nil)
+                parts.contains(where: \.startsNodes)
+                ? try Report(ofNodesOf: Program(hearsay).optimised()) : Report(of: nil)
             if !json { printText(origin.versions) }
             try report(parts, serverVersion: origin.serverVersion)
         }

@@ -2,7 +2,7 @@ import Arguments
 import Load
 
 /// `hearsay-bench micro`: single steps of the node, without sockets.
-struct MicroCommand: ParsableCommand {
+struct MicroCommand: LongRunningCommand {
     static let configuration = CommandConfiguration(
         commandName: "micro",
         abstract: "Measure the thread CPU time of individual request-handling steps, in this process.")

@@ -10,7 +10,7 @@ struct Programs: ParsableArguments {
     var limit: String?
     @Option(help: "CPU cores for the server and for the load, as in 0,1.") var pin: String?
 
-    var node: Program { get throws(LoadError) { try program(hearsay, "hearsay") } }
+    var node: Program { get throws(LoadError) { try program(hearsay, "hearsay").optimised() } }
     var limitServer: Program { get throws(LoadError) { try program(limit, "limit-server") } }
 
     var pinning: Pinning? {

@@ -35,6 +35,8 @@ public final class NodeProcess: Sendable {
             !$0.key.hasPrefix("HEARSAY_") || $0.key == "HEARSAY_MUTANT"
         }
         variables["HOME"] = directory.path
+        // Otherwise the tests' programs would say that they are not optimised, and hearsay-bench would refuse them.
+        variables["UNOPTIMISED_UNDER_TEST"] = "1"
         variables.merge(environment) { $1 }
         let block = variables.map { "\($0.key)=\($0.value)" }.sorted()
         let (pid, output) = SpawnLock.shared.withLock {

@@ -76,5 +76,5 @@ struct VersionCommand: ParsableCommand {
     }
 }
 
-/// nil unless `make` built the program in a clone of the repository.
+/// nil unless `make` built the program, optimised, in a clone of the repository.
 let knownCommit = programCommit == "unknown" ? nil : programCommit

@@ -7,7 +7,7 @@ import LocalSystem
 import TerminalText
 
 /// `hearsay experiment agree`: whether virtual time tells the truth.
-struct ExperimentAgreeCommand: ParsableCommand {
+struct ExperimentAgreeCommand: LongRunningCommand {
     static let configuration = CommandConfiguration(
         commandName: "agree",
         abstract: "Compare real-network runs with simulated runs. Needs root.",

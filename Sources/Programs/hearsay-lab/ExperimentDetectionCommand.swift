@@ -8,7 +8,7 @@ import Platform
 import TerminalText
 
 /// `hearsay experiment detection`: how well nodes tell dead brokers from living ones.
-struct ExperimentDetectionCommand: ParsableCommand {
+struct ExperimentDetectionCommand: LongRunningCommand {
     static let configuration = CommandConfiguration(
         commandName: "detection",
         abstract: "Measure how long dead brokers stay in routes, and how often live brokers are removed.",

@@ -7,7 +7,7 @@ import Platform
 import TerminalText
 
 /// `hearsay experiment run`: all arms of one or more scenarios, with a report each.
-struct ExperimentRunCommand: ParsableCommand {
+struct ExperimentRunCommand: LongRunningCommand {
     static let configuration = CommandConfiguration(
         commandName: "run",
         abstract:

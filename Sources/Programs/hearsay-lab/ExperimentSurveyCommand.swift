@@ -8,7 +8,7 @@ import LocalSystem
 import TerminalText
 
 /// `hearsay experiment survey`: the single faults of one cluster, and what to change.
-struct ExperimentSurveyCommand: ParsableCommand {
+struct ExperimentSurveyCommand: LongRunningCommand {
     static let configuration = CommandConfiguration(
         commandName: "survey",
         abstract: "Find the crashes, pauses and cut links that harm a cluster's clients, and what to change.",

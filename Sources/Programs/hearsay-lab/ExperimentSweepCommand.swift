@@ -7,7 +7,7 @@ import LocalSystem
 import TerminalText
 
 /// `hearsay experiment sweep`: one scenario over a grid of values.
-struct ExperimentSweepCommand: ParsableCommand {
+struct ExperimentSweepCommand: LongRunningCommand {
     static let configuration = CommandConfiguration(
         commandName: "sweep",
         abstract: "Run a scenario for every combination of the given values, and draw curves and heat maps.",

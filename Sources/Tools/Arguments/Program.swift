@@ -27,6 +27,9 @@ extension ParsableCommand {
         case .show(let text): end(text, to: 1, ExitCode(0))
         case .refuse(let text): end(text, to: 2, wrongUsage)
         case .run(var command, let complain):
+            if command is any LongRunningCommand, let unoptimisedNotice {
+                ProgramOutput.write("\(name): \(unoptimisedNotice)\n", to: 2)
+            }
             do {
                 try command.run()
                 finish(ExitCode(0))
@@ -63,5 +66,5 @@ extension ParsableCommand {
 /// Program name and version, as shown by `--version` and in a node's status. Packages, images and the chart take it from here.
 package let softwareVersion = "hearsay 0.10.0"
 
-/// The commit that the program was built from, with `-dirty` if files differed from it; `unknown` unless `make` built it.
+/// The commit that the program was built from, with `-dirty` if files differed from it; `unknown` unless `make` optimised it.
 public let programCommit = String(cString: program_commit())

@@ -10,7 +10,7 @@ import Platform
 import RemotingTransport
 
 /// `hearsay record`: a proxy that writes down what brokers and clients say to a NameServer.
-struct RecordCommand: ParsableCommand {
+struct RecordCommand: LongRunningCommand {
     static let configuration = CommandConfiguration(
         commandName: "record", abstract: "Proxy traffic to a NameServer and record it in a file.",
         discussion: """

@@ -9,7 +9,7 @@ import Platform
 import TerminalText
 
 /// `hearsay shadow`: whether one NameServer may take another's place.
-struct ShadowCommand: ParsableCommand {
+struct ShadowCommand: LongRunningCommand {
     static let configuration = CommandConfiguration(
         commandName: "shadow", abstract: "Compare the responses of two NameServers and report lasting differences.",
         discussion: """

@@ -9,7 +9,7 @@ import RemotingTransport
 import Supervisor
 
 /// `hearsay run`: a whole cluster on this machine, with its demonstration brokers and a live screen.
-struct RunCommand: ParsableCommand {
+struct RunCommand: LongRunningCommand {
     static let configuration = CommandConfiguration(
         commandName: "run", abstract: "Run all nodes and brokers of a cluster.yaml on this host, with a live view.",
         discussion: """

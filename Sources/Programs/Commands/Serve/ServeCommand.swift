@@ -158,8 +158,11 @@ struct ServeCommand: ParsableCommand {
 private struct ServeOutput: NodeProcessOutput {
     func makeLogger(node: String, format: LogFormat, level: LogLevel) -> Logger {
         ProgramOutput.neverWait { format.line(.linesLost($0), node: node, time: utcTimestamp()) }
-        return Logger(
+        let logger = Logger(
             node: node, format: format, logLevel: level, timestamp: { utcTimestamp() }, write: { writeAll(2, $0) })
+        // In the log's format, because a node's standard error may be read as JSON.
+        if let unoptimisedNotice { logger.warning(unoptimisedNotice, metadata: ["event": "build"]) }
+        return logger
     }
 
     func willStart(_ server: NameServerNode) {
