@@ -362,6 +362,22 @@ import Testing
         )
     }
 
+    /// The node that has excluded the master still serves it for its own topics, which the other node denies.
+    @Test(arguments: [(Int64?.none, true), (15_001, true), (15_000, false)])
+    func lackingAnExcludedMasterIsADifferenceUnlessItWasJustRemoved(removedAgo: Int64?, differs: Bool) {
+        let excluding = Self.node(1, [Self.with(Self.late) { $0.aside = "machineSilent" }]) {
+            $0.obstacles = [GroupObstacle("a", .excluded)]
+        }
+        let lacking = Self.node(2, []) {
+            $0.lost = removedAgo.map {
+                [.init(cluster: "C", name: "a", id: 0, address: Self.late.address, sinceMillis: $0)]
+            }
+        }
+        let found = ClusterComparison.differences([excluding, lacking])
+        #expect(found.map { "\($0.kind) \($0.subject) \($0.there)" } == (differs ? [#"missing a:0 ["ns-2"]"#] : []))
+        #expect(found.allSatisfy { $0.cause == .brokerSilent })
+    }
+
     @Test func explainNamesTheFormerMasterAndNotTheElectedSlave() {
         let asSlave = Self.with(event(1, "registered", "a", 2, ago: 90_000)) { $0.address = Self.elected.address }
         let explanation = BrokerExplanation("a", [Self.node(1, [Self.elected], events: [asSlave], Self.replaced)])

@@ -5,7 +5,7 @@ import Remoting
 /// Decides the state of one broker, and of its links, from its sightings. A broker is a name, an id and an address.
 struct BrokerRule {
     /// Nodes notice one shutdown or crash within so many milliseconds of each other.
-    private static let simultaneous: Int64 = 15_000
+    static let simultaneous: Int64 = 15_000
     /// Apache's NameServer removes a silent broker at most so many milliseconds after its timeout.
     private static let apacheScan: Int64 = 10_000
 

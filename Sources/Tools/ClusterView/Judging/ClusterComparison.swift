@@ -226,12 +226,18 @@ public enum ClusterComparison {
             if obstacle != .drained { return obstacle == .readOnly || !troubled.contains(broker) }
             return rows[.init(kind: .keyValue, subject: "\(DrainMark.namespace)/\(broker)")] == nil
         }
-        // The routes agree about a master that some nodes lack and all others have excluded.
+        // A master that answers no node, and is excluded where it is listed, still serves its own topics there. So a node that
+        // lacks it gives other routes. That is expected only for the seconds in which the nodes remove it one after another.
         let excluding = { (group: String) in readings.filter { $0.obstacle(of: group) == .excluded }.map(\.name) }
         rows = rows.filter { _, row in
             guard row.cause != nil, let group = row.broker, row.subject == "\(group):0"
             else { return true }
-            return diagnosis.master(of: group).hasWitness || !Set(row.here).isSubset(of: excluding(group))
+            let master = diagnosis.master(of: group)
+            if master.hasWitness || !Set(row.here).isSubset(of: excluding(group)) { return true }
+            return readings.contains {
+                row.there.contains($0.name) && $0.isUp && $0.replicas[master.key] == nil
+                    && $0.lost(master.key)?.sinceMillis ?? .max > BrokerRule.simultaneous
+            }
         }
         let order = readings.map(\.name)
         func place(_ name: String) -> (Int, String) { (order.firstIndex(of: name) ?? order.count, name) }
