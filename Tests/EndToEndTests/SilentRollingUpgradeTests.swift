@@ -21,7 +21,8 @@ import Testing
     private let version: [Int]
     private let cluster: GossipCluster
 
-    /// The routes of a node of this build whose handover came from nodes of the release.
+    /// The routes of a node of this build whose handover came from nodes of the release. Up to 0.9.0 that omits the silent master,
+    /// so the node denies its topic, as Apache's NameServer does after a restart.
     private var besideReleased: Routes { version.lexicographicallyPrecedes([0, 10, 0]) ? Self.missing : Self.excluded }
 
     init() throws {
@@ -60,12 +61,6 @@ import Testing
 
         #expect(upgraded == besideReleased["payments"])
         #expect(try worth(rolledBack) >= worth(restarted), "\(rolledBack) instead of \(restarted)")
-        let (before, after) = (try worth(restarted), try worth(upgraded))
-        withKnownIssue("0.9.0 refuses the lookup while it waits for the master, and its successor denies the topic") {
-            #expect(after >= before, "\(upgraded) instead of \(restarted)")
-        } when: {
-            version == [0, 9, 0]
-        }
     }
 
     /// Restarts all nodes with this build. Each must give `routes` from when it is ready, and keep its routes while the others
@@ -76,13 +71,38 @@ import Testing
             expect(Self.excluded, of: watches[index], at: node)
             try restart(node, with: built)
             let starting = try watch(node)
-            try cluster.wait("\(node.name) is ready") { try readiness(of: node).status == 200 }
+            #expect(try isReadyAtOnce(node))
             watches[index] = try watch(node)
             expect(routes, of: starting, at: node, mayRefuse: true)
             // The next node follows when this one no longer depends on its handover for the healthy master.
             try cluster.wait("broker-a registers at \(node.name)") { try node.view().brokers["broker-a:0"] != nil }
+            // When the last node has restarted, all nodes give the same routes again.
+            let differs = routes != Self.excluded && index < cluster.nodes.count - 1
+            try expectDiff(toMissTheMasterAt: differs ? cluster.nodes[...index].map(\.name) : [])
         }
+        let status = try cluster.command("status").text
+        #expect(status.contains("1 topic cannot be written (payments)"), "\(status)")
         for (node, watch) in zip(cluster.nodes, watches) { expect(routes, of: watch, at: node) }
+    }
+
+    /// Checks the row of `hearsay diff` about the silent master. Without `nodes`, there must be none.
+    private func expectDiff(toMissTheMasterAt nodes: [String]) throws {
+        let diff = try cluster.command("diff", "--settle", "10ms", "--all")
+        let rows = diff.text.split(separator: "\n").map { $0.split(separator: " ") }
+        let there = rows.first { $0.starts(with: ["missing", "broker-b:0"]) }?[3].split(separator: ",") ?? []
+        #expect(there.map(String.init) == nodes, "\(diff.text)")
+        if !nodes.isEmpty { #expect(diff.status == .exit(1)) }
+    }
+
+    /// Waits for a node that has just started. Returns false if it waits only for the silent master.
+    private func isReadyAtOnce(_ node: ClusterMember) throws -> Bool {
+        var isReady = false
+        try cluster.wait("\(node.name) is ready, or waits only for the silent master") {
+            let answer = try readiness(of: node)
+            isReady = answer.status == 200
+            return isReady || answer.text.contains("broker-b") && !answer.text.contains("broker-a")
+        }
+        return isReady
     }
 
     /// Restarts ns-1 beside the silent master, returns its answer for `payments`, and wakes the master.
@@ -91,10 +111,7 @@ import Testing
         let node = cluster.nodes[0]
         let peers = try cluster.nodes.dropFirst().map { (node: $0, watches: try watch($0)) }
         try restart(node, with: program)
-        try cluster.wait("\(node.name) is ready, or waits only for the silent master") {
-            let answer = try readiness(of: node)
-            return answer.status == 200 || answer.text.contains("broker-b") && !answer.text.contains("broker-a")
-        }
+        #expect(try isReadyAtOnce(node) || program == released)
         let answers = try routes(at: node)
         #expect(answers["orders"] == Self.excluded["orders"])
         for peer in peers { expect(Self.excluded, of: peer.watches, at: peer.node) }
