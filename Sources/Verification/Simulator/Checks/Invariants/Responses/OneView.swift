@@ -16,7 +16,7 @@ final class OneView: Invariant {
     private let answers: AnswerChecks
     private var random: SeededGenerator
     /// By node: its last look, and the groups that gossip had a say about then.
-    private var last: [(time: Int64, revision: UInt64, names: [String])]
+    private var last: [(time: Int64, life: Int, revision: UInt64, names: [String])]
 
     /// Between two looks at one node.
     private static let pause: Int64 = 8_000_000_000
@@ -24,17 +24,18 @@ final class OneView: Invariant {
     init(_ cluster: Cluster, _ answers: AnswerChecks) {
         (self.cluster, self.answers) = (cluster, answers)
         random = SeededGenerator(seed: cluster.options.seed ^ 0x5649_4557)
-        last = cluster.nodes.map { _ in (0, 0, []) }
+        last = cluster.nodes.map { _ in (0, 0, 0, []) }
     }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         for node in cluster.nodes where cluster.world.time - last[node.index].time >= Self.pause {
-            guard let server = node.node, server.inspectTables({ $0.revision }) != last[node.index].revision else {
-                continue
-            }
-            let (revision, names) = server.inspectTables { ($0.revision, Self.groupsOfGossip(in: $0)) }
+            guard let server = node.node else { continue }
+            // A restarted node counts its revisions from 0 again.
+            let revision = server.inspectTables { $0.revision }
+            if (node.starts, revision) == (last[node.index].life, last[node.index].revision) { continue }
+            let names = server.inspectTables { Self.groupsOfGossip(in: $0) }
             let candidates = names + last[node.index].names
-            last[node.index] = (cluster.world.time, revision, names)
+            last[node.index] = (cluster.world.time, node.starts, revision, names)
             guard !candidates.isEmpty, let questioner = answers.questioner(of: node) else { continue }
             if let text = look(at: random.pick(candidates), node, questioner) { return "\(node.host.name): \(text)" }
         }
