@@ -135,6 +135,8 @@ import Testing
             (14_600_099, .protect, [106, 157, 211, 212], 1_100),
             // A hung master is killed after all nodes have restarted, and its slave acts for it.
             (27_010_734, .replicate, [161, 165, 166, 167, 168], 710),
+            // A replicated wipe outlasts a reboot of its broker, and a connection later closes because a node is paused.
+            (51, .replicate, [70, 104, 117, 163], 1_110),
         ] as [(UInt64, GossipMode, Set<Int>?, Int)])
     func holdsInItsSurroundings(seed: UInt64, mode: GossipMode, faults: Set<Int>?, until end: Int) {
         var cluster = ClusterOptions(seed: seed)

@@ -130,7 +130,7 @@ struct Situation {
     private func hasEnded(_ command: Int64) -> Bool {
         if let left = cluster.truth.leftAt[broker.index], command < left, left < wire.registeredAt ?? 0 { return true }
         guard let (at, after) = wire.reconnection else { return false }
-        return command < broker.startedAt && broker.startedAt < at
+        return max(command, after) < broker.startedAt && broker.startedAt < at
             || command < after && node.startedWith?.gossip?.settings.replicatesPermissions != true
     }
 
