@@ -41,9 +41,9 @@ import Testing
         let table = try #require(readme.split(separator: "\n\n").first { $0.hasPrefix("| | Hearsay ") })
         #expect(Page(String(table)).figures.count > 10)
         let measured = Set(try Page(file: "docs/comparison.md").figures.map(Page.rounded))
-        let simulated = Set(try Page(file: "docs/lab/experiment-results.md").figures.map(Page.rounded))
+        let silent = Set(try Page(file: "docs/gossip-modes.md").figures.map(Page.rounded))
         for row in table.split(separator: "\n") {
-            let source = row.contains("[simulated]") ? simulated : measured
+            let source = row.contains("late messages") ? silent : measured
             let shown = Page(String(row)).figures.map(Page.rounded)
             #expect(shown.filter { !source.contains($0) } == [], "\(row)")
         }

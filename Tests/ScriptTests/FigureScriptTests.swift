@@ -44,13 +44,14 @@ import Testing
         }
     }
 
-    /// A change to the row of the table of trades as a command of sed, and what the script and the README then show.
-    @Test(arguments: [("s/→[0-9]+!/→765!/g", true, "| 765 |"), ("s/!//g", false, "shows no loss")])
-    func theSimulatedRowFollowsTheTableOfTrades(change: String, isLoss: Bool, expected: String) throws {
+    /// A set-up in silent-master.jsonl, and whether the README shows its figures.
+    @Test(arguments: [("default", true), ("apache", true), ("cautious", false)])
+    func theLateMessagesFollowTheirRuns(arm: String, isShown: Bool) throws {
         let checkout = try checkout()
-        let edit = "sed -i -E '/^. .minority-node/\(change)' docs/lab/experiment-results.md; "
-        let (ending, said) = try checkout.run(edit + script("comparison") + " && cat README.md")
-        #expect(ending == .exit(isLoss ? 0 : 1) && said.contains(expected), "\(said)")
+        let edit = #"sed -i -E '/"arm": "\#(arm)"/s/"late": [0-9]+/"late": 765/g' "#
+        let file = "bench/results/peers/silent-master.jsonl; "
+        let (ending, said) = try checkout.run(edit + file + script("comparison") + " && cat README.md")
+        #expect(ending == .exit(0) && said.ranges(of: "| 765 |").count == (isShown ? 2 : 0), "\(said)")
     }
 
     /// A server that did not carry the site's load leaves the recorded site in place.
