@@ -35,14 +35,15 @@ import Testing
         try directory.write(String(text), to: path)
     }
 
-    /// Makes a repository of the work tree, with a branch and a release.
-    private func publish(at path: String) throws {
+    /// Makes a repository of the work tree, with a release, and returns its commit.
+    private func publish(at path: String) throws -> String {
         try run(["git", "init", "--quiet", "--initial-branch", "main", path])
         let git = ["git", "--git-dir", "\(path)/.git", "--work-tree", Repository.root]
         let author = ["-c", "user.name=test", "-c", "user.email=test@localhost"]
         try run(git + ["add", "Package.swift", "Sources", "Tests", "bench"])
         try run(git + author + ["commit", "--quiet", "--message", "All"])
         try run(git + ["tag", "1.0.0"])
+        return try run(git + ["rev-parse", "HEAD"]).joined()
     }
 
     @Test(.needs(.git)) func theProgramsOfThePageWork() throws {
@@ -50,8 +51,11 @@ import Testing
         let code = page.matches(of: /```swift\n([\s\S]+?)```/).map { $0.1 }
         try #require(code.count == 3)
         let repository = directory.file("hearsay")
-        try publish(at: repository)
-        let package = code[0].replacing(/https:[^"]+/, with: "file://\(repository)")
+        let commit = try publish(at: repository)
+        let pin = "revision: \"\(commit)\""
+        let local = code[0].replacing(/https:[^"]+/, with: "file://\(repository)")
+        let package = local.replacing(/revision: "[0-9a-f]{40}"/, with: pin)
+        try #require(package.contains(pin))
         try write(package, to: "Package.swift")
         try write(code[1], to: "Sources/Orders/main.swift")
         try write(code[2], to: "Sources/Frames/main.swift")
@@ -64,8 +68,8 @@ import Testing
         #expect(lines.first?.hasPrefix("sent to orders@broker-a:") == true)
         #expect(lines.last == "\(cluster.brokers[0].address) has it: a new order")
 
-        // SwiftPM asks more of releases than of branches: none of their products may have unsafe flags.
-        try write(package.replacing(#"branch: "main""#, with: #"from: "1.0.0""#), to: "Package.swift")
+        // SwiftPM asks more of releases than of revisions: none of their products may have unsafe flags.
+        try write(package.replacing(pin, with: #"from: "1.0.0""#), to: "Package.swift")
         try run(Self.build)
     }
 
