@@ -84,6 +84,20 @@ import Testing
         #expect(node.core.nextDeadline == node.now + .seconds(89))
     }
 
+    /// A replica cannot have registered after its last heartbeat.
+    @Test func theTestsBuildAssertsTheInvariants() async {
+        await #expect(processExitsWith: .success) { Self.restoreRecord(secondsAfterHeartbeat: 0) }
+        await #expect(processExitsWith: .failure) { Self.restoreRecord(secondsAfterHeartbeat: 1) }
+    }
+
+    private static func restoreRecord(secondsAfterHeartbeat seconds: Int) {
+        let node = CoreNode()
+        node.register()
+        let id = node.core.registry.tables.live.ids[0]
+        let record = node.core.registry.tables.takeRecord(of: id)
+        node.core.registry.tables.restoreRecord(record, of: id, registeredAt: node.now + .seconds(seconds), hash: nil)
+    }
+
     @Test("A queue entry takes 8 bytes, and its list little more than its entries") func packsEntries() {
         #expect(MemoryLayout<KeptEntry>.stride == 8)
         var table = TopicTable()

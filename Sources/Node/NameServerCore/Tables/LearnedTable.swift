@@ -47,6 +47,7 @@ struct LearnedEntry {
 
     var replica: LearnedReplica
     var group: LearnedGroupID
+    /// Each leads to a queue of this replica, whose `place` is the index here.
     var places: ContiguousArray<Place> = []
     /// The mappings of its static topics.
     var mappings: [LearnedTopicID: ImageMapping] = [:]
@@ -98,7 +99,7 @@ struct LearnedImage {
 struct LearnedTable: ~Copyable {
     private(set) var topicNames = NameTable<LearnedTopicKind>()
     private(set) var groupNames = NameTable<LearnedGroupKind>()
-    /// The number of learned replicas, without those that are giving way.
+    /// The number of learned replicas, without those that are giving way. With `givingWayCount`, it counts all entries in use.
     private(set) var count = 0
     private var givingWayCount = 0
 
@@ -184,7 +185,19 @@ struct LearnedTable: ~Copyable {
     }
 
     private mutating func stamp(_ id: LearnedID, _ tables: inout RouteTables) {
+        assert(isConsistent(id), "the learned entry of \(self[id].identity.label) does not fit the table")
         routingChanged(ofGroup: groupNames.bytes(of: group(of: id)), &tables)
+    }
+
+    /// Whether the comments of the fields hold for this entry.
+    private func isConsistent(_ id: LearnedID) -> Bool {
+        let entry = self[id]
+        for (index, place) in entry.places.enumerated() {
+            let queue = topics[place.topic.index][Int(place.position)]
+            if queue.replica != id || queue.place != index { return false }
+        }
+        return count + givingWayCount == entries.count - unused.count
+            && groups[entry.group.index].slot(entry.identity.id)?.replica == id
     }
 
     /// See `TopicChanges.take`.
