@@ -159,6 +159,17 @@ import Testing
 
     // MARK: Cache
 
+    /// Routes take the filter servers from the entry under the group's first cluster, even if that has lost its slot.
+    @Test func filterServersLeaveWithAnEntryThatHasNoSlot() {
+        let node = CoreNode()
+        node.register(Registration().with { $0.filterServers = ["10.0.0.1:5000"] }, from: 1)
+        node.register(Registration().with { $0.cluster = "D" }, from: 2)
+        #expect(node.route("A").text.contains("10.0.0.1:5000"))
+        node.close(1)
+        #expect(node.group() == [0: "10.0.0.1:10911"])
+        #expect(node.route("A").text.contains(#""filterServerTable":{}"#))
+    }
+
     @Test("A route is encoded once per dialect while nothing changes") func cachesRoutes() {
         let node = CoreNode()
         node.register()

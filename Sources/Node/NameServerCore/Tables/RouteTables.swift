@@ -160,6 +160,8 @@ struct RouteTables: ~Copyable {
     /// Removes a live entry. The replica's slot and queues stay.
     mutating func removeEntry(_ id: LiveID) {
         let entry = live.remove(id)
+        // Routes can show these although the entry has no slot.
+        if !entry.registered.filterServers.isEmpty { groups.routingChanged(entry.key.group, at: tick()) }
         entry.topics.release(&names.topics)
         names.release(entry.key)
     }
