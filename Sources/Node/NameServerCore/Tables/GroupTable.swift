@@ -27,7 +27,8 @@ struct BrokerGroup {
     fileprivate(set) var topicCount = 0
     /// The sum over those entries.
     fileprivate(set) var sum = QueueSum()
-    /// The topics that 217 has added since the last table. A broker may send that request in place of an increment.
+    /// The topics that request 217 has added since the last registration of several topics. A broker may send that request in
+    /// place of registering one topic.
     fileprivate(set) var addedTopics: Set<TopicID> = []
     /// Topics that may have a mapping which this group registered.
     fileprivate(set) var mappedTopics: ContiguousArray<TopicID> = []
@@ -270,7 +271,7 @@ struct GroupTable: ~Copyable {
 
     // MARK: Invariants
 
-    /// Checks what the comments of `BrokerGroup` state.
+    /// Checks the group's slots, its count of topics and its stamp.
     func assertInvariants(of id: GroupID) {
         let group = groups[id.index]
         assert(zip(group.slots, group.slots.dropFirst()).allSatisfy { $0.brokerID < $1.brokerID }, "\(group.slots)")

@@ -12,13 +12,13 @@ struct ReplicaKey: Equatable {
     var address = AddressID(number: 0)
 }
 
-/// What a node knows first-hand about one replica: RocketMQ's BrokerLiveInfo. Each part has its own writer.
+/// What a node knows first-hand about one replica: RocketMQ's BrokerLiveInfo. Its parts are grouped by what writes them.
 struct LiveEntry {
     /// Written by every heartbeat.
     var times = HeartbeatTimes()
     /// Written when a registration begins.
     var registered = RegisteredValues()
-    /// Written when all topics of a registration are in the tables.
+    /// Written when all topics of a registration are in the tables. A newer registration, a close or a displacement voids it.
     var applied = AppliedRegistration()
     /// Written by `LiveTable`, when the broker uses another connection or one closes.
     var connections = BrokerConnections()

@@ -2,10 +2,10 @@ import Basics
 
 /// The open connections that have carried a replica's registrations.
 struct BrokerConnections {
-    /// How many former connections are remembered: more than a broker gives up within a heartbeat.
+    /// How many former connections are remembered: more than a broker opens between two heartbeats.
     fileprivate static let otherLimit = 8
 
-    /// The connection of the last registration; 0 for none.
+    /// The connection of the last registration, or of a light heartbeat after that one has closed; 0 for none.
     fileprivate(set) var current: UInt64 = 0
     /// Earlier connections, the latest at the end; usually none. It contains neither `current` nor 0. An unregistration over an
     /// older connection is out of date.
@@ -72,7 +72,7 @@ struct LiveTable: ~Copyable {
     @inline(__always)
     func next(atAddressOf id: LiveID) -> LiveID? { nextAtAddress[id.index] }
 
-    /// The entries whose last registration came over the connection.
+    /// The entries that have the connection as `current`.
     func entries(on connection: UInt64) -> [LiveID] {
         var found: [LiveID] = []
         var next = firstOnConnection[connection]

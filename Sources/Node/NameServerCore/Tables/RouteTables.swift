@@ -3,14 +3,14 @@ import Remoting
 
 /// All first-hand routing state of one node (protocol.md 4.1). It is in memory only, because brokers fill it within a heartbeat.
 ///
-///     names    text <-> small numbers; every number that a table stores holds one reference to its name
+///     names    text <-> small numbers, with a count of references; the fields say which of them hold one
 ///     groups   broker name -> its replicas' addresses by id, its zone, its topics; cluster -> broker names
 ///     topics   topic -> the queues of each group; the mappings of static topics
 ///     live     (cluster, broker name, address) -> heartbeats, last registration, connections
 ///
-/// Everyone may read the tables (TableQueries.swift), but only the methods in this file change them. Each takes the next tick of a
-/// counter, and stamps what it has changed with it. A cached route or a remembered registration stores the tick at which it was
-/// made, and is valid while none of its inputs has a later stamp.
+/// Everyone may read the tables (TableQueries.swift), but only the methods in this file change them. A method that changes what
+/// routes show takes the next tick of a counter, and stamps the group or topic with it. A cached route or a remembered registration
+/// stores the tick at which it was made, and is valid while none of its inputs has a later stamp.
 struct RouteTables: ~Copyable {
     private(set) var names = TableNames()
     private(set) var groups = GroupTable()
@@ -74,7 +74,7 @@ struct RouteTables: ~Copyable {
     /// A heartbeat has come over another connection.
     mutating func bind(_ id: LiveID, to connection: UInt64) { live.bind(id, to: connection) }
 
-    /// A connection has closed. Returns the entries whose last registration came over it; each needs `disconnect`.
+    /// A connection has closed. Returns the entries that are bound to it; each needs `disconnect`.
     mutating func connectionClosed(_ connection: UInt64) -> [LiveID] {
         live.forgetFormer(connection)
         return live.entries(on: connection)
@@ -315,7 +315,7 @@ struct RouteTables: ~Copyable {
         }
     }
 
-    /// Replaces or removes the order for a broker name.
+    /// Replaces or removes an operator's wipe or grant for a broker name.
     mutating func setOrder(_ order: PermissionOrder?, of name: String) { orders[name] = order }
 
     // MARK: Changes outside the tables
@@ -326,7 +326,7 @@ struct RouteTables: ~Copyable {
         if let id = group(named: name) { groups.routingChanged(id, at: tick) }
     }
 
-    /// The same for a topic, which need not have a route: its order configuration has changed.
+    /// The same for a topic, which need not have a route: its `orderTopicConf` has changed.
     mutating func routingChanged(ofTopic name: UnsafeRawBufferPointer) {
         let id = topic(named: name)
         topics.routingChanged(of: name, id, at: id == nil ? now : tick())

@@ -132,8 +132,8 @@ extension RouteTables {
             || live[id].registered.actingMaster != nil && groups[live[id].key.group].smallestID == brokerID
     }
 
-    /// Whether so many new topics are within the limit. Deleted topics that only a slave's record still has do not count: they stay
-    /// in its hash for as long as it sends QUERY_DATA_VERSION.
+    /// Whether so many new topics are within the limit. Deleted topics that only a slave's record still has do not count,
+    /// because that record keeps them for as long as the slave sends QUERY_DATA_VERSION.
     func hasRoom(forTopics new: Int, limit: Int) -> Bool {
         if names.topics.count + new <= limit { return true }
         var deleted: Set<TopicID> = []

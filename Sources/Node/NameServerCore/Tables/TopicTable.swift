@@ -37,7 +37,7 @@ struct KeptEntry {
 struct Topic {
     /// Ordered by group number, with at most one for each group. Each of these groups exists, and lists the topic.
     fileprivate(set) var entries: ContiguousArray<KeptEntry> = []
-    /// The tick of the last change of the topic's own part of its route: entries, mappings and order.
+    /// The tick of the last change of the topic's own part of its route: entries, mappings, and whether and how it is ordered.
     fileprivate(set) var changedAt: UInt64 = 0
     /// `TopicReport.key` of the name, while there are entries.
     fileprivate(set) var key: UInt32 = 0
