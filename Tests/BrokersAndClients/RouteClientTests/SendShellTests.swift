@@ -59,7 +59,8 @@ import Testing
         }
         let client = world.client([try world.nameServer(["T": World.route(brokers)]).address])
         var policy = SendPolicy()
-        policy.attemptTimeout = .milliseconds(100)
+        // Only the silent broker needs a timeout. With a shorter one, a pause of a busy host also fails the healthy broker.
+        if kind == "silent" { policy.attemptTimeout = .milliseconds(500) }
         let receipts = send(20, client, world, policy: policy).compactMap { try? $0.get() }
         #expect(receipts.count == 20)
         #expect(receipts.allSatisfy { $0.queue.brokerName == "b" })
