@@ -39,7 +39,12 @@ import Testing
                 "20s",
             ])
         try drain.line(within: .seconds(60)) { $0.hasPrefix("0 of 1 routes fetched") ? () : nil }
-        #expect(try client.queues("orders")?["broker-a"]?.perm == 4)
+        // A lookup in the millisecond in which the command first saw the drain still counts as old.
+        try cluster.wait("the command counts the lookup") {
+            let queues = try client.queues("orders")
+            #expect(queues?["broker-a"]?.perm == 4)
+            return drain.ending != nil
+        }
         #expect(try drain.waitForExit(within: .seconds(60)) == .exit(0), "\(drain.errorText)")
     }
 
