@@ -19,13 +19,11 @@ struct IncomingRegistration {
     var slot: ReplicaSlot { ReplicaSlot(brokerID: request.brokerID, address: names.address, cluster: names.cluster) }
 
     func standing(in tables: borrowing RouteTables) -> RegistrationStanding {
-        let groupExists = tables.groups.exists(names.group)
-        let slots = groupExists ? tables.groups[names.group].slots : []
+        let slots = tables.groups.exists(names.group) ? tables.groups[names.group].slots : []
         let remaining = slots.lazy.filter { $0.address != names.address || $0.brokerID == request.brokerID }
         let isSmallest = remaining.allSatisfy { $0.brokerID >= request.brokerID }
         return RegistrationStanding(
             live: tables.live(of: names),
-            groupExists: groupExists,
             holder: remaining.first { $0.brokerID == request.brokerID }?.address,
             previousSmallest: slots.first?.brokerID ?? 0,
             contributesTopics: request.brokerID == 0 || (request.actingMaster != nil && isSmallest),
@@ -121,7 +119,6 @@ struct IncomingRegistration {
 struct RegistrationStanding {
     /// The live entry of (cluster, address, broker name).
     var live: LiveID?
-    var groupExists: Bool
     /// Who holds the broker id, once an older id of the same address is given up (step 5).
     var holder: AddressID?
     /// The smallest id of the group before, 0 in an empty group (step 4).
