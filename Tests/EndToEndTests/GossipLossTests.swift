@@ -1,5 +1,5 @@
-// Scenarios 2, 3 and 12 of docs/internals/simulator.md with real processes: a broker dies, with and without its system's
-// goodbye, and a node comes back with empty tables.
+// Scenarios 2, 3 and 12 of docs/internals/simulator.md with real processes: a broker is killed or loses power,
+// and a node comes back with empty tables.
 
 import Glibc
 import TestSupport
