@@ -82,7 +82,8 @@ import Testing
 
     /// Request 106 does not show that broker.
     @Test(.slow) func aBrokerOutsideTheViewIsNamed() throws {
-        let view = "views=[{name: v, port: \(ports[2].port), addresses: {'a:0': '\(ports[3].address)'}}]"
+        let view =
+            "views=[{name: v, port: \(ports[2].port), clientsOnly: false, addresses: {'a:0': '\(ports[3].address)'}}]"
         let cluster = try [
             startNode(0, "--set", view), startNode(1), launchBroker("a", "--tls"), launchBroker("b", "--tls"),
         ]

@@ -64,14 +64,15 @@ import Testing
                 to: "c.yaml")
         }
         let node = ClusterMember(
-            name: "a", reservation: inner, arguments: ["serve", "--config", try configure(""), "--node", "a"],
+            name: "a", reservation: inner,
+            arguments: ["serve", "--config", try configure(", clientsOnly: false"), "--node", "a"],
             greeting: "boot success")
         try node.start()
         let (broker, client) = (try node.connect(), try RawConnection(port: outer.port))
         try broker.register().expectOK()
         #expect(try client.call(319).code == 0)
 
-        _ = try configure(", clientsOnly: true")
+        _ = try configure("")
         try node.reload()
         let codes: [Int32] = Array(-1...1_100) + Array(29_000...29_020)
         #expect(try codes.filter { try client.call($0, ["topic": "A"]).code != 16 } == [105, 106])

@@ -55,7 +55,7 @@ public struct ViewConfiguration: Hashable, Sendable {
         (view.allowsRegistration, view.allowsAdministration) = (
             allowed.contains(.register), allowed.contains(.administer)
         )
-        view.clientsOnly = reader.boolean(.clientsOnly, default: false)
+        view.clientsOnly = reader.boolean(.clientsOnly, default: allowed.isEmpty)
         if view.clientsOnly, view.allowsRegistration || view.allowsAdministration {
             reader.report(.allow, "cannot be combined with clientsOnly; use a second view for brokers and tools")
         }

@@ -25,6 +25,15 @@ import Testing
         #expect(settings.cluster.views == cluster.views && settings.sources["views"] == "HEARSAY_VIEWS")
     }
 
+    @Test(arguments: [
+        ("", true), (", allow: []", true), (", clientsOnly: true", true), (", clientsOnly: false", false),
+        (", allow: [lookup]", false), (", allow: [register]", false), (", allow: [administer]", false),
+    ]) func aViewServesOnlyClientsByDefault(more: String, clientsOnly: Bool) throws {
+        let views = "[{name: v, portOffset: 5, default: 'h:{port}'\(more)}]"
+        // A variable or a property gives the list as a text.
+        for text in [views, "\"\(views)\""] { #expect(try parse(text).views.map(\.clientsOnly) == [clientsOnly]) }
+    }
+
     /// `margin` is what precedes each line of the example in its file.
     @Test(arguments: [("docs/routing.md", "  "), ("deploy/kubernetes/chart/values.yaml", "  # ")])
     func theRecipeSurvivesANewAddressAndAnElection(file: String, margin: String) throws {
