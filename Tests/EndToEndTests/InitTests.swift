@@ -109,6 +109,12 @@ import Testing
             ("bindAddress=127.0.0.1", [:], "nodes.http", "127.0.0.1:9878"),
             ("hearsay.nodes.http=0.0.0.0:8080", [:], "nodes.http", "0.0.0.0:8080"),
             ("tls.server.need.client.auth=require", [:], "nodes.http", "127.0.0.1:9878"),
+            ("tls.server.need.client.auth=require", [:], "tls.clientCertificates", "optional"),
+            ("tls.server.need.client.auth=require", [:], "tls.mode", "permissive"),
+            (
+                "tls.server.need.client.auth=require\ntls.server.mode=enforcing", [:], "tls.clientCertificates",
+                "optional"
+            ),
             ("", ["HEARSAY_ACCESS_LOOKUP_NETWORKS": "10.0.0.0/8"], "nodes.http", "127.0.0.1:9878"),
             ("", ["HEARSAY_ACCESS_REGISTER_NETWORKS": ""], "access.register.networks", "[]"),
             ("hearsay.nodes.dataDirectory=/volume", [:], "nodes.dataDirectory", "/volume"),

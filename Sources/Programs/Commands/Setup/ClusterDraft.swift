@@ -112,6 +112,15 @@ struct ClusterDraft {
             let isList = ["tls.protocols", "tls.ciphers"].contains(key)
             values[key] = isList ? value : Self.yaml(isPath ? absolutePath(value) : value)
         }
+        // RocketMQ's `require` admits anybody unless TLS is enforced and certificates are verified.
+        if values["tls.clientCertificates"] == "require",
+            values["tls.mode"] != "enforcing" || values["tls.authority"] == nil
+        {
+            values["tls.clientCertificates"] = "optional"
+            note(
+                "tls.clientCertificates is optional, because the old settings serve clients without a verified "
+                    + "certificate. To refuse those, set it to require, with tls.authority and tls.mode: enforcing")
+        }
         if values["tls.clientCertificates"] ?? "none" == "none" { values["tls.authority"] = nil }
         password = overrides["tls.passwordFile"] == nil ? old.options.tls?.files?.password : nil
         if password != nil { values["tls.passwordFile"] = Self.passwordFile }
