@@ -77,7 +77,7 @@ import Testing
             "nodes.gossip": "127.0.0.1:9877", "nodes.http": "127.0.0.1:9878", "nodes.gossipMode": mode,
             "gossip.mode": mode,
             "gossip.label": "label", "gossip.preSharedKeys": "[secret.file]", "gossip.gateUnknownTopics": "true",
-            "probes.drainAfter": "8s", "tls.mode": "disabled", "tls.clientCertificates": "require",
+            "probes.drainAfter": "8s", "tls.mode": "disabled", "tls.clientCertificates": "optional",
             "tls.protocols": "[TLSv1.3]", "tls.ciphers": "[TLS_AES_256_GCM_SHA384]",
             "access.accountsFile": "accounts.file", "access.auditLog": "audit.file",
         ]
@@ -142,9 +142,12 @@ import Testing
         #expect(checked.account.contains { $0.joined(separator: " ") == row }, "\(checked)")
     }
 
-    @Test func anEmptyAuthorityDoesNotAcceptEveryCertificate() throws {
-        let checked = try check("hearsay.tls.clientCertificates=require", ["HEARSAY_TLS_AUTHORITY": ""])
-        #expect(checked.status == .exit(2) && checked.errors.hasPrefix("HEARSAY_TLS_AUTHORITY: "), "\(checked)")
+    @Test(arguments: [
+        ("optional", "HEARSAY_TLS_AUTHORITY: "),
+        ("require", "n.properties:1: tls.clientCertificates: require also needs tls.authority"),
+    ]) func anEmptyAuthorityDoesNotAcceptEveryCertificate(demand: String, error: String) throws {
+        let checked = try check("hearsay.tls.clientCertificates=\(demand)", ["HEARSAY_TLS_AUTHORITY": ""])
+        #expect(checked.status == .exit(2) && checked.errors.hasPrefix(error), "\(checked)")
     }
 
     @Test(arguments: [

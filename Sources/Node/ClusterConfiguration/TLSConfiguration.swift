@@ -27,13 +27,13 @@ public struct TLSConfiguration: Hashable, Sendable {
         public var passwordFile: String?
     }
 
-    /// Default `permissive`, as RocketMQ's.
+    /// Default `permissive`, as RocketMQ's; `enforcing` if client certificates are required.
     public var mode = Mode.permissive
     /// Nil: see `testMode`.
     public var files: Files?
     /// Whether a certificate is made up when none is named, as RocketMQ does. Default true.
     public var testMode = true
-    /// Default `none`.
+    /// Default `none`. A file with `require` is valid only with the mode `enforcing` and an authority.
     public var clientCertificates = ClientCertificates.none
     /// A PEM file with the authorities of the clients' certificates; nil takes any certificate.
     public var authority: String?
@@ -55,9 +55,9 @@ extension TLSConfiguration {
     /// `files` turns paths of the file into paths to open.
     init(_ reader: MappingReader<Key>, files paths: RelativePaths) {
         self.init()
-        mode = reader.choice(.mode, default: mode)
         testMode = reader.boolean(.testMode, default: testMode)
         clientCertificates = reader.choice(.clientCertificates, default: clientCertificates)
+        mode = reader.choice(.mode, default: clientCertificates == .require ? .enforcing : mode)
         authority = reader.optionalPath(.authority).map(paths.resolved)
         let certificate = reader.optionalPath(.certificate).map(paths.resolved)
         let privateKey = reader.optionalPath(.privateKey).map(paths.resolved)
@@ -74,14 +74,16 @@ extension TLSConfiguration {
         }
         if reader.isLeftBlank(.authority), clientCertificates != .none {
             reader.report(.authority, "is empty, so any client certificate would be accepted: name the CA's file")
-        } else if authority == nil, clientCertificates != .none {
+        } else if !reader.isGiven(.authority), clientCertificates == .require {
+            reader.report(.clientCertificates, "require also needs tls.authority, the file of the clients' CA")
+        } else if authority == nil, clientCertificates == .optional {
             reader.remark(.clientCertificates, "accepts any certificate, because tls.authority is not set")
         }
         if clientCertificates == .require, mode != .enforcing {
-            reader.remark(
-                .clientCertificates,
-                "clients without TLS are served without a certificate, because tls.mode is \(mode.rawValue); set it to enforcing"
-            )
+            reader.report(
+                .mode,
+                "\(mode.rawValue) serves clients without a certificate, but tls.clientCertificates is require: set "
+                    + "tls.mode to enforcing, or tls.clientCertificates to optional")
         }
         if authority != nil, clientCertificates == .none {
             reader.report(.authority, "has no effect with clientCertificates: none; write optional or require")

@@ -69,7 +69,7 @@ import Testing
         "tls.testMode": ("testMode: true", "testMode: false"),
         "tls.protocols": ("testMode: true", "testMode: true, protocols: [TLSv1.3]"),
         "tls.ciphers": ("testMode: true", "testMode: true, ciphers: [TLS_AES_256_GCM_SHA384]"),
-        "tls.clientCertificates": ("clientCertificates: optional", "clientCertificates: require"),
+        "tls.clientCertificates": ("clientCertificates: optional", "clientCertificates: none"),
         "tls.authority": ("clientCertificates: optional", "clientCertificates: optional, authority: ca"),
         "access.lookup.networks": ("[10.0.0.0/8]", "[]"), "access.register.networks": ("[11.0.0.0/8]", "[]"),
         "access.administer.networks": ("[12.0.0.0/8]", "[]"),

@@ -53,12 +53,24 @@ private let node = "nodes: [{name: a, listen: 'h:1'}]\n"
         #expect(faults(file.text) == file.messages)
     }
 
-    @Test(arguments: ["permissive", "disabled", "enforcing"]) func requiredCertificatesNeedEnforcing(mode: String)
-        throws
-    {
-        let text = node + "tls: {mode: \(mode), clientCertificates: require, authority: ca.pem}\n"
-        let notices = try ClusterConfiguration.parse(bytes: Array(text.utf8), fileName: "c.yaml").notices
-        #expect(notices.contains { $0.message.hasSuffix("set it to enforcing") } == (mode != "enforcing"))
+    @Test(arguments: [("require", TLSConfiguration.Mode.enforcing), ("optional", .permissive)])
+    func requiredCertificatesEnforceTLS(demand: String, mode: TLSConfiguration.Mode) throws {
+        let text = node + "tls: {clientCertificates: \(demand), authority: ca.pem}\n"
+        let cluster = try ClusterConfiguration.parse(bytes: Array(text.utf8), fileName: "c.yaml")
+        #expect(cluster.tls.mode == mode && cluster.notices.isEmpty)
+    }
+
+    @Test(arguments: ["permissive", "disabled"]) func requiredCertificatesAllowNoOtherMode(mode: String) {
+        let messages = faults(node + "tls: {mode: \(mode), clientCertificates: require, authority: ca.pem}\n")
+        #expect(messages.count == 1 && messages[0].hasPrefix("c.yaml:2: tls.mode: \(mode) serves clients without"))
+    }
+
+    @Test(arguments: ["", ", mode: enforcing", ", authority: null"])
+    func requiredCertificatesNeedAnAuthority(more: String) {
+        #expect(
+            faults(node + "tls: {clientCertificates: require\(more)}\n") == [
+                "c.yaml:2: tls.clientCertificates: require also needs tls.authority, the file of the clients' CA"
+            ])
     }
 
     private static let key = String(repeating: "5a0f", count: 16)
