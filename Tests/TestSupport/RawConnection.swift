@@ -18,12 +18,20 @@ public final class RawConnection {
     /// The opaque of the next request that asks for one; see `nextOpaque()`.
     private var opaque: Int32 = 0
 
-    /// Connects to `host` (an IPv4 address) and `port`.
+    /// Connects to `host` (an IPv4 address) and `port`; `source` is another address of loopback to connect from.
     ///
     /// - Throws: `TestSupportError` when the connection is refused.
-    public init(host: String = "127.0.0.1", port: UInt16) throws {
+    public init(host: String = "127.0.0.1", port: UInt16, from source: String? = nil) throws {
         descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
         precondition(descriptor >= 0, "socket: errno \(errno)")
+        if let source {
+            let isBound = withUnsafePointer(to: sockaddr_in(host: source, port: 0)) { [descriptor] in
+                $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
+                    bind(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size)) == 0
+                }
+            }
+            precondition(isBound, "bind \(source): errno \(errno)")
+        }
         var address = sockaddr_in(host: host, port: port)
         let result = withUnsafePointer(to: &address) {
             $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {

@@ -14,12 +14,12 @@ struct RecorderProcess {
     let port: UInt16
     let file: String
 
-    init(to target: UInt16, _ more: [String] = [], shell: String? = nil) throws {
+    init(to target: UInt16, _ more: [String] = [], host: String = "127.0.0.1", shell: String? = nil) throws {
         let directory = TemporaryDirectory()
         file = directory.file("a.recording")
         let executable = ProductsDirectory.executable("hearsay")
         let arguments =
-            ["record", "--listen", "127.0.0.1:0", "--to", "127.0.0.1:\(target)", "--output", file] + more
+            ["record", "--listen", "\(host):0", "--to", "127.0.0.1:\(target)", "--output", file] + more
         if let shell {
             process = try NodeProcess(
                 "/bin/sh", arguments: ["-c", "\(shell); exec \"$0\" \"$@\"", executable] + arguments,
@@ -28,8 +28,8 @@ struct RecorderProcess {
             process = try NodeProcess(executable, arguments: arguments, directory: directory)
         }
         port = try process.line { line in
-            guard line.hasPrefix("recording 127.0.0.1:") else { return nil }
-            return UInt16(line.dropFirst("recording 127.0.0.1:".count).prefix { $0.isNumber })
+            guard line.hasPrefix("recording \(host):") else { return nil }
+            return UInt16(line.dropFirst("recording \(host):".count).prefix { $0.isNumber })
         }
     }
 

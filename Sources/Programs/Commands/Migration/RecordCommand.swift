@@ -14,11 +14,11 @@ struct RecordCommand: LongRunningCommand {
     static let configuration = CommandConfiguration(
         commandName: "record", abstract: "Proxy traffic to a NameServer and record it in a file.",
         discussion: """
-            Give brokers and clients this address instead of the NameServer's, or in addition to it. All bytes are \
-            forwarded unchanged. Requests and responses are recorded with their times, for hearsay replay. TLS \
-            connections are forwarded but not recorded. Forwarding continues even if recording fails. The NameServer \
-            sees this host as the source of the traffic: if you record on a Hearsay node's own host, anyone who can \
-            reach this address can administer that node.
+            Give brokers and clients this address instead of the NameServer's, or in addition to it. All requests \
+            are forwarded unchanged. Requests and responses are recorded with their times, for hearsay replay. TLS \
+            connections are forwarded but not recorded. Forwarding continues even if recording fails. A client of \
+            another host is named in a PROXY header, so a node's access rules must allow both that client and this \
+            host. A NameServer that refuses the header, as Apache's before 5.1.4, does not get it.
 
             The file contains topics, addresses, key-values and NameServer settings, and only its owner can read it. \
             Signatures and security tokens are masked. Recording stops at Ctrl-C, SIGTERM, --limit or a write error. \

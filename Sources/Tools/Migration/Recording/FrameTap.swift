@@ -11,7 +11,7 @@ struct FrameTap {
     }
 
     /// The beginning of a TLS handshake (protocol.md 5.6).
-    private static let tlsHandshake: UInt8 = 0x16
+    static let tlsHandshake: UInt8 = 0x16
 
     private var held: [UInt8] = []
     /// Bytes that must be held before it is worth looking again: large frames come in many pieces.

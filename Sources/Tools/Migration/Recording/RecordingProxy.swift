@@ -4,6 +4,8 @@
 //                    bytes │ frames (FrameTap), secrets masked
 //                          ▼
 //                    RecordingWriter
+//
+// A client of another host gets a PROXY header in front, so that a node applies its access rules to that client.
 
 import Basics
 import Platform
@@ -52,6 +54,8 @@ public final class RecordingProxy {
     private var relays: [UInt32: Relay] = [:]
     private var lastConnection: UInt32 = 0
     private var isReached = true
+    /// Whether the NameServer has ever accepted a PROXY header. From then on it always gets one.
+    private var acceptsHeaders = false
 
     /// Listens at once.
     ///
@@ -98,6 +102,23 @@ public final class RecordingProxy {
         return RelayEnd(relay, isClient: true)
     }
 
+    /// Whether the NameServer is sent PROXY headers; nil if a `HeaderProbe` must decide.
+    ///
+    /// A refusal counts only while a connection to the process that refused is open, because a node may replace that process.
+    fileprivate var sendsHeaders: Bool? {
+        if acceptsHeaders { return true }
+        return relays.values.contains { $0.isOpenToOldServer } ? false : nil
+    }
+
+    /// Calls back with whether the NameServer is sent this client's PROXY header.
+    fileprivate func probe(for greeting: ClientGreeting, completion: @escaping (Bool) -> Void) {
+        HeaderProbe(platform: platform, target: target, timeout: Self.connectTimeout).run(greeting) { [weak self] in
+            guard let self else { return }
+            if $0 == .accepted { acceptsHeaders = true }
+            completion(acceptsHeaders || $0 != .refused)
+        }
+    }
+
     fileprivate func found(_ finding: FrameTap.Finding, fromClient: Bool, _ connection: UInt32) {
         switch finding {
         case .unreadable(let reason):
@@ -136,10 +157,23 @@ private final class Acceptor: ListenerHandler {
 
 /// One connection through the proxy.
 private final class Relay {
+    /// How far the connection is with its PROXY header. The states follow each other in this order; any may be skipped.
+    private enum Stage {
+        /// The client's first bytes are awaited.
+        case greeting
+        /// The client is not read until the probe has ended.
+        case probing
+        /// The probe has ended, and the client's first bytes are delivered again.
+        case probed(sendsHeader: Bool)
+        /// Bytes pass. `isOldServer`: the header was omitted, because the NameServer refuses it.
+        case forwarding(isOldServer: Bool)
+    }
+
     let connection: UInt32
     var server: (any ByteStream)?
     private weak var proxy: RecordingProxy?
     private var client: (any ByteStream)?
+    private var stage = Stage.greeting
     private var isServerOpen = false
     private var isEnded = false
     private var isReadable = true
@@ -152,6 +186,14 @@ private final class Relay {
         self.proxy = proxy
         self.client = client
         self.connection = connection
+        // A program on this host has this host's rights anyway.
+        if client.remoteAddress.host == client.localAddress?.host { stage = .forwarding(isOldServer: false) }
+    }
+
+    /// Whether it is connected to a NameServer that refuses PROXY headers.
+    var isOpenToOldServer: Bool {
+        guard case .forwarding(isOldServer: true) = stage else { return false }
+        return isServerOpen && !isEnded
     }
 
     func opened(isClient: Bool) {
@@ -160,7 +202,39 @@ private final class Relay {
         proxy?.reached(nil)
     }
 
-    func received(_ bytes: UnsafeRawBufferPointer, fromClient: Bool) {
+    func received(_ bytes: UnsafeRawBufferPointer, fromClient: Bool) -> Consumption {
+        if fromClient {
+            switch stage {
+            case .greeting: return begin(bytes, sendsHeader: proxy?.sendsHeaders)
+            case .probing: return Consumption(consumed: 0)
+            case .probed(let sendsHeader): return begin(bytes, sendsHeader: sendsHeader)
+            case .forwarding: break
+            }
+        }
+        forward(bytes, fromClient: fromClient)
+        return Consumption(consumed: bytes.count)
+    }
+
+    /// Forwards the client's first bytes, as soon as it is known what must precede them.
+    private func begin(_ bytes: UnsafeRawBufferPointer, sendsHeader: Bool?) -> Consumption {
+        guard let client, let greeting = ClientGreeting(bytes, from: client.remoteAddress, to: client.localAddress)
+        else { return Consumption(consumed: 0, needed: bytes.count + 1) }
+        guard let sendsHeader else {
+            stage = .probing
+            client.pauseReading()
+            proxy?.probe(for: greeting) { [weak self] in
+                self?.stage = .probed(sendsHeader: $0)
+                self?.client?.resumeReading()
+            }
+            return Consumption(consumed: 0)
+        }
+        stage = .forwarding(isOldServer: !sendsHeader)
+        if sendsHeader { greeting.header.withUnsafeBytes { server?.write($0) } }
+        forward(UnsafeRawBufferPointer(rebasing: bytes[greeting.ownHeaderLength...]), fromClient: true)
+        return Consumption(consumed: bytes.count)
+    }
+
+    private func forward(_ bytes: UnsafeRawBufferPointer, fromClient: Bool) {
         let sink = fromClient ? server : client
         sink?.write(bytes)
         if let sink, sink.unsentBytes > RecordingProxy.unsentLimit { pause(fromClient) }
@@ -247,7 +321,6 @@ private final class RelayEnd: StreamHandler {
         _ stream: any ByteStream, received bytes: UnsafeRawBufferPointer, output: inout ByteWriter
     ) -> Consumption {
         relay.received(bytes, fromClient: isClient)
-        return Consumption(consumed: bytes.count)
     }
 
     func streamClosed(_ stream: any ByteStream, reason: CloseReason) { relay.closed(reason, isClient: isClient) }
