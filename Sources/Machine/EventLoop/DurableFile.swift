@@ -5,13 +5,25 @@ import Glibc
 import Platform
 
 /// One file, by its path.
-struct DurableFile: Sendable {
+package struct DurableFile: Sendable {
+    /// Who can read a file or directory that is created. One that exists keeps its mode.
+    package enum Readers: Sendable {
+        /// Only the user of this process, because a node's files can contain secrets.
+        case owner
+        /// All users, for a file that another service collects.
+        case everybody
+
+        fileprivate var fileMode: mode_t { self == .owner ? 0o600 : 0o644 }
+        fileprivate var directoryMode: mode_t { self == .owner ? 0o700 : 0o755 }
+    }
+
     /// A previous content above this is no configuration of ours, and is not copied to the backup.
     private static let backupLimit = 64 << 20
 
     let path: String
+    private let readers: Readers
 
-    init(_ path: String) { self.path = path }
+    package init(_ path: String, readers: Readers = .owner) { (self.path, self.readers) = (path, readers) }
 
     private var directory: String {
         guard let slash = path.lastIndex(of: "/") else { return "." }
@@ -51,7 +63,7 @@ struct DurableFile: Sendable {
     }
 
     /// Makes `content` the file's content; with `backup`, the old one is first made the content of `path`.bak.
-    func replace(with content: [UInt8], backup: Bool) throws(PlatformError) {
+    package func replace(with content: [UInt8], backup: Bool) throws(PlatformError) {
         try makeDirectory(directory)
         if backup, let old = try read(limit: DurableFile.backupLimit) {
             try DurableFile(path + ".bak").put(old, like: path)
@@ -59,10 +71,10 @@ struct DurableFile: Sendable {
         try put(content, like: path)
     }
 
-    /// Appends to the file, or leaves it as it was; nothing is synced. A new file can be read by its owner and group.
+    /// Appends to the file, or leaves it as it was; nothing is synced.
     func append(_ content: [UInt8]) throws(PlatformError) {
         try makeDirectory(directory)
-        let descriptor = open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0o640)
+        let descriptor = open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, readers.fileMode)
         guard descriptor >= 0 else { throw PlatformError("append to \(path)") }
         defer { close(descriptor) }
         // Other processes may append to it, too. Where there are no locks nothing is lost but by a full disk.
@@ -126,7 +138,7 @@ struct DurableFile: Sendable {
         // One writer per path, so one name: what a crash leaves behind is overwritten by the next write.
         let temporary = path + ".tmp"
         var status = stat()
-        let mode = stat(model, &status) == 0 ? status.st_mode & 0o777 : 0o644
+        let mode = stat(model, &status) == 0 ? status.st_mode & 0o777 : readers.fileMode
         do throws(PlatformError) {
             try writeDurably(content, to: temporary, mode: mode)
             guard Glibc.rename(temporary, path) == 0 else { throw PlatformError("replace \(path)") }
@@ -154,7 +166,7 @@ struct DurableFile: Sendable {
         if access(directory, F_OK) == 0 { return }
         let parent = DurableFile(directory).directory
         try makeDirectory(parent)
-        guard mkdir(directory, 0o755) == 0 || errno == EEXIST else {
+        guard mkdir(directory, readers.directoryMode) == 0 || errno == EEXIST else {
             throw PlatformError("make directory \(directory)")
         }
         try sync(parent)

@@ -9,11 +9,11 @@ package func environment(_ name: String) -> String? {
 }
 
 /// Makes a directory and those above it.
-package func makeDirectories(_ path: String) throws(PlatformError) {
+package func makeDirectories(_ path: String, mode: mode_t = 0o755) throws(PlatformError) {
     var prefix = path.hasPrefix("/") ? "/" : ""
     for part in path.split(separator: "/") {
         prefix += part
-        if mkdir(prefix, 0o755) != 0, errno != EEXIST {
+        if mkdir(prefix, mode) != 0, errno != EEXIST {
             throw PlatformError(
                 operation: "make directory \(prefix)", name: "errno \(errno)", message: String(cString: strerror(errno))
             )

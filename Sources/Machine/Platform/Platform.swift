@@ -76,6 +76,8 @@ public protocol ListenerHandler: AnyObject {
 }
 
 /// Files that survive a crash at any byte.
+///
+/// Only the user of the process can read a new file or directory. An existing one keeps its mode.
 public protocol FileStore: AnyObject {
     /// All bytes of a file, at most `limit`; nil when there is no such file.
     func read(_ path: String, limit: Int) throws(PlatformError) -> [UInt8]?

@@ -50,14 +50,14 @@ import Testing
             try withLoop { loop in
                 let path = directory + "/f"
                 loop.files.replace(path, with: [1], backup: false) { _ in
-                    chmod(path, 0o600)
+                    chmod(path, 0o640)
                     // Asked from inside a completion.
                     loop.files.replace(path, with: [2], backup: false) { error in
                         #expect(error == nil)
                         #expect(names(in: directory) == ["f"])
                         var status = stat()
                         stat(path, &status)
-                        #expect(status.st_mode & 0o777 == 0o600, "permissions are kept")
+                        #expect(status.st_mode & 0o777 == 0o640, "permissions are kept")
                         loop.stop()
                     }
                 }
@@ -112,7 +112,7 @@ import Testing
                 loop.files.append(path, [1]) { _ in
                     var status = stat()
                     stat(path, &status)
-                    #expect(status.st_mode & 0o777 == 0o640, "not for everybody")
+                    #expect(status.st_mode & 0o777 == 0o600, "only for its user")
                     // Renamed meanwhile: a new file is made.
                     rename(path, path + ".1")
                     loop.files.append(path, [2, 3]) { error in

@@ -33,12 +33,12 @@ struct StoreLock {
     ) throws(Failure) {
         let folder = folder(of: path)
         do throws(PlatformError) {
-            try makeDirectories(folder)
+            try makeDirectories(folder, mode: 0o700)
         } catch {
             throw .impossible("\(error)")
         }
         let name = path + ".lock"
-        var descriptor = open(name, O_RDWR | O_CREAT | O_CLOEXEC, 0o644)
+        var descriptor = open(name, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
         // Another account's: it can be locked all the same.
         if descriptor < 0 { descriptor = open(name, O_RDONLY | O_CLOEXEC) }
         guard descriptor >= 0 else { throw .impossible("open \(name): \(String(cString: strerror(errno)))") }
@@ -165,7 +165,7 @@ extension NodeOptions {
     private func copyStore(from usual: String, to path: String) -> Bool {
         guard Glibc.access(path, F_OK) != 0 else { return true }
         guard let content = try? readFile(usual, limit: kvFileLimit) else { return Glibc.access(usual, F_OK) != 0 }
-        let descriptor = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o644)
+        let descriptor = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { return false }
         defer { close(descriptor) }
         let written = content.withUnsafeBytes { write(descriptor, $0.baseAddress, $0.count) }
