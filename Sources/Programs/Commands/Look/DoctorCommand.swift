@@ -80,10 +80,11 @@ struct DoctorCommand: ParsableCommand {
             if metrics != nil { results.add(report, at: time) }
         }
         if let metrics {
-            let error: PlatformError? = try onNewLoop {
-                $0.files.replace(metrics, with: Array(results.text.utf8), backup: false, completion: $1)
+            do {
+                try DurableFile(metrics, readers: .everybody).replace(with: Array(results.text.utf8), backup: false)
+            } catch {
+                throw failUsage("--metrics: \(error)")
             }
-            if let error { throw failUsage("--metrics: \(error)") }
         }
         if !reports.allSatisfy(\.isOK) { throw ExitCode(1) }
     }
