@@ -7,7 +7,16 @@ import Platform
 /// The loop never waits for the file. While one write is under way further lines gather, up to a limit. Lines that the file
 /// does not take, for the disk is full, say, go to the node's log instead, so that none is lost as long as either works. The
 /// file is opened for each write: whoever rotates it need not tell.
+///
+/// Only the file gets the values of key-values. The node's log gets their length.
 final class AuditLog {
+    /// One record in the file's format, with its line feed.
+    private struct Line {
+        let forFile: String
+        /// Without the value of a key-value.
+        let forLog: String
+    }
+
     /// Bytes that wait for the file: thousands of lines. A disk that slow has failed.
     private static let waitingLimit = 1 << 20
     /// How long one write may take. A disk that hangs, or a pipe that nobody reads, says nothing.
@@ -25,11 +34,12 @@ final class AuditLog {
     private var path: String?
     private var logger: Logger
     private var limiter = LogLimiter()
-    /// For the file, whole, each with its line feed.
-    private var waiting: [String] = []
+    /// What `logger` formatted last, if there is a file.
+    private var formatted = ""
+    private var waiting: [Line] = []
     private var waitingBytes = 0
     /// On their way into the file, unless that took too long.
-    private var underWay: [String] = []
+    private var underWay: [Line] = []
     private var isWriting = false
     private var writingSince = Instant.zero
     private var isFailing = false
@@ -55,11 +65,11 @@ final class AuditLog {
         nonisolated(unsafe) weak let log = self
         logger = Logger(
             node: node, format: options.format, logLevel: .notice, timestamp: options.timestamp,
-            write: { log?.gather($0) })
+            write: { log?.formatted = $0 })
     }
 
     /// One request and how it ended.
-    func write(_ record: AuditRecord) { put(record.metadata) }
+    func write(_ record: AuditRecord) { put(record.metadata, value: record.value) }
 
     /// Whether one more refused request is written down. Anybody can send them: of a storm most are only counted.
     func hasRoomForRefusal() -> Bool {
@@ -70,23 +80,33 @@ final class AuditLog {
         return passes
     }
 
-    private func put(_ metadata: Logger.Metadata) {
+    private func put(_ metadata: Logger.Metadata, value: String? = nil) {
         logger.notice(Self.message, metadata: metadata)
-        if path == nil { written += 1 }
+        guard path != nil else {
+            written += 1
+            return
+        }
+        let forLog = formatted
+        if let value {
+            var metadata = metadata
+            metadata["value"] = "\(value)"
+            logger.notice(Self.message, metadata: metadata)
+        }
+        gather(Line(forFile: formatted, forLog: forLog))
     }
 
     // MARK: The file
 
-    private func gather(_ line: String) {
+    private func gather(_ line: Line) {
         if hangs {
             fail(
                 PlatformError(operation: "append to \(path ?? "")", name: "ETIMEDOUT", message: "the write is blocked"))
             flush()
             return divert([line])
         }
-        guard waitingBytes + line.utf8.count <= Self.waitingLimit else { return divert([line]) }
+        guard waitingBytes + line.forFile.utf8.count <= Self.waitingLimit else { return divert([line]) }
         waiting.append(line)
-        waitingBytes += line.utf8.count
+        waitingBytes += line.forFile.utf8.count
         writeWaiting()
     }
 
@@ -97,7 +117,7 @@ final class AuditLog {
         waitingBytes = 0
         isWriting = true
         writingSince = platform.now
-        platform.files.append(path, underWay.reduce(into: [UInt8]()) { $0 += $1.utf8 }) { [weak self] error in
+        platform.files.append(path, underWay.reduce(into: [UInt8]()) { $0 += $1.forFile.utf8 }) { [weak self] error in
             guard let self else { return }
             isWriting = false
             if let error {
@@ -126,9 +146,9 @@ final class AuditLog {
         (underWay, waiting, waitingBytes) = ([], [], 0)
     }
 
-    private func divert(_ lines: [String]) {
+    private func divert(_ lines: [Line]) {
         diverted += lines.count
-        for line in lines { log.auditLine(line) }
+        for line in lines { log.auditLine(line.forLog) }
     }
 }
 

@@ -20,6 +20,8 @@ struct AuditRecord {
     private let code: Int32
     /// What for, with secrets left out and long values cut.
     private let arguments: Logger.Metadata
+    /// The start of a key-value's value. It can be a secret, so `metadata` has only its length.
+    let value: String?
 
     init(
         _ header: borrowing CommandHeader, body: UnsafeRawBufferPointer, from origin: RequestOrigin,
@@ -31,6 +33,7 @@ struct AuditRecord {
         code = header.code
         result = refusal.map { _ in ResponseCode.noPermission }
         arguments = Self.arguments(header, body)
+        value = header.field("value").map(Self.clipped)
     }
 
     /// The response code of an answer; nil for none.
@@ -67,7 +70,7 @@ struct AuditRecord {
     ]
 
     private static let shown: [(field: StaticString, name: String)] = [
-        ("namespace", "namespace"), ("key", "key"), ("value", "value"), ("brokerName", "broker"), ("topic", "topic"),
+        ("namespace", "namespace"), ("key", "key"), ("brokerName", "broker"), ("topic", "topic"),
         ("clusterName", "cluster"),
     ]
 
@@ -78,6 +81,7 @@ struct AuditRecord {
         for (field, name) in shown {
             if let value = header.field(field) { arguments[name] = "\(clipped(value))" }
         }
+        if let value = header.field("value") { arguments["value"] = "(\(value.count) bytes)" }
         if header.code == RequestCode.updateNameServerConfig { arguments["settings"] = "\(settings(body))" }
         return arguments
     }
