@@ -42,7 +42,7 @@ final class ConfigurationReload {
     }
 
     /// At start, RocketMQ's own file may hold values that mean nothing, as with RocketMQ; now an operator waits for an answer.
-    private static func check(_ file: String) throws {
+    static func check(_ file: String) throws {
         let properties = try PropertiesFile(named: file)
         guard let (key, fault) = NamesrvProperties.faults(in: properties.text).first else { return }
         throw ConfigurationFailure("\(properties.place(of: key)): \(fault)")
