@@ -36,6 +36,7 @@ CHOICES = [
      "configuration.probes.advertisedNetworks={10.244.0.0/16,fd00::/64}"],
     ["hearsay", "configuration.gossip.mode=false", "antiAffinity=soft", "service.type=NodePort", "extraEnv[0].name=HEARSAY_LOG_LEVEL",
      "extraEnv[0].value=debug", "serviceMonitor.enabled=true", "serviceMonitor.labels.release=prometheus", "prometheusRule.enabled=true"],
+    ["hearsay", "service.type=LoadBalancer"],
     ["hearsay", "configuration.views[0].name=outside", "configuration.views[0].port=19876", "viewService.nodePorts.outside=30876",
      "configuration.views[0].default=k8s.example.com:{port}", "configuration.views[1].name=other",
      "configuration.views[1].portOffset=100", "configuration.views[1].addresses.a:0=example.com:1"],
@@ -339,6 +340,8 @@ def port_faults(container, services, spec):
         for port in service["ports"]:
             if ports.get(port["targetPort"]) != port["port"]:
                 yield "port %s of Service %s is not the pod's" % (port["name"], name)
+            if port["targetPort"] == "http" and service.get("type", "ClusterIP") != "ClusterIP":
+                yield "Service %s publishes HTTP outside the cluster" % name
     for probe in ("livenessProbe", "readinessProbe"):
         if container[probe]["httpGet"]["port"] != "http":
             yield "%s does not ask the HTTP port" % probe

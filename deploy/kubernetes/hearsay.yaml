@@ -59,6 +59,7 @@ spec:
     - {name: http, port: 9878, targetPort: http}
 ---
 # One address for any ready node: for mqadmin, http://hearsay-client:9878/rocketmq/nsaddr and the console.
+# HTTP must stay inside the cluster: to publish port 9876, add another Service with only that port.
 apiVersion: v1
 kind: Service
 metadata:

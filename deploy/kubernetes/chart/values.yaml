@@ -23,7 +23,8 @@ imagePullSecrets: []
 # rendering would generate a new key.
 gossipSecret: null
 
-# The type of the Service NAME-client: ClusterIP, NodePort or LoadBalancer.
+# The type of the Service NAME-client: ClusterIP, NodePort or LoadBalancer. Only ClusterIP includes the HTTP
+# port, which stays inside the cluster. With the other types, use NAME-0.NAME:9878.
 service:
   type: ClusterIP
 
@@ -71,7 +72,6 @@ configuration:
   # views:
   #   - name: outside
   #     port: 19876
-  #     clientsOnly: true
   #     addresses:
   #       # Map a group with fixed roles by name:id, which survives a new pod address.
   #       "broker-a:0": "k8s.example.com:30911"

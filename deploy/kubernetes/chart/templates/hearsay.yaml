@@ -29,7 +29,10 @@ spec:
   selector: {{ $labels }}
   ports:
     - {name: namesrv, port: 9876, targetPort: namesrv}
+    {{- /* A Service publishes all its ports, and HTTP must stay inside the cluster. */}}
+    {{- if eq $values.service.type "ClusterIP" }}
     - {name: http, port: 9878, targetPort: http}
+    {{- end }}
 {{- range $view, $port := $viewPorts }}
 ---
 apiVersion: v1
