@@ -64,7 +64,8 @@ package struct SettingReference {
         "views": .init(
             """
             Up to 16 address views: additional ports that return other broker addresses. Outside cluster.yaml, give \
-            the same YAML on one line. Set `clientsOnly: true` in a view that faces outside
+            the same YAML on one line. A view serves only producers and consumers, unless it has `allow` or \
+            `clientsOnly: false`
             """),
         "log.level": .init("`trace`, `debug`, `info`, `notice`, `warning`, `error` or `critical`", flag: "--log-level"),
         "log.format": .init("`text`, or `json` with one object per line", flag: "--log-format"),
@@ -184,7 +185,11 @@ package struct SettingReference {
             Up to 64 host names to accept besides the nodes' own; `*` accepts all. This check stops other websites \
             from reading the port
             """, flag: "--http-host"),
-        "tls.mode": .init("`disabled`, `permissive` or `enforcing`, as RocketMQ's `tls.server.mode`"),
+        "tls.mode": .init(
+            """
+            `disabled`, `permissive` or `enforcing`, as RocketMQ's `tls.server.mode`. With \
+            `tls.clientCertificates: require` it is `enforcing`
+            """),
         "tls.certificate": .init("PEM file with the node's certificate, followed by intermediate ones"),
         "tls.privateKey": .init("PEM file with the certificate's key"),
         "tls.passwordFile": .init("File whose first line is the key's password"),
@@ -193,9 +198,13 @@ package struct SettingReference {
             Without a certificate, generate a self-signed one, as RocketMQ does. If `false`, TLS connections are then \
             closed
             """),
-        "tls.clientCertificates": .init("Whether clients must present a certificate: `none`, `optional` or `require`"),
+        "tls.clientCertificates": .init(
+            """
+            Whether clients must present a certificate: `none`, `optional` or `require`. `require` refuses plain \
+            connections, and needs `tls.authority`
+            """),
         "tls.authority": .init(
-            "PEM file with the CAs of the clients' certificates. Without it any certificate is accepted"),
+            "PEM file with the CAs of the clients' certificates. Without it, `optional` accepts any certificate"),
         "tls.protocols": .init("List of the allowed versions: `TLSv1.2`, `TLSv1.3`. Default: both"),
         "tls.ciphers": .init(
             "List of the allowed cipher suites, by their standard names. A version without a listed suite is turned off. "
@@ -220,7 +229,8 @@ package struct SettingReference {
         "access.auditLog": .init(
             """
             File with one line per administrative request, and up to 50 refused requests per second. Nodes can share \
-            it; rotate it by renaming. Without it the lines go to the log, at any log level
+            it; rotate it by renaming. Without it the lines go to the log, at any log level, without the values of \
+            key-values
             """),
         "nameserver.orderMessageEnable": .init("Put `ORDER_TOPIC_CONFIG` into routes"),
         "nameserver.returnOrderTopicConfigToBroker": .init("Answer registrations with `ORDER_TOPIC_CONFIG`"),
