@@ -11,7 +11,7 @@ public final class TestAuthority {
     public init(_ name: String) {
         self.name = name
         certificate = TestAuthority.sign(
-            subject: name, key: key, issuer: nil, issuerKey: key, days: 30, isAuthority: true)
+            subject: name, key: key, issuer: nil, issuerKey: key, days: 30, names: nil)
     }
 
     deinit {
@@ -20,11 +20,13 @@ public final class TestAuthority {
     }
 
     /// A node's three files; `days` < 0 is a certificate that has expired.
-    public func issue(_ node: String, days: Int = 30) -> Certificates {
+    ///
+    /// - Parameter names: the subject's alternative names, as in OpenSSL's configuration.
+    public func issue(_ node: String, names: String = "IP:127.0.0.1", days: Int = 30) -> Certificates {
         let nodeKey = TestAuthority.makeKey()
         defer { EVP_PKEY_free(nodeKey) }
         let issued = TestAuthority.sign(
-            subject: node, key: nodeKey, issuer: certificate, issuerKey: key, days: days, isAuthority: false)
+            subject: node, key: nodeKey, issuer: certificate, issuerKey: key, days: days, names: names)
         defer { X509_free(issued) }
         return Certificates(
             certificate: CredentialFile(
@@ -36,8 +38,10 @@ public final class TestAuthority {
     }
 
     /// The same as files: `ns-1.pem`, `ns-1.key`, and the authority's own under its name.
-    public func issue(_ node: String, days: Int = 30, into directory: TemporaryDirectory) throws {
-        let files = issue(node, days: days)
+    public func issue(
+        _ node: String, names: String = "IP:127.0.0.1", days: Int = 30, into directory: TemporaryDirectory
+    ) throws {
+        let files = issue(node, names: names, days: days)
         for file in [files.authority, files.certificate, files.privateKey] {
             try directory.write(String(decoding: file.bytes, as: UTF8.self), to: file.name)
         }
@@ -58,9 +62,10 @@ public final class TestAuthority {
         return key!
     }
 
+    /// - Parameter names: nil for an authority.
     private static func sign(
         subject: String, key: OpaquePointer, issuer: OpaquePointer?, issuerKey: OpaquePointer, days: Int,
-        isAuthority: Bool
+        names: String?
     ) -> OpaquePointer {
         let certificate = X509_new()!
         X509_set_version(certificate, 2)
@@ -71,11 +76,10 @@ public final class TestAuthority {
         X509_NAME_add_entry_by_txt(
             X509_get_subject_name(certificate), "CN", Int32(MBSTRING_UTF8), subject, -1, -1, 0)
         X509_set_issuer_name(certificate, X509_get_subject_name(issuer ?? certificate))
-        if isAuthority {
-            let constraint = X509V3_EXT_conf_nid(nil, nil, NID_basic_constraints, "critical,CA:TRUE")
-            X509_add_ext(certificate, constraint, -1)
-            X509_EXTENSION_free(constraint)
-        }
+        let kind = names == nil ? NID_basic_constraints : NID_subject_alt_name
+        let added = X509V3_EXT_conf_nid(nil, nil, kind, names ?? "critical,CA:TRUE")
+        precondition(X509_add_ext(certificate, added, -1) == 1)
+        X509_EXTENSION_free(added)
         precondition(X509_sign(certificate, issuerKey, EVP_sha256()) > 0)
         return certificate
     }

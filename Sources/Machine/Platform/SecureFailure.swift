@@ -20,6 +20,8 @@ public enum SecureFailure: Error, Hashable, Sendable {
     case noPeerCertificate
     /// We do not accept the peer's certificate, for this reason.
     case peerCertificate(String)
+    /// A client of the remoting protocol cannot verify the server's certificate, for this reason.
+    case unverifiedServer(String)
     /// The peer does not accept our certificate, for this reason.
     case certificateRefused(String)
     /// The peer speaks only versions of TLS that we do not.
@@ -34,12 +36,18 @@ public enum SecureFailure: Error, Hashable, Sendable {
     case failed(String)
 }
 
+/// A stream whose server may be unverified.
+package protocol VerifyingStream {
+    /// Why requests on this open stream must not be signed; nil if they may be.
+    var objectionToSigning: SecureFailure? { get }
+}
+
 extension SecureFailure {
     /// Whether the two sides answered each other and do not fit together: the peer is up, and trying again does not help.
     public var isRefusal: Bool {
         switch self {
         case .notTLS, .unknownKey, .noKeyOffered, .keyRefused, .certificateInsteadOfKey, .noPeerCertificate,
-            .peerCertificate, .certificateRefused, .version:
+            .peerCertificate, .unverifiedServer, .certificateRefused, .version:
             true
         // A proxy, or a kernel, may have answered for a peer that is down.
         case .handshakeTimeout, .handshakeTooLong, .peerLeft, .damaged, .truncated, .tooMuchUnread, .failed: false
@@ -71,6 +79,9 @@ extension SecureFailure: CustomStringConvertible {
                 + "preSharedKeys"
         case .peerCertificate(let reason):
             "the peer's certificate is not accepted (\(reason)): it must be issued by a CA in this node's authority file"
+        case .unverifiedServer(let reason):
+            "the server's TLS certificate cannot be verified (\(reason)): it must have the name or address that you "
+                + "use, and its CA must be in --tls-authority; or use --tls-insecure instead"
         case .certificateRefused(let reason):
             "the peer does not accept this node's certificate (\(reason)): it must be issued by a CA in the "
                 + "peer's authority file"

@@ -40,7 +40,8 @@ public struct RemotingConnectionOptions: Sendable {
     public var callLimit = 65_536
     /// Whether a call that times out closes the connection, as RocketMQ's clients do, so that the next use starts afresh.
     public var closesOnTimeout = true
-    /// Called for each request before it leaves; nil = requests are not signed.
+    /// Called for each request before it leaves; nil = requests are not signed. Requests to an unverified TLS server are not
+    /// signed either, unless `ClientCredentials.signsUnverified` is set.
     public var sign: RequestSigner?
     /// Limits of the stream below.
     public var stream = StreamOptions()

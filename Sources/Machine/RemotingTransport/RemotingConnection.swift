@@ -22,6 +22,9 @@ public final class RemotingConnection {
     /// Whether somebody waits for an answer.
     public var hasCalls: Bool { !calls.isEmpty }
 
+    /// Added to the remark of an access refusal, with the reason, if the request's signature was left out.
+    package static let unsignedNote = "the request was not signed, because "
+
     private struct PendingCall {
         var deadline: Instant
         var completion: (Result<RemotingCommand, RemotingCallError>) -> Void
@@ -33,6 +36,8 @@ public final class RemotingConnection {
     private var calls: [Int32: PendingCall] = [:]
     private var nextOpaque: Int32 = 1
     private var unsent = ByteWriter()
+    /// Requests that wait for the connection, because only then it is known whether they may be signed.
+    private var unsigned: [RemotingCommand] = []
     private lazy var deadlines = platform.makeTimer { [weak self] in self?.failOverdueCalls() }
     private var armed = Instant.distantFuture
 
@@ -83,11 +88,15 @@ public final class RemotingConnection {
     public func close() { end(.local, notify: false) }
 
     private func transmit(_ command: RemotingCommand) {
-        var command = command
-        options.sign?(&command)
-        command.encode(into: &unsent)
+        if options.sign == nil || isOpen { encode(command) } else { unsigned.append(command) }
         guard let link else { return connect() }
         if link.isOpen { flush(link) }
+    }
+
+    private func encode(_ command: RemotingCommand) {
+        var command = command
+        if link?.objectionToSigning == nil { options.sign?(&command) }
+        command.encode(into: &unsent)
     }
 
     private func flush(_ link: Link) {
@@ -106,6 +115,7 @@ public final class RemotingConnection {
 
     fileprivate func opened(_ link: Link) {
         guard link === self.link else { return }
+        exchange(&unsigned, with: []).forEach(encode)
         onOpen?()
         if link === self.link { flush(link) }
     }
@@ -114,6 +124,10 @@ public final class RemotingConnection {
         guard command.isResponse else {
             onRequest?(command)
             return
+        }
+        var command = command
+        if options.sign != nil, let objection = link?.objectionToSigning, command.isAccessRefusal {
+            command.remark = "\(command.remark ?? "refused"); \(Self.unsignedNote)\(objection)"
         }
         // An answer nobody waits for came after its timeout, or was never asked for.
         calls.removeValue(forKey: command.opaque)?.completion(.success(command))
@@ -146,6 +160,7 @@ public final class RemotingConnection {
         old?.owner = nil
         old?.stream?.close()
         unsent.removeAll()
+        unsigned.removeAll()
     }
 
     private func arm(_ deadline: Instant) {
@@ -178,16 +193,25 @@ public final class RemotingConnection {
     }
 }
 
+extension RemotingCommand {
+    /// Whether this answer is a refusal by access control. Brokers with ACL 1.0 use the general error code for it.
+    package var isAccessRefusal: Bool {
+        code == ResponseCode.noPermission || remark?.contains("AclException") == true
+    }
+}
+
 /// One life of the connection. Callbacks of an earlier life find no owner any more.
 private final class Link: StreamHandler {
     weak var owner: RemotingConnection?
     var stream: (any ByteStream)?
     var isOpen = false
+    var objectionToSigning: SecureFailure?
 
     init(owner: RemotingConnection) { self.owner = owner }
 
     func streamOpened(_ stream: any ByteStream) {
         isOpen = true
+        objectionToSigning = (stream as? any VerifyingStream)?.objectionToSigning
         owner?.opened(self)
     }
 

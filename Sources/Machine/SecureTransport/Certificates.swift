@@ -75,7 +75,7 @@ private func refusal(_ file: CredentialFile, _ reason: String) -> SecureTranspor
 }
 
 /// The certificates of a PEM file, at least one; the caller frees them.
-private func readCertificates(_ file: CredentialFile) throws(SecureTransportError) -> [OpaquePointer] {
+func readCertificates(_ file: CredentialFile) throws(SecureTransportError) -> [OpaquePointer] {
     ERR_clear_error()
     var certificates: [OpaquePointer] = []
     file.bytes.withoutTextMark.withUnsafeBytes { bytes in

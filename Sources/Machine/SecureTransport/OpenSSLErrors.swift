@@ -29,7 +29,8 @@ extension TLSEngine {
             return .damaged
         case SSL_R_CERTIFICATE_VERIFY_FAILED:
             if context.keys != nil { return .certificateInsteadOfKey }
-            return .peerCertificate(String(cString: X509_verify_cert_error_string(SSL_get_verify_result(ssl))))
+            return context.verification == nil
+                ? .peerCertificate(verificationError) : .unverifiedServer(verificationError)
         case SSL_R_PEER_DID_NOT_RETURN_A_CERTIFICATE:
             return .noPeerCertificate
         case SSL_R_UNSUPPORTED_PROTOCOL, SSL_R_WRONG_SSL_VERSION, SSL_R_BAD_PROTOCOL_VERSION_NUMBER:

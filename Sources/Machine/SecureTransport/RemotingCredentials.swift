@@ -39,12 +39,22 @@ public struct ServerCredentials: Sendable {
 
 /// What a client of the remoting protocol shows, and whom it trusts.
 public struct ClientCredentials: Sendable {
-    /// Who must have issued the server's certificate; nil takes any, as RocketMQ does with `tls.client.authServer=false`.
+    /// Who must have issued the server's certificate, which must also have the dialled host name or IP address. Nil connects
+    /// to any server, as RocketMQ does with `tls.client.authServer=false`, and leaves it unverified.
     public var authority: CredentialFile?
+    /// Whether requests to an unverified server are signed. Default false, because that server could replay the signature.
+    public var signsUnverified = false
+    /// A cluster's `tls.certificate`. Its first certificate is trusted at any address, also when it has expired, because one
+    /// certificate may serve all nodes. The others count as authorities.
+    package var nodeCertificate: CredentialFile?
+    /// A cluster's `tls.authority`, which is trusted in addition to `authority`.
+    package var nodeAuthority: CredentialFile?
+    /// Whether a server that fails verification is still used, as an unverified one. Default false.
+    package var acceptsUnverified = false
     /// The client's own certificate and key, for servers that ask; nil shows none.
     public var identity: (certificate: CredentialFile, privateKey: CredentialFile, password: String?)?
 
-    /// A client that trusts any server and shows nothing.
+    /// A client that verifies no server and has no certificate.
     public init() {}
 }
 
@@ -75,7 +85,7 @@ extension TLSContext {
         try demandCertificate(demand, from: credentials.authority)
     }
 
-    /// A client's side of the remoting port: TLS 1.2 and 1.3. As RocketMQ's clients it does not look at host names.
+    /// A client's side of the remoting port: TLS 1.2 and 1.3.
     ///
     /// - Throws: what is wrong with one of the files.
     public convenience init(client credentials: ClientCredentials) throws(SecureTransportError) {
@@ -83,7 +93,7 @@ extension TLSContext {
         if let (certificate, privateKey, password) = credentials.identity {
             try show(certificate, privateKey, password: password, allowsShortKeys: true)
         }
-        try demandCertificate(SSL_VERIFY_PEER, from: credentials.authority)
+        verification = try ServerVerification(credentials, for: self)
     }
 
     private func demandCertificate(_ demand: Int32, from authority: CredentialFile?) throws(SecureTransportError) {

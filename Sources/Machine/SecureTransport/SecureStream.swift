@@ -88,8 +88,19 @@ public final class SecureStream: ByteStream {
         on platform: any Platform, to address: Address, timeout: Duration, options: StreamOptions = .init(),
         context: TLSContext, secure: SecureOptions = .init(), handler: any StreamHandler
     ) -> SecureStream {
+        connect(
+            on: platform, to: address, host: address.host, timeout: timeout, options: options, context: context,
+            secure: secure, handler: handler)
+    }
+
+    /// - Parameter host: the name or IP address that the server's certificate must have.
+    static func connect(
+        on platform: any Platform, to address: Address, host: String, timeout: Duration, options: StreamOptions,
+        context: TLSContext, secure: SecureOptions = .init(), handler: any StreamHandler
+    ) -> SecureStream {
         precondition(context.side == .client, "a server's context to dial with")
         let stream = SecureStream(platform, context, secure, outer: Unconnected(), inner: handler)
+        stream.engine.expect(host: host)
         stream.outer = platform.connect(to: address, timeout: timeout, options: options, handler: stream)
         return stream
     }

@@ -10,6 +10,8 @@ public final class SecuredPlatform: ForwardingPlatform {
     private var client: TLSContext
     private var credentials: ClientCredentials?
     private let server: TLSContext?
+    /// For addresses that the caller has resolved itself: the host name that the server's certificate must have.
+    package var hostNames: [Address: String] = [:]
 
     /// - Parameters:
     ///   - client: of the client's side.
@@ -29,8 +31,10 @@ public final class SecuredPlatform: ForwardingPlatform {
         to address: Address, timeout: Duration, options: StreamOptions, handler: any StreamHandler
     ) -> any ByteStream {
         renewClient()
+        renewNodeCertificate()
         return SecureStream.connect(
-            on: base, to: address, timeout: timeout, options: options, context: client, handler: handler)
+            on: base, to: address, host: hostNames[address] ?? address.host, timeout: timeout, options: options,
+            context: client, handler: handler)
     }
 
     /// Certificates expire while programs run. Files that cannot be used, as those half written, are tried again with the next
@@ -42,6 +46,15 @@ public final class SecuredPlatform: ForwardingPlatform {
             certificate.bytes != old.certificate.bytes, privateKey.bytes != old.privateKey.bytes
         else { return }
         renewed.identity = (certificate, privateKey, old.password)
+        if let context = try? TLSContext(client: renewed) { (client, credentials) = (context, renewed) }
+    }
+
+    /// Nodes reload their certificate, so a command that runs for long must trust the new one.
+    private func renewNodeCertificate() {
+        guard var renewed = credentials, let old = renewed.nodeCertificate,
+            let certificate = try? CredentialFile(reading: old.name, from: base.files), certificate.bytes != old.bytes
+        else { return }
+        renewed.nodeCertificate = certificate
         if let context = try? TLSContext(client: renewed) { (client, credentials) = (context, renewed) }
     }
 

@@ -44,6 +44,8 @@ public final class TLSContext: @unchecked Sendable {
     private(set) var keys: KeyTable?
     /// Nil unless the certificate is a generated ECDSA one. Set once, by `init`.
     var rsaFallback: RSAFallback?
+    /// Nil unless this is a client of the remoting protocol. Set once, by `init`.
+    var verification: ServerVerification?
     /// Called after a handshake has made an RSA key. Only for a context that one thread uses.
     package var onFallbackKey: (() -> Void)?
 
