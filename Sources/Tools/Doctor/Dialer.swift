@@ -43,7 +43,7 @@ package struct Dialer {
             FirstContact(first, to: address, on: platform, timeout: timeout) { outcome in
                 if case .failure(let failure) = outcome, failure != .closed { return done(outcome) }
                 guard secured != nil else { return done(outcome) }
-                ask(address, [request.harmlessAtAnyPort]) { done($0[0].mapError { .tls($0.description) }) }
+                ask(address, [request.harmlessAtAnyPort]) { done($0[0].mapError(PortFailure.init(withTLS:))) }
             }
         }
     }

@@ -148,6 +148,9 @@ package struct DoctorReport: Encodable {
         let whose = parts.count > 1 && !failing.isEmpty ? " of \(listed(failing))" : ""
         let harm = group == nil ? "producers\(whose) keep failing" : "the group does not consume all messages"
         if !failing.isEmpty { return lines + ["Verdict: critical, because \(harm)"] }
+        if path.servers.contains(where: \.isUnverified) {
+            return lines + ["Verdict: a warning, because the routes of an unverified NameServer were not checked"]
+        }
         let client = group == nil ? "producers" : "the group"
         return lines + (isOK ? [] : ["Verdict: a warning, because the failed steps do not stop \(client)"])
     }

@@ -13,18 +13,23 @@ package struct Examination {
     /// Its route stands in for that of a topic which a broker may create. Asking for it puts no topic in use at any server.
     static let defaultTopic = "TBW102"
 
+    /// For brokers.
     private let dialer: Dialer
+    private let serverDialer: Dialer
     private let sends: Bool
 
     /// - Parameters:
-    ///   - secured: the same platform with TLS; nil without TLS.
+    ///   - secured: the same platform with TLS, for each kind of server; nil without TLS.
     ///   - sends: whether each master of a producer gets a test message. Otherwise nothing is written.
     package init(
-        platform: any Platform, secured: (any Platform)? = nil, sign: RequestSigner? = nil, timeout: Duration,
+        platform: any Platform, secured: (nameServers: any Platform, brokers: any Platform)? = nil,
+        sign: RequestSigner? = nil, timeout: Duration,
         lookUp: Dialer.NameLookup? = nil, sends: Bool = false
     ) {
         self.sends = sends
-        dialer = Dialer(platform: platform, secured: secured, sign: sign, timeout: timeout, lookUp: lookUp)
+        dialer = Dialer(platform: platform, secured: secured?.brokers, sign: sign, timeout: timeout, lookUp: lookUp)
+        serverDialer = Dialer(
+            platform: platform, secured: secured?.nameServers, sign: sign, timeout: timeout, lookUp: lookUp)
     }
 
     /// Calls back with one report for each question.
@@ -73,7 +78,7 @@ package struct Examination {
     private func walk(
         _ list: ClientList, _ questions: [Question], _ fullDisks: FullDisks, _ done: @escaping (PathFacts) -> Void
     ) {
-        let (survey, topics) = (ServerSurvey(dialer: dialer), Set(questions.flatMap(\.legalTopics)).sorted())
+        let (survey, topics) = (ServerSurvey(dialer: serverDialer), Set(questions.flatMap(\.legalTopics)).sorted())
         let coversAllGroups = questions.contains(where: \.topics.isEmpty)
         let consumed = Set(questions.filter { $0.group != nil }.flatMap(\.legalTopics)).sorted()
         inBatches(list.addresses) { (address, done: @escaping (ServerFacts) -> Void) in

@@ -68,16 +68,23 @@ private final class TargetAccess: ClusterAccess {
     private(set) var target: ClusterTarget?
     private let admin: AdminOptions
     private let named: NamedNodes
+    private let security: ConnectionSecurity
     private let start = ContinuousClock.now
 
-    init(_ admin: AdminOptions) throws { (self.admin, named) = (admin, try admin.nodes.nameServers.named()) }
+    init(_ admin: AdminOptions) throws {
+        let options = admin.nodes.nameServers
+        (self.admin, named) = (admin, try options.named())
+        security = try ConnectionSecurity(options.tls, options.signing, file: named.file)
+    }
 
     var elapsed: Duration { ContinuousClock.now - start }
 
     func sleep(_ duration: Duration) { usleep(UInt32(clamping: duration.wholeNanoseconds / 1_000 + 1)) }
 
     func findNameServers() throws -> [(name: String, address: Address, isHearsay: Bool)] {
-        let found = try ClusterTarget(admin.nodes, timeout: admin.timeout, willWiden: true, named: named).widened()
+        let found = try ClusterTarget(
+            admin.nodes, timeout: admin.timeout, willWiden: true, named: named, security: security
+        ).widened()
         target = found
         return found.nodes.map { ($0.name, $0.address, $0.introduction != nil) }
     }
@@ -88,10 +95,10 @@ private final class TargetAccess: ClusterAccess {
 
     func dial<Value>(_ task: (Dialer, @escaping (Value) -> Void) -> Void) throws -> Value {
         guard let target else { preconditionFailure("brokers are known only from NameServers") }
-        let (run, options) = (try SurveyRun(target, nodes: []), target.options.nameServers)
+        let run = try SurveyRun(target, nodes: [])
         let dialer = Dialer(
-            platform: run.loop, secured: options.tls.tls ? run.client.platform : nil,
-            sign: try options.signing.signer(), timeout: target.timeout, lookUp: NameWait(on: run.loop).lookUp)
+            platform: run.loop, secured: security.usesTLS ? try security.brokers(over: run.loop) : nil,
+            sign: security.sign, timeout: target.timeout, lookUp: NameWait(on: run.loop).lookUp)
         return run.result { task(dialer, $1) }
     }
 }

@@ -59,12 +59,14 @@ struct BrokerCommand: ParsableCommand {
 
     func run() throws {
         var options = try options()
-        options.sign = try signing.signer()
+        let security = try ConnectionSecurity(tls, signing)
+        options.sign = security.sign
         let printer = BrokerPrinter(isJSON: json)
         ProgramOutput.neverWait { printer.lost($0) }
         do {
             let loop = try EventLoop()
-            let broker = try StandInBroker(platform: try tls.platform(over: loop, serves: true), options: options)
+            let platform = try security.platform(over: loop, nameServers: options.nameServers, serves: true)
+            let broker = try StandInBroker(platform: platform, options: options)
             broker.onEvent = { printer.print($0) }
             var isStopping = false
             let stop = {

@@ -51,12 +51,13 @@ struct ConsumeCommand: ParsableCommand {
         }
         var options = RouteClientOptions()
         options.pollInterval = poll.duration
-        options.sign = try nameServers.signing.signer()
-        let addresses = try nameServers.addresses()
+        let (addresses, security) = try nameServers.addressesAndSecurity()
+        options.sign = security.sign
         do {
             let loop = try EventLoop()
             let client = RouteClient(
-                platform: try nameServers.tls.platform(over: loop), nameServers: addresses, options: options,
+                platform: try security.platform(over: loop, nameServers: addresses), nameServers: addresses,
+                options: options,
                 seed: .random(in: .min ... .max))
             let session = ConsumeSession(self, client: client, loop: loop)
             try session.run()

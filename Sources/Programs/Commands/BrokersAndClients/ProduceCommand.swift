@@ -41,10 +41,10 @@ struct ProduceCommand: ParsableCommand {
 
     func run() throws {
         try check()
-        let addresses = try nameServers.addresses()
+        let (addresses, security) = try nameServers.addressesAndSecurity()
         var options = RouteClientOptions()
         options.avoidsFaults = !noAvoidance
-        options.sign = try nameServers.signing.signer()
+        options.sign = security.sign
         options.pollInterval = poll.duration
         var policy = SendPolicy()
         policy.retryLimit = retries
@@ -55,7 +55,8 @@ struct ProduceCommand: ParsableCommand {
         do {
             let loop = try EventLoop()
             let client = RouteClient(
-                platform: try nameServers.tls.platform(over: loop), nameServers: addresses, options: options,
+                platform: try security.platform(over: loop, nameServers: addresses), nameServers: addresses,
+                options: options,
                 seed: seed ?? .random(in: .min ... .max))
             let pacing = ProducePacing(
                 count: count == 0 ? nil : count, rate: rate, concurrency: concurrency, now: loop.now)

@@ -62,13 +62,15 @@ struct DoctorCommand: ParsableCommand {
         guard namesrv.isEmpty || config == nil else {
             throw failUsage("--namesrv and --config cannot be used together")
         }
-        let (questions, list, sign) = (try questions(), ClientList(try listText()), try signing.signer())
+        let (questions, (text, file)) = (try questions(), try nameServers())
+        let (list, security) = (ClientList(text), try ConnectionSecurity(tls, signing, file: file))
         var results = DoctorMetrics(after: try previousMetrics())
         let (reports, time): ([DoctorReport], WallTime) = try onNewLoop { loop, done in
-            let secured = tls.tls ? try tls.platform(over: loop) : nil
+            let secured =
+                security.usesTLS ? (try security.nameServers(over: loop), try security.brokers(over: loop)) : nil
             let names = NameWait(on: loop)
             Examination(
-                platform: loop, secured: secured, sign: sign, timeout: timeout.duration, lookUp: names.lookUp,
+                platform: loop, secured: secured, sign: security.sign, timeout: timeout.duration, lookUp: names.lookUp,
                 sends: send
             ).run(
                 list, questions, fullDisks: results.fullDisks, unready: results.unready,
@@ -132,10 +134,11 @@ struct DoctorCommand: ParsableCommand {
         return (try? readFile(metrics, limit: min(Int(status.st_size), DoctorMetrics.byteLimit))) ?? []
     }
 
-    private func listText() throws -> String {
-        if !namesrv.isEmpty { return namesrv.joined(separator: ";") }
-        if config == nil, let list = environment("NAMESRV_ADDR"), !list.isEmpty { return list }
-        return try (config.map(NamedNodes.init(file:)) ?? NamedNodes.found()).nodes.map(\.address.description).joined(
-            separator: ";")
+    /// The list as a client would have it, and the cluster.yaml that it comes from.
+    private func nameServers() throws -> (list: String, file: ClusterConfiguration?) {
+        if !namesrv.isEmpty { return (namesrv.joined(separator: ";"), nil) }
+        if config == nil, let list = environment("NAMESRV_ADDR"), !list.isEmpty { return (list, nil) }
+        let named = try config.map(NamedNodes.init(file:)) ?? NamedNodes.found()
+        return (named.nodes.map(\.address.description).joined(separator: ";"), named.file)
     }
 }

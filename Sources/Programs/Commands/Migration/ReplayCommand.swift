@@ -68,9 +68,10 @@ struct ReplayCommand: ParsableCommand {
         if case .times(let times) = speed { options.speed = times } else { options.speed = nil }
         options.timeout = timeout.duration
         options.skip = skip.duration
-        options.sign = try signing.signer()
+        let security = try ConnectionSecurity(tls, signing)
+        options.sign = security.sign
         allowOpenFiles(65_536)
-        let report = try report(target, options)
+        let report = try report(target, options, security)
         if json {
             printJSON(report)
         } else {
@@ -79,12 +80,14 @@ struct ReplayCommand: ParsableCommand {
         if report.exitStatus != 0 { throw ExitCode(report.exitStatus) }
     }
 
-    private func report(_ target: Address, _ options: ReplayOptions) throws -> ReplayReport {
+    private func report(_ target: Address, _ options: ReplayOptions, _ security: ConnectionSecurity) throws
+        -> ReplayReport
+    {
         do {
             let loop = try EventLoop()
             var report: ReplayReport?
             let replay = Replay(
-                platform: try tls.platform(over: loop), target: target,
+                platform: try security.nameServers(over: loop), target: target,
                 reader: try RecordingReader(RecordingFile(reading: file)), options: options
             ) {
                 report = $0

@@ -69,9 +69,12 @@ struct ShadowCommand: LongRunningCommand {
         } catch {
             throw failUsage(error)
         }
+        let security = try ConnectionSecurity(tls, signing)
+        var options = options
+        options.sign = security.sign
         var report: ShadowReport?
         let shadow = Shadow(
-            platform: try tls.platform(over: loop), reference: reference, candidate: candidate, options: options
+            platform: try security.nameServers(over: loop), reference: reference, candidate: candidate, options: options
         ) {
             report = $0
             loop.stop()
@@ -118,7 +121,6 @@ struct ShadowCommand: LongRunningCommand {
         options.duration = duration?.duration
         options.timeout = timeout.duration
         options.comparesBytes = bytes
-        options.sign = try signing.signer()
         options.namespaces += namespaces.flatMap { namesListed(in: $0) }.filter { $0 != ShadowOptions.orderNamespace }
         switch topics {
         case "all": break

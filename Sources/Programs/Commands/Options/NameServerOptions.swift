@@ -32,8 +32,11 @@ struct NameServerOptions: ParsableArguments {
         return try NamedNodes.found()
     }
 
-    /// At least one address, or exit status 2.
-    func addresses() throws -> [Address] { try named().nodes.map(\.address) }
+    /// At least one address, and how to connect; or exit status 2.
+    func addressesAndSecurity() throws -> ([Address], ConnectionSecurity) {
+        let named = try named()
+        return (named.nodes.map(\.address), try ConnectionSecurity(tls, signing, file: named.file))
+    }
 }
 
 /// The value of `--topics` when it is neither `all` nor `none`; ends with exit status 2 when it names nothing.

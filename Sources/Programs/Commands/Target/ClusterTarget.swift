@@ -21,7 +21,10 @@ struct ClusterTarget {
     let timeout: Duration
     /// The cluster.yaml that names the nodes, if one does.
     let file: ClusterConfiguration?
+    let security: ConnectionSecurity
     let tlsGuard: TLSGuard
+    /// The name that each address was resolved from, if the name has several. Certificates are checked against it.
+    private(set) var hostNames: [Address: String] = [:]
     private var membership = Membership([])
     private var hasFollowed = false
 
@@ -33,16 +36,24 @@ struct ClusterTarget {
     /// - Parameters:
     ///   - willWiden: whether the command goes on to `widened`, and reports for itself what that leaves out.
     ///   - named: the nodes that the options name, if the caller has read them already.
-    init(_ options: TargetOptions, timeout: TimeArgument, willWiden: Bool = false, named: NamedNodes? = nil) throws {
+    ///   - security: the same for how to connect to them.
+    init(
+        _ options: TargetOptions, timeout: TimeArgument, willWiden: Bool = false, named: NamedNodes? = nil,
+        security: ConnectionSecurity? = nil
+    ) throws {
         guard timeout.duration > .zero else { throw failUsage("--timeout must be above 0") }
         let named = try named ?? options.nameServers.named()
         var options = options
         if named.isGuessed { options.allNodes = true }
-        if named.file?.tls.mode == .enforcing { options.nameServers.tls.tls = true }
+        self.security =
+            try security ?? ConnectionSecurity(options.nameServers.tls, options.nameServers.signing, file: named.file)
         (self.options, self.timeout, file) = (options, timeout.duration, named.file)
         tlsGuard = TLSGuard(trusting: named.file == nil ? [] : named.nodes.map(\.address))
         let byAddress = resolve(named.nodes)
         let resolved = file == nil ? byAddress : named.nodes.map { [$0] }
+        for (node, found) in zip(named.nodes, resolved) where found.count > 1 {
+            for one in found { hostNames[one.address] = node.address.host }
+        }
         var found = try introduce(Array(resolved.joined()), endsEarly: !willWiden && !options.allNodes)[...]
         membership = Membership(zip(named.nodes, resolved).map { ($0, $1.map { _ in found.removeFirst() }) })
         if options.allNodes { try follow() }
@@ -69,17 +80,16 @@ struct ClusterTarget {
             let names = enumeration(shortened(leftOut.map(\.label)))
             return leftOut.isEmpty ? [] : ["this leaves out \(names); add --all-nodes for the whole cluster"]
         }
-        let hint =
-            signsEverywhere || (try? options.nameServers.signing.signer()) == nil
-            ? "" : "; --all-nodes signs requests to it"
+        let hint = signsEverywhere || security.sign == nil ? "" : "; --all-nodes signs requests to it"
         return leftOut.map {
             "\($0.label) cannot be reached or identified from here"
+                + (security.verifiesNameServers ? ", or its TLS certificate cannot be verified" : "")
                 + ($0.connectedMode == nil ? "" : ", but gossips with its peers") + hint
         }
     }
 
     /// A signature can be replayed, so it goes to a reported address only if the user or a certificate vouches for that.
-    var signsEverywhere: Bool { options.allNodes || options.nameServers.tls.tlsAuthority != nil }
+    var signsEverywhere: Bool { options.allNodes || security.verifiesNameServers }
 
     /// One node for each address of each name. Slow answers are kept, so that connections need not wait for DNS again.
     private func resolve(_ named: [Membership.Node]) -> [[Membership.Node]] {

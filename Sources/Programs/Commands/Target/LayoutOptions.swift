@@ -28,6 +28,7 @@ package struct LayoutOptions: ParsableArguments {
             ("--secret-key-file", signing.secretKeyFile),
         ]
         return values.flatMap { name, value in value.map { [name, $0] } ?? [] } + (tls.tls ? ["--tls"] : [])
+            + (tls.tlsInsecure ? ["--tls-insecure"] : [])
     }
 
     /// Reads the named nodes and those that they report.

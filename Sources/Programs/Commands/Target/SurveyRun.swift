@@ -11,17 +11,18 @@ struct SurveyRun {
 
     /// The nodes and the timeout are the target's, unless they are given.
     init(_ target: ClusterTarget, nodes: [Membership.Node]? = nil, timeout: Duration? = nil) throws {
-        let (nameServers, nodes) = (target.options.nameServers, nodes ?? target.nodes)
+        let (security, nodes) = (target.security, nodes ?? target.nodes)
         do {
             loop = try EventLoop()
         } catch {
             throw failUsage(error)
         }
         client = ClusterClient(
-            platform: try nameServers.tls.platform(over: loop), nodes: nodes.map { ($0.name, $0.address) },
-            timeout: timeout ?? target.timeout, sign: try nameServers.signing.signer(),
+            platform: try security.nameServers(over: loop, hostNames: target.hostNames),
+            nodes: nodes.map { ($0.name, $0.address) },
+            timeout: timeout ?? target.timeout, sign: security.sign,
             unsigned: nodes.filter { $0.isReported && !target.signsEverywhere }.map(\.address))
-        guard nameServers.tls.tls else { return }
+        guard security.usesTLS else { return }
         client.beforeDial = { [loop, timeout = client.timeout, tlsGuard = target.tlsGuard] address, done in
             tlsGuard.check(address, on: loop, timeout: timeout, done)
         }

@@ -24,10 +24,13 @@ struct ClientVerdict {
     var fails: Bool {
         if unreadyRuns != nil { return true }
         if question.legalTopics != question.topics || group?.failsToConsume == true { return true }
+        // Clients may accept a certificate that this command cannot verify.
+        let mayHaveServer = path.servers.contains { list.forJava.contains($0.address) && $0.isUnverified }
         return question.topicsOrAll.contains { topic in
             let servers = path.servers.filter { list.forJava.contains($0.address) && $0.isInService(for: topic) }
             // A client stays with a NameServer that answers, so a wrong answer of one is enough.
-            return servers.isEmpty || servers.contains { fails(topic, at: $0) }
+            return servers.isEmpty && !mayHaveServer
+                || servers.contains { fails(topic, at: $0) }
         }
     }
 

@@ -124,7 +124,7 @@ struct BrokerCheck {
     private static func verdict(on denial: Denial) -> Verdict {
         switch denial {
         case .lacks: .notChecked("it answers, but \(denial.text)")
-        case .noCredentials, .other: .unanswered("it answers, but \(denial.text)")
+        case .noCredentials, .unverified, .other: .unanswered("it answers, but \(denial.text)")
         case .rejected:
             .failed(denial.text, fix: "correct the access key and the secret key, or the account on this broker")
         }

@@ -1,6 +1,7 @@
 import Basics
 import Platform
 import Remoting
+import RemotingTransport
 
 /// Why an address has given no answer in RocketMQ's protocol.
 package enum PortFailure: Error, Equatable {
@@ -15,6 +16,15 @@ package enum PortFailure: Error, Equatable {
     case closed
     case http, grpc, replication, otherProtocol
     case tls(String)
+    /// This command cannot verify the certificate. Clients may still accept it.
+    case unverified(String)
+
+    init(withTLS error: RemotingCallError) {
+        self =
+            if case .closed(.secure(.unverifiedServer(let reason))) = error { .unverified(reason) } else {
+                .tls(error.description)
+            }
+    }
 
     /// What a connection that has ended without a byte shows.
     init(_ reason: CloseReason, wasOpen: Bool) {
@@ -40,6 +50,7 @@ package enum PortFailure: Error, Equatable {
         case .replication: "this is a broker's replication port"
         case .otherProtocol: "it answers in another protocol"
         case .tls(let reason): reason.contains("TLS failed: ") ? reason : "TLS failed: \(reason)"
+        case .unverified(let reason): "its TLS certificate cannot be verified (\(reason))"
         }
     }
 
@@ -54,6 +65,8 @@ package enum PortFailure: Error, Equatable {
         case .closed:
             "check the port; if it is right, turn on TLS in the client (-Dtls.enable=true), and repeat this command with --tls"
         case .tls: "check the port, the TLS mode and the certificates of both sides; the \(server)'s log has the reason"
+        case .unverified:
+            "use a name or address that the certificate has, and give its CA with --tls-authority; or use --tls-insecure instead"
         case .http, .grpc, .replication, .otherProtocol: nil
         }
     }

@@ -77,7 +77,9 @@ enum SendForecast: String, CaseIterable, Comparable, Encodable {
             }
             return SendForecast(topic, masters: masters, path)
         }
-        if !server.givesRoutes || server.hasLostAllBrokers {
+        if server.isUnverified {
+            self = .unknown
+        } else if !server.givesRoutes || server.hasLostAllBrokers {
             self = .allFail
         } else if let topic, let route = server.routes[topic] {
             self = through(route)

@@ -121,6 +121,7 @@ enum SendTrial: Equatable {
             case (ResponseCode.requestCodeNotSupported, _):
                 .unproven("it does not support the request for a test message")
             case (_, .lacks(let right)): .unproven("the account lacks the right \(right) for a test message")
+            case (_, .unverified): .unproven("a test message needs the credentials")
             case (_, let denial?) where !denial.isOther:
                 .failed(
                     reason: "it refuses a message, because \(denial.text)",

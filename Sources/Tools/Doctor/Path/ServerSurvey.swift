@@ -28,6 +28,7 @@ struct ServerFacts {
     var departures: [String: Departures] = [:]
 
     var givesRoutes: Bool { state == .answers || state == .isProxy }
+    var isUnverified: Bool { if case .fails(.unverified) = state { true } else { false } }
     var hasLostAllBrokers: Bool { lookups.values.contains(where: \.hasLostAllBrokers) }
     var hasNoBroker: Bool { groups?.isEmpty == true && routes.isEmpty }
 
