@@ -167,18 +167,14 @@ import Testing
         #expect("\(checked)".contains("is a full-width character"), "\(checked)")
     }
 
+    private static let openToAll = "hearsay.access.register.networks=0.0.0.0/0,::/0\n"
+
     @Test(arguments: [
-        ("", true), ("bindAddress=127.0.0.1", false), ("hearsay.access.register.networks=10.0.0.0/8", false),
-        ("bindAddress=127.0.0.1\nhearsay.nodes.bind=0.0.0.0", true),
+        ("", false), (openToAll, true), (openToAll + "bindAddress=127.0.0.1", false),
+        ("hearsay.access.register.networks=10.0.0.0/8", false),
+        (openToAll + "bindAddress=127.0.0.1\nhearsay.nodes.bind=0.0.0.0", true),
     ]) func checkReportsWhatIsOpen(properties: String, isOpen: Bool) throws {
         #expect(try check(properties).output.contains("access.register is open to everybody") == isOpen)
-    }
-
-    @Test(arguments: [false, true]) func checkReportsAViewThatServesMoreThanClients(clientsOnly: Bool) throws {
-        let checked = try check(
-            "hearsay.views=[{name: a, port: 19876, default: 'a:{port}', clientsOnly: \(clientsOnly)}]")
-        #expect(
-            checked.status == .exit(0) && checked.output.contains("set clientsOnly: true") != clientsOnly, "\(checked)")
     }
 
     private func check(_ properties: String, _ variables: [String: String] = [:]) throws -> Command {

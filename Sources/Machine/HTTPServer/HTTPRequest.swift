@@ -12,7 +12,7 @@ public struct HTTPRequest: Hashable, Sendable {
 
     var queryNames: [String] = []
     var queryValues: [String] = []
-    /// Names in lower case; of a repeated field the first value.
+    /// Names in lower case; of a repeated field the first value, but all values of X-Forwarded-For.
     var fields: [String: String] = [:]
     /// The connection may carry another request after the answer.
     var keepsAlive = true

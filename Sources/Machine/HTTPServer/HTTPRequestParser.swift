@@ -162,6 +162,8 @@ struct HTTPRequestParser {
                 if name == "content-length", first != value {
                     throw HTTPRefusal(.badRequest, "conflicting Content-Length fields")
                 }
+                // The last entry is the one that the nearest proxy has written.
+                if name == "x-forwarded-for" { request.fields[name] = "\(first), \(value)" }
                 continue
             }
             request.fields[name] = value

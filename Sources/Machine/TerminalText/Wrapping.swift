@@ -1,6 +1,7 @@
 /// Breaks a text at blanks into lines of at most `width` columns. All but the first begin with `indent` blanks.
 ///
-/// A word is never broken, even if it is longer. Neither is a command of `hearsay` or `mqadmin`, because users paste it.
+/// A word is never broken, even if it is longer. Neither is a command of `hearsay` or `mqadmin`, or a setting with its list, because
+/// users paste them.
 public func wrapped(_ text: String, to width: Int, indent: Int = 0) -> [String] {
     guard TextTable.columns(text) > width else { return [text] }
     let margin = String(repeating: " ", count: indent)
@@ -31,9 +32,11 @@ private let wordsAfterCommand: Set<Substring> = [
 /// The words of a text, with each command as one part. Outside quotes, a command ends at punctuation or where the sentence goes on.
 private func unbreakableParts(of text: String) -> [String] {
     var parts: [String] = []
-    var (isCommand, isQuoted) = (false, false)
+    var (isCommand, isQuoted, isList) = (false, false, false)
     for word in text.split(separator: " ") {
-        if isQuoted || isCommand && word.first != "(" && !wordsAfterCommand.contains(word) {
+        if word.first == "[", parts.last?.hasSuffix(".networks:") == true { isList = true }
+        defer { if word.last == "]" { isList = false } }
+        if isList || isQuoted || isCommand && word.first != "(" && !wordsAfterCommand.contains(word) {
             parts[parts.count - 1] += " \(word)"
         } else {
             parts.append(String(word))

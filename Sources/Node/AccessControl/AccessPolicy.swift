@@ -1,23 +1,30 @@
-// Decides who may send what. The shell (NameServerNode/Access) asks it, answers for it, counts and writes down.
+// Decides who may send what, at every port. The shell (NameServerNode/Access) asks it, answers for it, counts and writes down.
 //
 //   connection opens ──origin──▶ unconditional(for:) ──classes──▶ kept by the connection; their requests are not looked at again
 //   any other request ──header, body, origin──▶ judge ──▶ allowed · refused
+//   HTTP request ──origin──▶ judgeReader ──▶ allowed · refused
 
 import Basics
 import Remoting
 
-/// The rules in force and the accounts that they speak of.
+/// The rules in force, and the accounts and hosts that they refer to.
 public struct AccessPolicy: Sendable {
     /// Per class: networks, and whether an account is needed.
     public var rules: AccessRules
-    /// Who may sign.
-    public var accounts: Accounts
+    /// Who may sign; nil without an accounts file. A file without accounts still requires a signature, and so admits nobody.
+    public var accounts: Accounts?
+    /// The addresses of the cluster's nodes.
+    package var nodeHosts: [AddressBlock] = []
+    /// The addresses of this host's interfaces.
+    package var ownAddresses: [AddressBlock] = []
+    /// How a refusal writes the setting of each class. Default: as in cluster.yaml.
+    package var syntax: [RequestClass: AllowingLine.Syntax] = [:]
 
     /// What RocketMQ's producers, consumers and proxy send to a NameServer.
     private static let clientCodes = [RequestCode.getRouteInfoByTopic, RequestCode.getBrokerClusterInfo]
 
-    /// Puts the two together.
-    public init(rules: AccessRules = AccessRules(), accounts: Accounts = Accounts()) {
+    /// A policy that knows no node's address yet.
+    public init(rules: AccessRules = AccessRules(), accounts: Accounts? = nil) {
         (self.rules, self.accounts) = (rules, accounts)
     }
 
@@ -25,11 +32,22 @@ public struct AccessPolicy: Sendable {
     /// down.
     public func unconditional(for origin: RequestOrigin) -> RequestClasses {
         var classes: RequestClasses = []
-        for requestClass in [RequestClass.lookup, .register] {
-            let rule = rules[requestClass]
-            if !rule.needsAccount, rule.networks.contain(origin) { classes.insert(RequestClasses(requestClass)) }
+        for requestClass in [RequestClass.lookup, .register] where !rules[requestClass].needsAccount {
+            if admits(requestClass, from: origin) { classes.insert(RequestClasses(requestClass)) }
         }
         return classes.intersection(origin.portClasses)
+    }
+
+    /// Whether the origin is in the networks of the class. Default networks never include a host that may not look up.
+    package func admits(_ requestClass: RequestClass, from origin: RequestOrigin) -> Bool {
+        let rule = rules[requestClass]
+        guard rule.hasDefaultNetworks else { return rule.networks.contain(origin) }
+        let isInside = rule.networks.contain(origin) || requestClass == .register && isInCluster(origin, or: .private)
+        return isInside && rules.lookup.networks.contain(origin)
+    }
+
+    private func isInCluster(_ origin: RequestOrigin, or networks: Networks) -> Bool {
+        Networks(networks.blocks + nodeHosts + ownAddresses).contain(origin)
     }
 
     /// Whether a request is served.
@@ -49,25 +67,76 @@ public struct AccessPolicy: Sendable {
                 requestClass, .network,
                 "this port is an address view that does not allow \(requestClass) requests: see views.allow")
         }
-        let (rule, isShared) = rule(for: header.code, of: requestClass, from: origin)
-        guard rule.networks.contain(origin) else {
-            let concernsSettings = rules.sharesAdministration && header.code == RequestCode.updateNameServerConfig
-            return refused(
-                requestClass, .network,
-                requestClass.refusal(of: origin, outside: rule.networks, concernsSettings: concernsSettings))
-        }
         let key = header.field("AccessKey") ?? UnsafeRawBufferPointer(start: nil, count: 0)
-        guard rule.needsAccount else {
-            guard requestClass == .administer, !key.isEmpty, accounts.count > 0 else { return .allowed(accessKey: nil) }
+        switch demand(on: header, of: requestClass, from: origin) {
+        case .otherAddress(let remark): return refused(requestClass, .network, remark)
+        case .nothing:
+            guard requestClass == .administer, !key.isEmpty, accounts != nil else { return .allowed(accessKey: nil) }
             return .allowed(accessKey: signer(header, body, key)?.accessKey)
-        }
-        if key.isEmpty {
-            let key = isShared ? "accountsFile" : "\(requestClass).accounts"
+        case .account(let setting):
+            guard key.isEmpty else { return judge(signer(header, body, key), for: requestClass, from: origin) }
             return refused(
                 requestClass, .unsigned,
-                "\(requestClass.noun) an account, and this request has no access key: see access.\(key)")
+                "\(requestClass.noun) an account, and this request has no access key: see access.\(setting)")
         }
-        guard let account = signer(header, body, key) else {
+    }
+
+    /// Whether an HTTP request may read the tables. It can show neither a signature nor a certificate.
+    package func judgeReader(from origin: RequestOrigin, needsCertificate: Bool) -> AccessVerdict {
+        guard admits(.lookup, from: origin) else { return refused(.lookup, .network, remark(.lookup, origin)) }
+        let isLocal = origin.forwarding == .direct && Networks(AddressBlock.loopback + ownAddresses).contain(origin)
+        guard !isLocal, rules.lookup.needsAccount || needsCertificate else { return .allowed(accessKey: nil) }
+        let need = needsCertificate ? "a certificate (tls.clientCertificates)" : "an account (access.lookup.accounts)"
+        return refused(
+            .lookup, .unsigned,
+            "lookups need \(need), so the console and /api answer only the node's own host, not \(origin). "
+                + "Use an SSH tunnel or kubectl port-forward")
+    }
+
+    // MARK: Networks
+
+    /// What a request needs in order to be served.
+    private enum Demand {
+        case nothing
+        /// A signature, because of this key of the section `access`.
+        case account(setting: String)
+        case otherAddress(remark: String)
+    }
+
+    private func demand(
+        on header: borrowing CommandHeader, of requestClass: RequestClass, from origin: RequestOrigin
+    ) -> Demand {
+        if admits(requestClass, from: origin) {
+            return rules[requestClass].needsAccount ? .account(setting: "\(requestClass).accounts") : .nothing
+        }
+        guard requestClass == .administer, rules.sharesAdministration else {
+            return .otherAddress(remark: remark(requestClass, origin))
+        }
+        if header.code == RequestCode.updateNameServerConfig {
+            return .otherAddress(
+                remark: "administration of settings is allowed from \(Networks(blocks(of: .administer))) only, "
+                    + "not from \(origin): see access.administer.networks or serve --allow-admin")
+        }
+        let needsAccount = rules.register.needsAccount || accounts != nil
+        let allowed = needsAccount ? Demand.account(setting: "accountsFile") : .nothing
+        if Self.changesDrain(header) {
+            if isInCluster(origin, or: .loopback), admits(.lookup, from: origin) { return allowed }
+            guard needsAccount else { return .otherAddress(remark: remarkOnDrain(origin)) }
+        }
+        if admits(.register, from: origin) { return allowed }
+        return .otherAddress(remark: remark(.register, origin, subject: RequestClass.administer.subject))
+    }
+
+    private static func changesDrain(_ header: borrowing CommandHeader) -> Bool {
+        (header.code == RequestCode.putKVConfig || header.code == RequestCode.deleteKVConfig)
+            && header.string("namespace") == DrainMark.namespace
+    }
+
+    // MARK: Accounts
+
+    private func judge(_ account: Account?, for requestClass: RequestClass, from origin: RequestOrigin) -> AccessVerdict
+    {
+        guard let account else {
             return refused(
                 requestClass, .signature, "the access key or the signature is wrong: see access.accountsFile")
         }
@@ -86,24 +155,11 @@ public struct AccessPolicy: Sendable {
         return .allowed(accessKey: account.accessKey)
     }
 
-    /// What counts for a request: the rule of its class, or for administration that is shared and not from a network of
-    /// `administer`, that of registrations. Where there are accounts, one that administers must have signed it then.
-    private func rule(
-        for code: Int32, of requestClass: RequestClass, from origin: RequestOrigin
-    ) -> (rule: AccessRules.Rule, isShared: Bool) {
-        let own = rules[requestClass]
-        guard requestClass == .administer, rules.sharesAdministration, code != RequestCode.updateNameServerConfig,
-            !own.networks.contain(origin)
-        else { return (own, false) }
-        let needsAccount = rules.register.needsAccount || accounts.count > 0
-        return (AccessRules.Rule(networks: rules.register.networks, needsAccount: needsAccount), true)
-    }
-
     /// The account that signed the request; nil for an unknown access key and for a wrong signature, after the same work.
     private func signer(
         _ header: borrowing CommandHeader, _ body: UnsafeRawBufferPointer, _ key: UnsafeRawBufferPointer
     ) -> Account? {
-        let account = accounts.account(key)
+        let account = accounts?.account(key)
         let isRight = RequestSignature.verifies(header, body: body, with: account?.secretKey ?? Accounts.decoy)
         return isRight ? account : nil
     }
@@ -113,29 +169,5 @@ public struct AccessPolicy: Sendable {
     ) -> AccessVerdict {
         .refused(
             AccessRefusal(requestClass: requestClass, reason: reason, accessKey: account?.accessKey, remark: remark))
-    }
-}
-
-extension RequestClass {
-    /// The beginning of "… an account".
-    fileprivate var noun: String {
-        switch self {
-        case .lookup: "lookups need"
-        case .register: "registrations need"
-        case .administer: "administration needs"
-        }
-    }
-
-    fileprivate func refusal(
-        of origin: RequestOrigin, outside networks: Networks, concernsSettings: Bool
-    ) -> String {
-        let subject =
-            switch self {
-            case .lookup: "lookups are"
-            case .register: "registrations are"
-            case .administer: "administration \(concernsSettings ? "of settings " : "")is"
-            }
-        let option = self == .administer ? " or serve --allow-admin" : ""
-        return "\(subject) allowed from \(networks) only, not from \(origin): see access.\(self).networks\(option)"
     }
 }

@@ -5,7 +5,9 @@ public struct AccessRules: Hashable, Sendable {
     /// What one class asks for.
     public struct Rule: Hashable, Sendable {
         /// From where.
-        public var networks: Networks
+        public var networks: Networks { didSet { hasDefaultNetworks = false } }
+        /// Whether nobody has set `networks`. `AccessPolicy` then limits them to those of lookups.
+        package private(set) var hasDefaultNetworks = false
         /// Whether a request must be signed by an account that has the class.
         public var needsAccount: Bool
 
@@ -13,17 +15,22 @@ public struct AccessRules: Hashable, Sendable {
         public init(networks: Networks, needsAccount: Bool = false) {
             (self.networks, self.needsAccount) = (networks, needsAccount)
         }
+
+        fileprivate init(byDefault networks: Networks) {
+            (self.networks, needsAccount, hasDefaultNetworks) = (networks, false, true)
+        }
     }
 
     /// Default: anybody, as with RocketMQ's.
     public var lookup = Rule(networks: .everywhere)
-    /// Default: anybody, as with RocketMQ's.
-    public var register = Rule(networks: .everywhere)
+    /// Default: private addresses and the nodes' hosts.
+    public var register = Rule(byDefault: .private)
     /// Default: this machine only; and, until somebody sets this, `sharesAdministration`.
-    public var administer = Rule(networks: .loopback) { didSet { sharesAdministration = false } }
+    public var administer = Rule(byDefault: .loopback) { didSet { sharesAdministration = false } }
     /// Whether topics, key-values and write permissions may also be administered from wherever registrations are taken: who can
     /// register and unregister brokers can do as much harm. Settings are for `administer` alone: RocketMQ's lets anybody change
-    /// them, which cost it CVE-2023-37582. True unless `administer` was set.
+    /// them, which cost it CVE-2023-37582. Drains outlast every restart, so they need a node's host or an account. True unless
+    /// `administer` was set.
     public private(set) var sharesAdministration = true
 
     /// The defaults above.
@@ -32,6 +39,7 @@ public struct AccessRules: Hashable, Sendable {
     /// RocketMQ's own: everybody may do everything.
     public static var open: AccessRules {
         var rules = AccessRules()
+        rules.register.networks = .everywhere
         rules.administer.networks = .everywhere
         return rules
     }
@@ -60,6 +68,9 @@ public struct AccessRules: Hashable, Sendable {
             }
         }
     }
+
+    /// Whether any rule depends on the nodes' addresses.
+    package var trustsNodes: Bool { register.hasDefaultNetworks || sharesAdministration }
 
     /// Whether any class asks for accounts.
     public var needAccounts: Bool { RequestClass.allCases.contains { self[$0].needsAccount } }

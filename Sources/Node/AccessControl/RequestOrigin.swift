@@ -28,6 +28,12 @@ public struct RequestOrigin: Hashable, Sendable, CustomStringConvertible {
         self.forwarding = forwarding
     }
 
+    /// The hosts that `Networks` must contain: the peer, and the source that it names.
+    var hosts: [String] {
+        guard case .proxied(let source?) = forwarding else { return [peer.host] }
+        return [peer.host, source.host]
+    }
+
     /// `10.1.2.3`, `10.1.2.3 through 10.0.0.1`.
     public var description: String {
         switch forwarding {
@@ -47,13 +53,20 @@ public struct Networks: Hashable, Sendable, CustomStringConvertible {
     /// Takes blocks.
     public init(_ blocks: [AddressBlock]) {
         self.blocks = blocks
-        isEverywhere = Set(blocks).isSuperset(of: AddressBlock.everywhere)
+        isEverywhere = AddressBlock.everywhere.allSatisfy { blocks.contains($0) }
     }
 
     /// From anywhere, also from what has no address in digits.
     public static let everywhere = Networks(AddressBlock.everywhere)
     /// From this machine.
     public static let loopback = Networks(AddressBlock.loopback)
+    /// Loopback, and the private (RFC 1918, 4193), shared (RFC 6598) and link-local ranges.
+    package static let `private` = Networks(
+        AddressBlock.loopback
+            + [
+                "10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "169.254.0.0/16", "fc00::/7",
+                "fe80::/10",
+            ].compactMap { AddressBlock($0) })
 
     /// Whether nothing but this machine is let in.
     public var isLoopback: Bool { blocks.allSatisfy { block in AddressBlock.loopback.contains { $0.contains(block) } } }

@@ -3,7 +3,7 @@ import Basics
 
 /// Who may send what to the nodes, and where it is written down.
 public struct AccessConfiguration: Hashable, Sendable {
-    /// Default: all from everywhere, but settings from this machine only.
+    /// Default: as in `AccessRules`.
     public var rules = AccessRules()
     /// The file of accounts (`AccountsFile`); this module does not open it. Nil, the default, for no accounts.
     public var accountsFile: String?
@@ -22,9 +22,6 @@ public struct AccessConfiguration: Hashable, Sendable {
         case networks, accounts
         static let section = "access.administer"
     }
-
-    /// Looked through for each connection, or each request that administers.
-    static let networkLimit = 64
 }
 
 extension AccessConfiguration {
@@ -49,7 +46,9 @@ extension AccessConfiguration {
     private static func rule(_ reader: MappingReader<RuleKey>, default fallback: AccessRules.Rule) -> AccessRules.Rule {
         var rule = fallback
         rule.needsAccount = reader.boolean(.accounts, default: rule.needsAccount)
-        if let blocks = reader.allowedBlocks(.networks, limit: networkLimit) { rule.networks = Networks(blocks) }
+        if let blocks = reader.allowedBlocks(.networks, limit: AllowingLine.networkLimit) {
+            rule.networks = Networks(blocks)
+        }
         return rule
     }
 }

@@ -63,7 +63,7 @@ public enum AccountsFile {
         // Brokers write every key of an account, also with nothing behind it.
         let isAdmin = reader.isGiven(.admin) && reader.boolean(.admin, default: false)
         let classes: [RequestClass] = reader.choices(.classes, limit: RequestClass.allCases.count)
-        let networks = reader.allowedBlocks(.networks, limit: AccessConfiguration.networkLimit)
+        let networks = reader.allowedBlocks(.networks, limit: AllowingLine.networkLimit)
         if isAdmin, reader.isGiven(.classes) {
             reader.report(.classes, "admin: true already includes all classes; remove admin or classes")
         }

@@ -24,18 +24,6 @@ extension NodeSettings {
                 "gossip.insecure",
                 "gossip is not encrypted, because gossip.insecure is true; use gossip.preSharedKeys instead")
         }
-        for other in cluster.nodes {
-            guard let http = other.http, !http.isLoopback else { continue }
-            add(
-                "",
-                "nodes.http of \(other.name), \(http), is not on loopback: anyone who can reach it can read the tables")
-        }
-        for view in cluster.views where !view.clientsOnly {
-            add(
-                "views",
-                "view '\(view.view(at: node).name)' also returns key-values, settings, the history and the addresses "
-                    + "of clients; if its port faces outside, set clientsOnly: true")
-        }
         if cluster.access.rules.register.needsAccount {
             add(
                 "access.register.accounts",

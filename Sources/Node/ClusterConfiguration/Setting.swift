@@ -139,6 +139,7 @@ package struct Setting: Sendable {
                 Setting("access.\(requestClass).networks", .atOnce, .list) { cluster, _ in
                     let rules = cluster.access.rules
                     if requestClass == .administer, rules.sharesAdministration { return "null" }
+                    if rules[requestClass].hasDefaultNetworks { return "null" }
                     return list(rules[requestClass].networks.blocks) { "\($0)" }
                 },
                 Setting("access.\(requestClass).accounts", .atOnce) { cluster, _ in

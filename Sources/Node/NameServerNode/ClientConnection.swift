@@ -130,26 +130,29 @@ final class ClientConnection: StreamHandler {
     ) -> Consumption {
         let foreign = header.flatMap { ConnectionRefusal(foreignBytes: UnsafeRawBufferPointer(rebasing: bytes[$0...])) }
         // A health check or a port scanner sends no request of RocketMQ.
-        var isRequest = false
-        if case .plainText = reason,
-            case .frame(let frame)? = try? Frame.first(in: .init(rebasing: bytes[(header ?? 0)...]))
-        {
-            isRequest = (try? node.header.decode(frame)) != nil
+        var isLogged = true
+        if case .plainText = reason, let request = Frame.withoutBody(in: .init(rebasing: bytes[(header ?? 0)...])) {
+            request.withUnsafeBytes { request in
+                guard case .frame(let frame)? = try? Frame.first(in: request), (try? node.header.decode(frame)) != nil
+                else { return }
+                // With --tls, Hearsay's commands first check without TLS that this is no replication port.
+                isLogged = node.header.field("hearsayUsesTLS") == nil
+                reportRefusal(reason.text(node.options))
+            }
         }
-        // With --tls, Hearsay's commands first check without TLS that this is no replication port.
-        if !isRequest || node.header.field("hearsayUsesTLS") == nil {
-            node.logRefusal(foreign ?? reason, of: proxied?.address ?? stream.remoteAddress)
-        }
-        if isRequest, isClientLookup || node.header.code == RequestCode.registerBroker {
-            node.findings.refused(client: clientHost, because: reason.text(node.options))
-        }
+        if isLogged { node.logRefusal(foreign ?? reason, of: proxied?.address ?? stream.remoteAddress) }
         stream.closeAfterWriting()
         return Consumption(consumed: bytes.count)
     }
 
-    /// Whether the request in the node's `header` is a lookup, and not one of Hearsay's own tools.
-    private var isClientLookup: Bool {
-        node.header.code == RequestCode.getRouteInfoByTopic && node.header.field("hearsayInspects") == nil
+    /// Reports the refused request in the node's `header`, if it is a registration or a client's lookup.
+    private func reportRefusal(_ reason: String) {
+        if node.header.code == RequestCode.registerBroker {
+            let isOutside = !node.access.policy.admits(.register, from: origin)
+            node.refusedBrokers.note(from: clientHost, isOutside ? .address(origin) : .other(reason))
+        } else if node.header.code == RequestCode.getRouteInfoByTopic, node.header.field("hearsayInspects") == nil {
+            node.findings.refused(client: clientHost, because: reason)
+        }
     }
 
     /// Puts TLS between the accepted stream and this connection; its first record begins behind a PROXY header.
@@ -212,15 +215,10 @@ final class ClientConnection: StreamHandler {
         // Looking at signatures takes time.
         turn.isCurrent = false
         var accessKey: String?
-        if let reason = access.refusal(
+        if let refusal = access.refusal(
             of: node.header, body: frame.body, from: origin, accessKey: &accessKey, output: &output)
         {
-            if node.header.code == RequestCode.registerBroker, let name = node.header.string("brokerName") {
-                node.findings.refused(
-                    name, id: node.header.integer("brokerId") ?? 0, host: remoteAddress.host, because: reason)
-            } else if isClientLookup {
-                node.findings.refused(client: clientHost, because: reason)
-            }
+            reportRefusal(refusal.remark)
             return hasTime(&turn)
         }
         guard RequestClass(of: node.header.code) == .administer else { return serve(frame, at: node, &turn, &output) }
@@ -254,6 +252,20 @@ final class ClientConnection: StreamHandler {
         isClientsOnly = view.map { node.core.views[$0].clientsOnly } ?? false
         unconditional = node.access.policy.unconditional(for: origin)
         if view == nil, viewPort != 0 { abandon() }
+    }
+
+    /// Closes the connection if the node's TLS settings would no longer accept it.
+    ///
+    /// - Parameter hasNewAuthority: whether the clients' certificates were verified against another authority, or none.
+    func tlsChanged(hasNewAuthority: Bool) {
+        guard !isGreeting else { return }
+        if let secured {
+            guard node.tls?.options.clientCertificates == .require else { return }
+            if hasNewAuthority || secured.session?.certificateSubject == nil { abandon() }
+        } else if node.tls?.options.mode == .enforcing {
+            node.logRefusal(.plainText, of: proxied?.address ?? remoteAddress)
+            abandon()
+        }
     }
 
     /// Counts this connection's lookups from now on, or tries again with the next one.

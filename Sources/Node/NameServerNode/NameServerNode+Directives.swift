@@ -59,6 +59,7 @@ extension NameServerNode {
             log.event(event, now: platform.now)
             history?.add(event)
             findings.take(event)
+            refusedBrokers.take(event)
             http?.happened(event)
             serving.changed(event)
         }

@@ -51,6 +51,8 @@ public final class NameServerNode {
     var tls: RemotingTLS?
     /// Who may do what.
     let access: NodeAccess
+    private(set) lazy var hosts = NodeHosts(node: self)
+    private(set) lazy var refusedBrokers = RefusedBrokers(node: self)
 
     /// Large registrations on their way.
     private(set) lazy var registrations = RegistrationQueue(node: self)
@@ -144,7 +146,11 @@ public final class NameServerNode {
         listener = try platform.listen(at: options.listen, options: streams, handler: self)
         try use(views: options.views)
         tls?.start()
+        access.onHostsChanged = { [unowned self] in for connection in connections.values { connection.policyChanged() }
+        }
+        access.onAccountsChanged = { [unowned self] in refusedBrokers.rulesChanged() }
         access.start()
+        hosts.refresh()
         scanTimer.start(at: platform.now + options.scanInterval)
         findings.start()
         pauses.start()
@@ -222,6 +228,7 @@ public final class NameServerNode {
             serving.stop()
             tls?.stop()
             access.stop()
+            hosts.stop()
             gossip?.stop()
             listener?.close()
             for port in viewPorts { port.close() }

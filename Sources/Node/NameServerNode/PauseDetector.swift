@@ -38,6 +38,7 @@ final class PauseDetector {
         // After a pause the tick has been put off, because brokers seem silent until the sockets have been read.
         guard nextTick <= node.platform.now else { return }
         node.findings.watchTopics()
+        node.refusedBrokers.tick()
         node.history?.check()
         start()
     }

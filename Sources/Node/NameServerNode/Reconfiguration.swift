@@ -1,6 +1,7 @@
 // What a node takes over while it runs (SIGHUP). Everything that can fail, reading files above all, comes first; then all of it
 // counts at once. What only a restart changes is left as it is: `ConfigurationChange` and `PropertyEffect` say what that is.
 
+import AccessControl
 import Basics
 import NameServerCore
 import Platform
@@ -24,6 +25,7 @@ extension NameServerNode {
         let newTLS = try preparedTLS(new.tls)
         try use(views: new.views)
 
+        let old = (policy: access.policy, tls: tls?.options)
         if newTLS !== tls {
             tls?.stop()
             tls = newTLS
@@ -37,7 +39,16 @@ extension NameServerNode {
         serving.listed.nodes = new.otherNodes
         if let gossip = new.gossip { self.gossip?.reconfigure(gossip) }
         if let http = new.http { self.http?.reconfigure(http) }
-        for connection in connections.values { connection.policyChanged() }
+        hosts.refresh()
+        for id in connections.keys.sorted() {
+            connections[id]?.policyChanged()
+            connections[id]?.tlsChanged(hasNewAuthority: old.tls?.authority != tls?.options.authority)
+        }
+        let hasNewTLS = old.tls != tls?.options
+        if hasNewTLS || old.policy.rules.lookup != access.policy.rules.lookup { http?.closeStreams() }
+        if hasNewTLS || old.policy.rules != access.policy.rules || old.policy.accounts != access.policy.accounts {
+            refusedBrokers.rulesChanged()
+        }
     }
 
     /// Takes the name and the peers of the node's entry in the list of nodes, which was not known at the start.
@@ -47,6 +58,7 @@ extension NameServerNode {
         core.name = new.name
         serving.listed.nodes = new.otherNodes
         if let gossip = new.gossip { self.gossip?.join(gossip) }
+        hosts.refresh()
     }
 
     /// A certificate that was made for testing stays, so that clients need not get used to another one.

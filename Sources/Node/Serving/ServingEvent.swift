@@ -20,6 +20,10 @@ package enum ServingEvent: Sendable {
     case tables(TableContent)
     /// A broker has left, and the tables are empty now. It has timed out, or else it has unregistered or died.
     case lastBrokerLeft(hasTimedOut: Bool)
+    /// The labels of the brokers that a peer has, and that this node refuses or will probably refuse.
+    case refusals(seen: Set<String>, foreseen: Set<String>)
+    /// A reload has changed who may register.
+    case rulesChanged
     /// The node begins to shut down.
     case stop
 }
@@ -34,6 +38,8 @@ package enum ServingEffect: Hashable, Sendable {
     case changed(String, EventFacts, isWarning: Bool)
     /// Log that the node no longer expects some groups, which have not registered.
     case gaveUp(String)
+    /// Log that the node is not ready, because it refuses brokers that its peers accept.
+    case refusesBrokers(String)
     /// Log that the node refuses lookups, because its last brokers have timed out.
     case lostBrokers
 }

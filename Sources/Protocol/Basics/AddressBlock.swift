@@ -19,6 +19,12 @@ public struct AddressBlock: Hashable, Sendable, CustomStringConvertible {
         self.prefix = prefix
     }
 
+    /// The block of one address in digits, as `Address.host` has it; nil for a name.
+    package init?(host: String) {
+        guard let address = IPAddress(host: host) else { return nil }
+        (first, prefix) = (address, address.width)
+    }
+
     /// Whether the block has this address, given in digits as `Address.host` has it; false for anything else.
     public func contains(_ host: String) -> Bool { IPAddress(host: host).map(contains) ?? false }
 

@@ -11,10 +11,12 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
     // Warnings: brokers are missing, or do not reach a node.
     case unansweringMaster, isolated, partition, brokerOutOfSight, droppedTopics
     case masterless, masterLost, masterSilent, masterOutOfReach, silentBroker, silentAtNode
-    case excludedBroker, silentPort, autoDrained, lostBroker, replacedMaster, noBrokers, allBrokersCut, noHeartbeats
-    case refusedBroker, refusedClient, refused, missing, unmappedBroker, orderedTopic, contestedSlave
+    case excludedBroker, silentPort, autoDrained, lostBroker, replacedMaster
+    case refusesBrokers, refusedBroker, noBrokers, allBrokersCut, noHeartbeats
+    case refusedClient, refused, missing, unmappedBroker, orderedTopic, contestedSlave
     // Warnings: clients must use another node.
-    case nodeHung, nodeDown, nodeUnseen, nodeCloses, nodeDenies, connectionLimit, notReady, awaitsMasters, delaysService
+    case nodeHung, nodeDown, nodeUnseen, nodeCloses, nodeUnverified, nodeDenies, connectionLimit
+    case notReady, awaitsMasters, delaysService
     // Warnings: the answer depends on the node that a client asks.
     case brokerSilent, unregistered, justStarted, topic, content, permission, keyValue, drainDiffers, viewDiffers, other
     // Warnings: routes are right, but the next failure does more harm.
@@ -248,6 +250,15 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                 several: Text(
                     "{nodes*} {nodes|has just started and serves|have just started and serve} {count} brokers from a peer's copy",
                     "{nodes*} 刚刚启动，暂时使用从其他节点复制的 {count} 个 Broker"))
+        case .refusesBrokers:
+            Entry(
+                kind: .notReady, alert: "HearsayNotReady",
+                sentence: Text(
+                    "{subject} is not ready: it refuses the registrations of {brokers*}, which other nodes accept",
+                    "节点 {subject} 尚未就绪：它拒绝了 {brokers*} 的注册，而其他节点接受这些注册"),
+                advice: Text(
+                    "restart no other node until {subject} accepts these registrations[. Set this at every node, and reload or restart: {setting}]",
+                    "在 {subject} 接受这些注册之前，请勿重启其他节点。[请在每个节点上设置以下内容，然后重新加载或重启：{setting}]"))
         case .refusedBroker:
             Entry(
                 alert: "HearsayRegistrationsRefused",
@@ -255,10 +266,14 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "the registrations of {subject}[ from {host}] are refused[ by {nodes*}][: {detail}]",
                     "[来自 {host} 的 ]{subject} 的注册被[ {nodes*} ]拒绝[：{detail}]"),
                 advice: Text(
-                    "if the broker belongs to this cluster, change the access rule or the limit, and reload the nodes; otherwise stop it",
-                    "如果该 Broker 属于本集群，请修改访问规则或限制并重新加载各节点的配置；否则请将其停止。"),
-                several: Text("the registrations of {count} brokers are refused", "{count} 个 Broker 的注册被拒绝"),
-                adviceForSeveral: Text("hearsay events shows the reasons", "运行 hearsay events 可查看原因。"))
+                    "if the broker belongs to this cluster, change the access rule or the limit, and reload the nodes; otherwise stop it[. This setting allows it: {setting}]",
+                    "如果该 Broker 属于本集群，请修改访问规则或限制并重新加载各节点的配置；否则请将其停止。[以下设置可允许其注册：{setting}]"),
+                several: Text(
+                    "the registrations of {count} brokers are refused[, the first because {detail}]",
+                    "{count} 个 Broker 的注册被拒绝[，第一个的原因：{detail}]"),
+                adviceForSeveral: Text(
+                    "if they belong to this cluster, change the access rule or the limit, and reload the nodes; otherwise stop them[. This setting allows them: {setting}]",
+                    "如果它们属于本集群，请修改访问规则或限制并重新加载各节点的配置；否则请将其停止。[以下设置可允许其注册：{setting}]"))
         case .refusedClient:
             Entry(
                 sentence: Text(
@@ -277,6 +292,12 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                 advice: Text(
                     "its port probably wants TLS or a client certificate: repeat the command with --tls; the node's log gives the reason",
                     "该端口可能要求 TLS 或客户端证书，请加上 --tls 重新执行命令。节点日志中有具体原因。"))
+        case .nodeUnverified:
+            Entry(
+                kind: .nodeDown,
+                sentence: Text("{subject} was not asked[: {detail}]", "未向节点 {subject} 发送请求[：{detail}]"),
+                advice: Text(
+                    "check that this is the node, and that its certificate is valid", "请确认该地址确实是此节点，且其证书有效。"))
         case .nodeDenies:
             Entry(
                 kind: .nodeDown,

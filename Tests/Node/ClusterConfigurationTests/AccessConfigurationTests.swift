@@ -28,7 +28,7 @@ private let node = "nodes: [{name: a, listen: '10.0.0.1:1'}]\n"
         #expect(access.rules.lookup == .init(networks: Networks([ten, local]), needsAccount: true))
         // Nobody, and not everybody.
         #expect(access.rules.register == .init(networks: Networks([]), needsAccount: false))
-        #expect(access.rules.administer == .init(networks: .loopback, needsAccount: true))
+        #expect(access.rules.administer.networks == .loopback && access.rules.administer.needsAccount)
         #expect(access.accountsFile == "etc/accounts.yaml")
         #expect(access.auditLog == "/var/log/audit.log")
     }
@@ -67,10 +67,11 @@ private let node = "nodes: [{name: a, listen: '10.0.0.1:1'}]\n"
     @Test(
         arguments: [
             ("access: {register: {networks: [10.0.0.0/8]}}\n", []),
+            ("\n", []),
             (
-                "\n",
+                "access: {register: {networks: [0.0.0.0/0, '::/0']}}\n",
                 [
-                    "etc/c.yaml: access.register is open to everybody without accounts, and node a listens on 10.0.0.1:1: "
+                    "etc/c.yaml:2: access.register is open to everybody without accounts, and node a listens on 10.0.0.1:1: "
                         + "anyone who can reach it can register and unregister brokers, and change topics, key-values and write "
                         + "permissions"
                 ]

@@ -11,8 +11,9 @@ import Testing
 @Suite struct AccessTests {
     private static let put = RawRequest(100, ["namespace": "N", "key": "K", "value": "v"])
     private static let refusedElsewhere =
-        "administration is allowed from 127.0.0.0/8, ::1/128 only, not from 10.1.2.3 through 127.0.0.1: "
-        + "see access.administer.networks or serve --allow-admin"
+        "administration is allowed from 127.0.0.0/8, ::1/128 only, not from 10.1.2.3 through 127.0.0.1. To allow it, "
+        + "set this in every node's cluster.yaml, and reload: "
+        + #"access.administer.networks: [127.0.0.0/8, "::1/128", 10.1.2.3/32]"#
 
     /// A connection that says who is behind it.
     private func connection(_ node: NodeUnderTest, behind source: String? = nil) throws -> RawConnection {

@@ -57,6 +57,10 @@ final class Bench {
         case ("start", _): break
         case ("restart", _): start()
         case ("stop", _): send(.stop)
+        case ("reload", _): send(.rulesChanged)
+        case ("accept all", _): send(.refusals(seen: [], foreseen: []))
+        case (_, "refuse"): send(.refusals(seen: [words[1]], foreseen: []))
+        case (_, "foresee"): send(.refusals(seen: [], foreseen: [words[1]]))
         case ("handover", _): peers.handover = .complete
         case ("refused", _): (peers.isRefused, peers.handover) = (true, .unavailable)
         case ("admitted", _): (peers.isRefused, peers.connected) = (false, ["ns-2"])

@@ -78,7 +78,7 @@ groups:
         annotations:
           summary: "NameServer {{ $labels.instance }} is not ready"
           description: >-
-            The node is warming up, shutting down or without brokers. Read the reason at
+            The node is warming up, shutting down or without brokers, or it refuses its peers' brokers. Read the reason at
             http://{{ $labels.instance }}/readyz.
       - alert: HearsayLoopLag
         expr: histogram_quantile(0.99, sum by (job, cluster, namespace, service, instance, le) (rate(hearsay_loop_lag_seconds_bucket[5m]))) > 0.1
@@ -288,6 +288,16 @@ groups:
           description: >-
             A limit is exceeded, a registration is malformed, or two brokers use the same id. A new topic that a broker registers
             right after a node's restart counts too, and needs no repair. Run hearsay events to see the broker and the reason.
+      - alert: HearsayRegistrationsRefused
+        expr: count by (job, cluster, namespace, service, broker, host, reason, setting) (hearsay_refused_broker) > 0
+        labels:
+          severity: warning
+          kind: access
+        annotations:
+          summary: "The nodes refuse the registrations of {{ $labels.broker }} from {{ $labels.host }}"
+          description: >-
+            An access rule or the TLS mode keeps the broker out, so it leaves the routes: {{ $labels.reason }}.
+            If it belongs to this cluster, change the rule at every node. {{ $labels.setting }}
       - alert: HearsayBrokerCountsDiffer
         expr: max by (job, cluster, namespace, service) (rocketmq_namesrv_active_brokers) - min by (job, cluster, namespace, service) (rocketmq_namesrv_active_brokers) > 0 unless on (job, cluster, namespace, service) ALERTS{alertname=~"HearsayLinkCut|HearsayIsolated|HearsayDivergence"}
         for: 5m

@@ -135,6 +135,9 @@ extension NameServer {
     /// Whether a broker with this name and id is registered first-hand.
     public func isRegistered(_ name: String, id: Int64) -> Bool { registry.isRegistered(name, id: id) }
 
+    /// The time of the last first-hand heartbeat of the broker with this name and id.
+    package func lastHeartbeat(of name: String, id: Int64) -> Instant? { registry.lastHeartbeat(of: name, id: id) }
+
     /// The brokers whose write permission is wiped (205), sorted. Topics that they have registered since may be writable.
     public var wipedBrokers: [String] { registry.wipedBrokers }
 

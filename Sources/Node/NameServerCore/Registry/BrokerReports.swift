@@ -157,6 +157,13 @@ extension BrokerRegistry {
         return tables.groups[group].slot(id) != nil
     }
 
+    /// The time of the last first-hand heartbeat of the broker with this name and id.
+    func lastHeartbeat(of name: String, id: Int64) -> Instant? {
+        guard let group = name.withBytes({ tables.group(named: $0) }), let slot = tables.groups[group].slot(id)
+        else { return nil }
+        return tables.live(of: slot, in: group).map { tables.live[$0].times.lastHeard }
+    }
+
     /// The names of all brokers that have topics here, first-hand or learned, in no particular order.
     var brokersWithTopics: [String] {
         var names: [String] = []

@@ -1,4 +1,5 @@
 import AccessControl
+import ProblemCatalogue
 
 extension HTTPShell {
     /// What was refused and what was written down.
@@ -13,7 +14,17 @@ extension HTTPShell {
                     ["class": requestClass.rawValue, "reason": reason.rawValue])
             }
         }
-        text.single("hearsay_accounts", .gauge, access.policy.accounts.count, "Accounts that can sign requests.")
+        text.family(
+            "hearsay_refused_broker", .gauge,
+            "1 for a broker of this cluster that an access rule or the TLS mode refuses, with the line of configuration that allows it. At most 10 brokers."
+        )
+        for (statement, _) in node.refusedBrokers.findings.prefix(Self.namedBrokerLimit) {
+            func value(_ name: Statement.Parameter) -> String { statement.values[name] ?? "" }
+            text.sample(
+                1,
+                ["broker": value(.subject), "host": value(.host), "reason": value(.detail), "setting": value(.setting)])
+        }
+        text.single("hearsay_accounts", .gauge, access.policy.accounts?.count ?? 0, "Accounts that can sign requests.")
         text.family(
             "hearsay_audit_lines_total", .counter,
             "Audit records, by whether they were written to the audit log or, after a write error, to the node's log.")

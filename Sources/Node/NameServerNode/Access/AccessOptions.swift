@@ -3,12 +3,14 @@ import Basics
 
 /// Who may do what at a node, and where it is written down.
 public struct AccessOptions: Sendable {
-    /// Default: all from everywhere, but settings from this machine only; nobody needs an account.
+    /// Default: as in `AccessRules`.
     public var rules = AccessRules()
     /// Where accounts come from; nil = there are none.
     public var accounts: AccountsSource?
     /// The file of administrative requests; nil = they go to the node's log.
     public var audit: AuditOptions?
+    /// How a refusal writes the setting of each class.
+    package var syntax: [RequestClass: AllowingLine.Syntax] = [:]
 
     /// The defaults above.
     public init() {}

@@ -12,6 +12,8 @@ final class NodeAccess {
     /// What was refused so far.
     private(set) var refusals: [RequestClass: [AccessRefusal.Reason: Int]] = [:]
     let audit: AuditLog
+    /// Called when the nodes' addresses have changed, and when a changed accounts file has taken effect.
+    var onHostsChanged: (() -> Void)?, onAccountsChanged: (() -> Void)?
 
     private let platform: any Platform
     private let log: NodeLog
@@ -51,9 +53,9 @@ final class NodeAccess {
     /// Reads what the options name and changes nothing.
     func prepare(_ options: AccessOptions) throws(PlatformError) -> Prepared {
         let watch = options.accounts.map { AccountsWatch($0, platform: platform, log: log) }
-        let accounts = try watch?.load() ?? Accounts()
-        return Prepared(
-            policy: AccessPolicy(rules: options.rules, accounts: accounts), accounts: watch, audit: options.audit)
+        var new = policy
+        (new.rules, new.accounts, new.syntax) = (options.rules, try watch?.load(), options.syntax)
+        return Prepared(policy: new, accounts: watch, audit: options.audit)
     }
 
     /// From now on these count; connections must be told.
@@ -61,30 +63,55 @@ final class NodeAccess {
         accounts?.stop()
         policy = prepared.policy
         accounts = prepared.accounts
-        accounts?.onChange = { [weak self] in self?.policy.accounts = $0 }
+        accounts?.onChange = { [weak self] in
+            self?.policy.accounts = $0
+            self?.onAccountsChanged?()
+        }
         if isStarted { accounts?.start() }
         audit.use(prepared.audit)
     }
 
+    /// Sets the addresses that the default rules trust.
+    func trust(nodes: [AddressBlock], own: [AddressBlock]) {
+        guard nodes != policy.nodeHosts || own != policy.ownAddresses else { return }
+        (policy.nodeHosts, policy.ownAddresses) = (nodes, own)
+        onHostsChanged?()
+    }
+
     // MARK: Requests
 
-    /// Judges a request. One that is refused is counted, logged and answered, and the reason is returned.
+    /// Counts and logs a refusal that is not one of administration.
+    ///
+    /// - Parameter request: its code, or `HTTP`.
+    func note(_ refusal: AccessRefusal, of request: String, from origin: RequestOrigin) {
+        count(refusal)
+        log.write(
+            .warning, "refused-\(refusal.requestClass)-\(refusal.reason.rawValue)",
+            "request refused: \(refusal.remark)", ["event": "refused", "address": "\(origin)", "code": request],
+            platform.now, about: "\(origin) \(request)")
+    }
+
+    private func count(_ refusal: AccessRefusal) {
+        refusals[refusal.requestClass, default: [:]][refusal.reason, default: 0] += 1
+    }
+
+    /// Judges a request. One that is refused is counted, logged and answered, and the refusal is returned.
     func refusal(
         of header: borrowing CommandHeader, body: UnsafeRawBufferPointer, from origin: RequestOrigin,
         accessKey: inout String?, output: inout ByteWriter
-    ) -> String? {
+    ) -> AccessRefusal? {
         switch policy.judge(header, body: body, from: origin) {
         case .allowed(let key):
             accessKey = key
             return nil
         case .refused(let refusal):
-            refusals[refusal.requestClass, default: [:]][refusal.reason, default: 0] += 1
             if refusal.requestClass == .administer {
+                count(refusal)
                 if audit.hasRoomForRefusal() {
                     audit.write(AuditRecord(header, body: body, from: origin, refusal: refusal))
                 }
             } else {
-                log.refused(refusal, header.code, from: origin, now: platform.now)
+                note(refusal, of: "\(header.code)", from: origin)
             }
             if !header.isOneway {
                 let mark = ResponseFrame.begin(
@@ -92,17 +119,7 @@ final class NodeAccess {
                     fields: .absent)
                 ResponseFrame.end(&output, mark)
             }
-            return refusal.remark
+            return refusal
         }
-    }
-}
-
-extension NodeLog {
-    /// Somebody asked for what he may not.
-    func refused(_ refusal: AccessRefusal, _ code: Int32, from origin: RequestOrigin, now: Instant) {
-        write(
-            .warning, "refused-\(refusal.requestClass)-\(refusal.reason.rawValue)",
-            "request refused: \(refusal.remark)",
-            ["event": "refused", "address": "\(origin)", "code": "\(code)"], now, about: "\(origin) \(code)")
     }
 }

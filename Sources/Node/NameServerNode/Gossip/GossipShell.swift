@@ -74,6 +74,9 @@ final class GossipShell {
     /// Where a listed peer is dialled.
     func peerAddress(_ name: String) -> Address? { listed[name].map { addresses[$0] } }
 
+    /// The addresses of the connected peers, if TLS has shown that they have the key or a certificate.
+    var authenticatedHosts: [String] { tls == nil ? [] : connections.values.compactMap { $0.remote?.host } }
+
     // MARK: Life
 
     func start() throws(PlatformError) {
@@ -275,6 +278,7 @@ final class GossipShell {
         case .state: break
         case .event(let event):
             node.report(event)
+            if event.kind == .peerUp { node.hosts.update() }
             guard event.kind == .peerUp, let discovery else { break }
             for connection in connections.values where connection.contact == nil {
                 if let host = connection.remote?.host { discovery.connected(from: host) }

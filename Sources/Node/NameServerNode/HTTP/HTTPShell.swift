@@ -49,7 +49,17 @@ final class HTTPShell: HTTPHandler {
         server.hosts = new.server.hosts
         guard !options.nodes.elementsEqual(new.nodes, by: ==) else { return }
         options.nodes = new.nodes
-        // Browsers open their streams again, and get the new nodes.
+        restartPage()
+    }
+
+    /// Ends all event streams, so that new access rules apply to their readers.
+    func closeStreams() {
+        feed.stop()
+        restartPage()
+    }
+
+    /// Browsers open their streams again.
+    private func restartPage() {
         page?.stop()
         page = options.page?(site)
     }
@@ -94,6 +104,7 @@ final class HTTPShell: HTTPHandler {
     func respond(to request: HTTPRequest, _ reply: HTTPReply) {
         node.underWay.pointee.code = RequestUnderWay.http
         defer { node.underWay.pointee.code = RequestUnderWay.idle }
+        if let refusal = refusal(of: request, reply) { return reply.send(refusal) }
         switch (request.path.first, request.path.count) {
         case (nil, _) where page == nil, ("api", 1): reply.send(IndexPage.response(hasPage: page != nil))
         case (nil, _), ("page", _): page?.respond(to: request, reply) ?? reply.send(.notFound)

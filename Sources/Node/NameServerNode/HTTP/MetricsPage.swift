@@ -185,7 +185,7 @@ extension HTTPShell {
     }
 
     /// The number of brokers that `hearsay_broker_problem` names for each problem. The alert rules name up to five.
-    private static let namedBrokerLimit = 10
+    static let namedBrokerLimit = 10
 
     private func appendBrokerProblems(_ text: inout MetricsText) {
         typealias Broker = (name: String, id: Int64)

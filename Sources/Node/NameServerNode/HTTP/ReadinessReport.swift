@@ -9,6 +9,8 @@ import Serving
 /// The content of `/readyz`: the decision of `ServingState`, and the node's problems that do not affect it.
 struct ReadinessReport {
     private let name: String
+    /// The line of configuration that allows the brokers for whose sake the node is not ready.
+    private let allowingLine: String?
     private let obstacles: [ServingState.Obstacle]
     /// The reasons are `shutOut` and `storage`.
     private(set) var warnings: [NodeWarning] = []
@@ -22,6 +24,7 @@ struct ReadinessReport {
         let now = node.platform.now
         name = node.name
         obstacles = node.inspectTables { $0.obstacles(now: now) }
+        allowingLine = obstacles.contains { !$0.refused.isEmpty } ? node.refusedBrokers.allowingLine : nil
         if node.inspectGossip({ $0.isShutOut(at: now) }) == true {
             warnings.append(NodeWarning(.shutOut, Statement(.shutOut, name)))
         }
@@ -43,10 +46,14 @@ struct ReadinessReport {
             case .noBrokers: .noBrokers
             case .isolated: .isolated
             case .waitForService: .delaysService
+            case .refusesBrokers: .refusesBrokers
             case .warming, .draining: obstacle.awaited.isEmpty ? .notReady : .awaitsMasters
             }
         var statement = Statement(problem, name, [.refuses: obstacle.refuses ? "true" : nil])
         if problem == .awaitsMasters { statement.values[.brokers] = obstacle.awaited.listed }
+        if problem == .refusesBrokers {
+            (statement.values[.brokers], statement.values[.setting]) = (obstacle.refused.listed, allowingLine)
+        }
         if problem == .awaitsMasters || problem == .delaysService {
             statement.values[.seconds] = obstacle.rest.inSeconds
         }

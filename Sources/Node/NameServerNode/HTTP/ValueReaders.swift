@@ -4,20 +4,14 @@ import Remoting
 
 /// Decides who may read the values of key-values over HTTP.
 package enum ValueReaders {
-    /// Header fields that show that a proxy on this host forwards the request of another host.
-    private static let proxyFields = [
-        "forwarded", "via", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip",
-    ]
-
     /// Whether a reader may see key-values.
     ///
-    /// The HTTP port has no access control, and values can be secrets. Only a reader on this host is known to reach the nodes
+    /// The HTTP port has no authentication, and values can be secrets. Only a reader on this host is known to reach the nodes
     /// from the same address as the page does, so only then do the nodes' access rules apply to the reader.
     package static func admits(_ request: HTTPRequest, from remote: Address?) -> Bool {
         let named = Address(request.field("host") ?? "", defaultPort: 80)
         // Browsers do not speak HTTP/1.0. nginx does by default, and then adds no field that shows the proxy.
-        return remote?.isLoopback == true && named?.isLoopback == true && !request.isVersion10
-            && proxyFields.allSatisfy { request.field($0) == nil }
+        return remote?.isLoopback == true && named?.isLoopback == true && !request.isVersion10 && !request.hasProxyField
     }
 
     /// The route for all other readers. Its `orderTopicConf` is a value of ORDER_TOPIC_CONFIG.

@@ -76,7 +76,7 @@ final class NodeFindings {
 
     var current: [(statement: Statement, since: Duration?)] {
         let now = node.platform.now
-        var found: [(statement: Statement, since: Duration?)] = []
+        var found = node.refusedBrokers.findings
         // A broker that is refused only once has not kept trying.
         for (list, persistence) in [(refusals, Duration.zero), (refusedClients, Self.clientPersistence)] {
             for (_, refusal) in list.sorted(by: { $0.key < $1.key })
@@ -106,8 +106,8 @@ final class NodeFindings {
 
     // MARK: Refused brokers and clients
 
-    /// An access rule or a limit has refused a registration.
-    func refused(_ name: String, id: Int64, host: String, because reason: String) {
+    /// A limit has refused a registration.
+    private func refused(_ name: String, id: Int64, host: String, because reason: String) {
         let label = "\(String(decoding: name.utf8.prefix(200), as: UTF8.self)):\(id)"
         let statement = Statement(
             .refusedBroker, label, [.host: String(host.prefix(200)), .detail: String(reason.prefix(300))])
@@ -116,7 +116,7 @@ final class NodeFindings {
 
     /// An access rule has refused a lookup, or a connection was closed for lack of TLS.
     func refused(client host: String, because reason: String) {
-        let statement = Statement(.refusedClient, host, [.detail: String(reason.prefix(300))])
+        let statement = Statement(.refusedClient, host, [.detail: reason])
         Self.note(statement, as: host, in: &refusedClients, now: node.platform.now)
     }
 

@@ -92,6 +92,7 @@ final class ServingShell {
             event.facts = facts
             node.report(event)
         case .gaveUp(let text): node.log.logger.warning(text, metadata: ["event": "brokersOverdue"])
+        case .refusesBrokers(let text): node.log.logger.warning(text, metadata: ["event": "brokersRefused"])
         case .lostBrokers:
             node.log.logger.warning(
                 "this node has lost all brokers. It refuses lookups until one returns, so that clients keep their routes. "

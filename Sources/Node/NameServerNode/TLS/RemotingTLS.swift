@@ -75,7 +75,8 @@ final class RemotingTLS {
     }
 
     /// What brokers that registered over TLS are probed with; nil if OpenSSL cannot make it. It accepts any certificate, because
-    /// a probe carries no secret, and shows the node's own to brokers that ask for one.
+    /// a probe carries no secret, and shows the node's own to brokers that ask for one. Requests to other nodes use it too, and are
+    /// signed only if this node's certificate file or authority verifies them.
     func contextForProbe() -> TLSContext? {
         if let probeContext { return probeContext }
         var credentials = ClientCredentials()
@@ -84,6 +85,11 @@ final class RemotingTLS {
             let privateKey = try? CredentialFile(reading: files.privateKey, from: platform.files)
         {
             credentials.identity = (certificate, privateKey, files.password)
+            credentials.nodeCertificate = certificate
+            credentials.nodeAuthority = options.authority.flatMap {
+                try? CredentialFile(reading: $0, from: platform.files)
+            }
+            credentials.acceptsUnverified = true
         }
         probeContext = try? TLSContext(client: credentials)
         return probeContext

@@ -8,9 +8,11 @@ import TerminalText
 // Who may do what at a node: from the section `access` of a cluster.yaml, or from the command line.
 
 extension AccessOptions {
-    /// The section `access` of a cluster.yaml.
-    init(_ configured: AccessConfiguration, format: LogFormat) {
+    /// The section `access` of a node's settings.
+    init(_ source: NodeSource, format: LogFormat) {
         self.init()
+        let configured = source.settings.cluster.access
+        for requestClass in RequestClass.allCases { syntax[requestClass] = source.syntax(of: requestClass) }
         rules = configured.rules
         accounts = configured.accountsFile.map {
             AccountsSource(path: $0) { try AccountsFile.parse(bytes: $0, fileName: $1) }
@@ -29,5 +31,15 @@ extension AccessOptions {
             return block
         }
         rules.allowAdministration(from: blocks)
+    }
+}
+
+extension NodeSource {
+    /// Where the networks of a class must be written, so that no stronger source overrides them.
+    fileprivate func syntax(of requestClass: RequestClass) -> AllowingLine.Syntax {
+        let key = "access.\(requestClass).networks"
+        if settings.sources[key] == "--set" { return .flag }
+        if settings.sources[key] == SettingOverrides.variable(of: key) || file == nil { return .variable }
+        return rocketMQ == nil ? .yaml : .properties
     }
 }

@@ -88,7 +88,7 @@ package struct ServeConfiguration {
         }
         if let http = node.http { options.answerHTTP(at: http, source) }
         if let bind = node.bind { options.bind(to: bind) }
-        options.access = AccessOptions(cluster.access, format: self.format)
+        options.access = AccessOptions(source, format: self.format)
     }
 
     private mutating func apply(_ command: NodeFlags) throws {

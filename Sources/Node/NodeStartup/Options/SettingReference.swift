@@ -59,7 +59,7 @@ package struct SettingReference {
             "`host:port` for the other nodes. Not opened in mode `off`", default: "listen + `gossip.portOffset`"),
         "nodes.gossipMode": .init("The gossip mode of this node only", default: "as `gossip.mode`"),
         "nodes.http": .init(
-            "`host:port` for the console, health checks and metrics; may be `0.0.0.0`. It has no authentication",
+            "`host:port` for the console, health checks and metrics; may be `0.0.0.0`. The console follows `access.lookup`",
             flag: "--http"),
         "views": .init(
             """
@@ -209,15 +209,20 @@ package struct SettingReference {
         "tls.ciphers": .init(
             "List of the allowed cipher suites, by their standard names. A version without a listed suite is turned off. "
                 + "Default: OpenSSL's choice"),
-        "access.lookup.networks": .init("Networks that may read routes, lists, settings and status. `[]` allows none"),
+        "access.lookup.networks": .init(
+            "Networks that may read routes, lists, settings and status, also in the console and `/api`. `[]` allows none"
+        ),
         "access.lookup.accounts": .init("Whether those requests must be signed by an account"),
-        "access.register.networks": .init("Networks from which brokers may register"),
+        "access.register.networks": .init(
+            "Networks from which brokers may register. Default: private addresses and the nodes' hosts, as far as they "
+                + "are in `lookup.networks`"),
         "access.register.accounts": .init(
             "Whether registrations must be signed. Brokers of RocketMQ 4.9 and older never sign them"),
         "access.administer.networks": .init(
             """
             Networks that may change key-values, permissions, topics and settings. If only `administer.accounts` is \
-            set: this host. If neither is set: this host for settings, and `register.networks` for the rest
+            set: this host. If neither is set: this host for settings, the nodes' hosts for drains, and \
+            `register.networks` for the rest
             """, flag: "--allow-admin"),
         "access.administer.accounts": .init("Whether those requests must be signed"),
         "access.accountsFile": .init(

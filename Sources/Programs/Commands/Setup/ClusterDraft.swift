@@ -76,7 +76,7 @@ struct ClusterDraft {
         return try NodeSource(alone)
     }
 
-    /// HTTP has no authentication, so it stays on loopback if the old settings restrict who may read routes.
+    /// /metrics has no access rule, so HTTP stays on loopback if the old settings restrict who may read routes.
     private mutating func httpHost(_ old: NodeSource, own: String, bindsAll: Bool) -> String {
         if let given = old.settings.node.http { return given.isLoopback || given.isEveryAddress ? given.host : own }
         let lookup = old.settings.cluster.access.rules.lookup
@@ -86,7 +86,7 @@ struct ClusterDraft {
         guard wasLocal || needsCertificates || lookup.needsAccount || !lookup.networks.isEverywhere else {
             return bindsAll ? "0.0.0.0" : own
         }
-        note("nodes.http is on loopback, because the old settings restrict clients and HTTP has no authentication")
+        note("nodes.http is on loopback, because the old settings restrict clients and /metrics has no access rule")
         return "127.0.0.1"
     }
 

@@ -65,4 +65,12 @@ extension Frame {
                 body: UnsafeRawBufferPointer(rebasing: bytes[bodyStart..<length]),
                 length: length))
     }
+
+    /// A copy of the first frame without its body, which need not have arrived; nil if its header is incomplete.
+    package static func withoutBody(in bytes: UnsafeRawBufferPointer) -> [UInt8]? {
+        guard bytes.count >= prefixBytes, (try? first(in: bytes)) != nil else { return nil }
+        let end =
+            prefixBytes + Int(UInt32(bigEndian: bytes.loadUnaligned(fromByteOffset: 4, as: UInt32.self)) & 0x00FF_FFFF)
+        return end > bytes.count ? nil : withUnsafeBytes(of: UInt32(end - 4).bigEndian) { Array($0) } + bytes[4..<end]
+    }
 }

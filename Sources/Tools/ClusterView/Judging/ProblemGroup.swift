@@ -68,6 +68,10 @@ public struct ProblemGroup: Hashable, Sendable, Encodable {
         if [.missingTopic, .cutOffTopics, .unansweringMaster].contains(first.problem) {
             statement.values[.nodes] = first.statement.values[.nodes]
         }
+        if first.problem == .refusedBroker {
+            statement.values[.detail] = first.statement.values[.detail]
+            statement.values[.setting] = findings.lazy.compactMap { $0.statement.values[.setting] }.first
+        }
         if first.statement.values[.topics] != nil {
             let topics = Set(findings.flatMap { $0.members ?? [] }).sorted()
             let unnamed = findings.map(\.unnamedMembers).reduce(0, +)

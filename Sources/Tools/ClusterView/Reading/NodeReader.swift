@@ -149,6 +149,7 @@ extension NodeReading {
         (error, isHung) = (cause.description, cause == .timeout && hasAccepted)
         if case .closed(.system(let error)) = cause { isPortClosed = error.name == "ECONNREFUSED" }
         switch cause {
+        case .closed(.secure(.unverifiedServer)): failure = .nodeUnverified
         case .closed(.secure),
             .closed(.endOfStream) where hasAccepted, .closed(.system) where hasAccepted:
             if software == nil { failure = .nodeCloses }

@@ -20,10 +20,12 @@ package enum PortFailure: Error, Equatable {
     case unverified(String)
 
     init(withTLS error: RemotingCallError) {
-        self =
-            if case .closed(.secure(.unverifiedServer(let reason))) = error { .unverified(reason) } else {
-                .tls(error.description)
-            }
+        // A client that verifies refuses an expired certificate, whatever name and CA it uses.
+        if case .closed(.secure(.unverifiedServer(let reason))) = error, !reason.contains("has expired") {
+            self = .unverified(reason)
+        } else {
+            self = .tls(error.description)
+        }
     }
 
     /// What a connection that has ended without a byte shows.

@@ -20,6 +20,11 @@ struct NodeProblems {
         (self.status, port, model) = (status, address.port, ClusterModel(cluster: "", readings: [reading]))
     }
 
+    /// The brokers of the cluster whose registrations the node refuses, as one problem.
+    var refusedBrokers: ProblemGroup? {
+        ProblemGroup.all(model.findings.filter { $0.kind == .refusedBroker }).first
+    }
+
     func isDrained(_ group: String) -> Bool { status.drained?.contains { $0.name == group } == true }
 
     /// The lost masters of the groups that have no other broker.

@@ -11,6 +11,16 @@ enum ServerCheck {
 
     /// - Parameter coversAllGroups: whether no topic was given, so that every broker group matters.
     static func verdict(on server: ServerFacts, in path: PathFacts, coversAllGroups: Bool) -> Verdict {
+        guard server.state == .answers, let refused = server.problems?.value?.refusedBrokers else {
+            return verdict(onStateOf: server, path, coversAllGroups: coversAllGroups)
+        }
+        let hasAllRoutes = server.lookups.keys.allSatisfy { server.routes[$0] != nil || $0 == Examination.defaultTopic }
+        return coversAllGroups || !hasAllRoutes
+            ? .failed("it answers, but \(refused.headline)", fix: refused.advice)
+            : .ok("it answers").remarking(["\(refused.headline); \(refused.advice)"])
+    }
+
+    private static func verdict(onStateOf server: ServerFacts, _ path: PathFacts, coversAllGroups: Bool) -> Verdict {
         switch server.state {
         case .fails(.grpc):
             .failed(

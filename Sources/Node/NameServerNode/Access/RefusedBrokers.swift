@@ -1,0 +1,183 @@
+import AccessControl
+import Basics
+import GossipCore
+import NameServerCore
+import Platform
+import ProblemCatalogue
+import Remoting
+import Serving
+
+/// The brokers that the access rules or the TLS mode keep out, and which of them belong to the cluster.
+///
+/// Anybody can try to register, so a refusal alone is no problem. It is reported if the cluster is known to have that broker,
+/// or if the node has no other. `ServingState` gets the refused brokers that a peer has.
+final class RefusedBrokers {
+    /// Why a registration was refused.
+    enum Cause {
+        case address(RequestOrigin)
+        /// An account, a view or TLS, in words.
+        case other(String)
+    }
+
+    private struct Refusal {
+        var cause: Cause
+        var host: String
+        var first: Instant
+        var last: Instant
+        /// It stays true after the broker has left all tables.
+        var isKnown = false
+    }
+
+    /// How long a refusal counts. Brokers register at least once a minute.
+    private static let memory = Duration.seconds(62)
+    /// How many refused brokers are kept. Strangers give way to known brokers.
+    private static let limit = 256
+    /// The longest name or address that is kept, in bytes.
+    private static let textBytes = 255
+    /// How often the listed nodes are asked for their brokers while any broker is refused.
+    private static let inquiryInterval = Duration.seconds(5)
+
+    private unowned let node: NameServerNode
+    private var refusals: [ReplicaIdentity: Refusal] = [:]
+    /// The peers' brokers that have not tried yet and will probably be refused, each with its likely source.
+    private var foreseen: [ReplicaIdentity: ProbeEndpoint] = [:]
+    private var rulesChangedAt: Instant?
+    private var nextInquiry = Instant.zero
+
+    init(node: NameServerNode) { self.node = node }
+
+    // MARK: Inputs
+
+    /// The registration in the node's `header` was refused.
+    func note(from host: String, _ cause: Cause) {
+        func text(_ name: StaticString) -> String? {
+            node.header.field(name).map { String(decoding: $0.prefix(Self.textBytes), as: UTF8.self) }
+        }
+        guard let name = text("brokerName") else { return }
+        let broker = ReplicaIdentity(
+            cluster: text("clusterName") ?? "", name: name, id: node.header.integer("brokerId") ?? 0,
+            address: text("brokerAddr") ?? "")
+        let (now, old) = (node.platform.now, refusals[broker])
+        guard !hasAcceptedHolder(broker) else { return }
+        let isKnown = old?.isKnown == true || isKnown(broker)
+        if old == nil, refusals.count >= Self.limit {
+            guard isKnown, let stranger = refusals.first(where: { !$0.value.isKnown })?.key else { return }
+            refusals[stranger] = nil
+        }
+        refusals[broker] = Refusal(cause: cause, host: host, first: old?.first ?? now, last: now, isKnown: isKnown)
+        // A flood from strangers must not cost a review each. `tick` follows within a second.
+        if old == nil, isAtPeer(broker) { review() }
+    }
+
+    func take(_ event: TableEvent) {
+        guard let broker = event.broker else { return }
+        if event.kind == .learned, isEarly, let learned = node.core.learned(broker), learned.silentSince == nil {
+            if foresee(broker, from: learned.probeTarget) { review() }
+        } else if event.kind == .registered, refusals[broker] != nil || foreseen[broker] != nil {
+            review()
+        }
+    }
+
+    /// The listed nodes have named their brokers.
+    func peersAnswered() {
+        for broker in node.serving.listed.brokers where isEarly { _ = foresee(broker, from: nil) }
+        if !refusals.isEmpty || !foreseen.isEmpty { review() }
+    }
+
+    /// A reload or a changed accounts file has changed who may register.
+    func rulesChanged() {
+        rulesChangedAt = node.platform.now
+        node.serving.handle(.rulesChanged)
+        review()
+    }
+
+    /// Called once a second.
+    func tick() {
+        guard !refusals.isEmpty || !foreseen.isEmpty else { return }
+        review()
+        guard !refusals.isEmpty, node.platform.now >= nextInquiry else { return }
+        nextInquiry = node.platform.now + Self.inquiryInterval
+        node.serving.listed.ask(except: []) { _ in }
+    }
+
+    // MARK: Judging
+
+    private var isEarly: Bool { node.inspectTables { $0.serving.isEarly(now: node.platform.now) } }
+
+    /// A broker registers only every 30 s, and a node with a handover would be ready long before it has refused one.
+    private func foresee(_ broker: ReplicaIdentity, from source: ProbeEndpoint?) -> Bool {
+        let advertised = Address(broker.address).flatMap { $0.isNumeric ? ProbeEndpoint($0, isSecure: true) : nil }
+        guard foreseen[broker] == nil, let source = source ?? advertised, wouldRefuse(source) else { return false }
+        foreseen[broker] = source
+        return true
+    }
+
+    private func wouldRefuse(_ source: ProbeEndpoint) -> Bool {
+        !node.access.policy.admits(.register, from: RequestOrigin(peer: source.address))
+            || !source.isSecure && node.tls?.options.mode == .enforcing
+    }
+
+    private func review() {
+        let (now, policy, isEarly) = (node.platform.now, node.access.policy, isEarly)
+        refusals = refusals.filter { broker, refusal in
+            if case .address(let origin) = refusal.cause, policy.admits(.register, from: origin) { return false }
+            return now - refusal.last < Self.memory && !hasAcceptedHolder(broker)
+        }
+        for (broker, refusal) in refusals where !refusal.isKnown { refusals[broker]?.isKnown = isKnown(broker) }
+        foreseen = foreseen.filter { isEarly && wouldRefuse($1) && !hasAcceptedHolder($0) }
+        func labels(_ brokers: some Sequence<ReplicaIdentity>) -> Set<String> {
+            Set(brokers.filter(isAtPeer).map(\.label))
+        }
+        node.serving.handle(.refusals(seen: labels(refusals.keys), foreseen: labels(foreseen.keys)))
+    }
+
+    /// Whether the current rules accept the heartbeats of a broker with this name and id.
+    private func hasAcceptedHolder(_ broker: ReplicaIdentity) -> Bool {
+        guard let last = node.core.lastHeartbeat(of: broker.name, id: broker.id) else { return false }
+        return last >= rulesChangedAt ?? last && node.platform.now - last < Self.memory
+    }
+
+    private func isAtPeer(_ broker: ReplicaIdentity) -> Bool {
+        node.core.learned(broker) != nil || node.serving.listed.has(broker)
+            || node.inspectGossip { $0.cutOffBrokers.contains(broker) } == true
+    }
+
+    private func isKnown(_ broker: ReplicaIdentity) -> Bool {
+        node.inspectTables {
+            $0.isRegistered(broker.name, id: broker.id) || $0.hasTopics(ofBroker: broker.name)
+                || !$0.serving.isNew(group: broker.name)
+        } || isAtPeer(broker)
+    }
+
+    // MARK: Reports
+
+    private var reported: [(key: ReplicaIdentity, value: Refusal)] {
+        let hasNoBroker = node.core.content == .empty
+        return refusals.filter { $0.value.isKnown || hasNoBroker }.sorted {
+            ($0.key.label, $0.key.address, $0.key.cluster) < ($1.key.label, $1.key.address, $1.key.cluster)
+        }
+    }
+
+    /// The line of configuration that allows all reported brokers; nil if none is refused for its address.
+    var allowingLine: String? {
+        let origins = reported.compactMap { if case .address(let origin) = $0.value.cause { origin } else { nil } }
+        return node.access.policy.line(allowing: origins, .register)?.text
+    }
+
+    /// One finding for each name and id.
+    var findings: [(statement: Statement, since: Duration?)] {
+        guard !refusals.isEmpty else { return [] }
+        let line = allowingLine
+        var labels: Set<String> = []
+        return reported.filter { labels.insert($0.key.label).inserted }.map { broker, refusal in
+            var statement = Statement(.refusedBroker, broker.label, [.host: refusal.host])
+            switch refusal.cause {
+            case .address(let origin):
+                statement.values[.detail] = node.access.policy.reason(.register, origin)
+                statement.values[.setting] = line
+            case .other(let reason): statement.values[.detail] = reason
+            }
+            return (statement, node.platform.now - refusal.first)
+        }
+    }
+}

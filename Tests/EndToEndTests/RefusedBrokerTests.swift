@@ -1,0 +1,163 @@
+import TestSupport
+import TestTraits
+import Testing
+
+/// What operators see of refused brokers. A PROXY header or a loopback source stands for another host.
+@Suite(.ownThread) struct RefusedBrokerTests {
+    private let directory = TemporaryDirectory()
+    private let ports: [(listen: PortReservation, http: PortReservation, gossip: PortReservation)]
+    private let nodes: [ClusterMember]
+
+    init() throws {
+        ports = try (0..<2).map { _ in (try PortReservation(), try PortReservation(), try PortReservation()) }
+        nodes = ports.enumerated().map { [directory] index, ports in
+            ClusterMember(
+                name: "ns-\(index)", reservation: ports.listen,
+                arguments: ["serve", "--config", directory.file("c.yaml"), "--node", "ns-\(index)"],
+                greeting: "boot success")
+        }
+    }
+
+    private func configure(mode: String = "off", _ more: String = "") throws {
+        let entries = ports.enumerated().map { index, ports in
+            "  - {name: ns-\(index), listen: '\(ports.listen.address)', http: '\(ports.http.address)', "
+                + "gossip: '\(ports.gossip.address)'}\n"
+        }
+        try directory.write(
+            "nodes:\n\(entries.joined())gossip: {mode: '\(mode)', period: 100ms}\ntimings: {heartbeat: 2s}\n\(more)\n",
+            to: "c.yaml")
+    }
+
+    /// Its port is a reserved one on loopback, so that no probe leaves the host.
+    private func broker(_ name: String) throws -> Registration {
+        let address = try PortReservation().address
+        return Registration {
+            ($0.broker, $0.address, $0.topics) = (name, address, [.init(name), .init("of-\(name)")])
+        }
+    }
+
+    private func connection(to node: ClusterMember, from host: String) throws -> RawConnection {
+        if host.hasPrefix("127.") { return try RawConnection(port: node.port, from: host) }
+        let connection = try node.connect()
+        try connection.send("PROXY TCP4 \(host) 127.0.0.1 4000 9876\r\n")
+        return connection
+    }
+
+    private func get(_ path: String, at index: Int = 0) throws -> HTTPAnswer {
+        try RawConnection.get(path, port: ports[index].http.port)
+    }
+
+    private func run(_ command: String) throws -> String { try Command([command, "-n", nodes[0].address]).output }
+
+    /// The status, without the line breaks.
+    private func status(_ options: String...) throws -> String {
+        try Command(["status", "-n", nodes[0].address] + options).output.split(whereSeparator: \.isWhitespace)
+            .joined(separator: " ")
+    }
+
+    @Test func everyReportHasTheLineAndTheLineWorks() throws {
+        try configure("access: {auditLog: audit.log}")
+        try nodes[0].start()
+        let brokers = try [("a", "203.0.113.8"), ("b", "203.0.113.9")].map {
+            (registration: try broker($0), connection: try connection(to: nodes[0], from: $1))
+        }
+        let refusals = try brokers.map { try $0.connection.register($0.registration) }
+        #expect(refusals.map(\.code) == [16, 16])
+        let first = try #require(refusals[0].remark?.firstMatch(of: /access\.register\.networks: \[.*\]$/)).output
+        let line = first.replacing("]", with: ", 203.0.113.9/32]")
+        #expect(try run("status").contains(line))
+        #expect(try run("doctor").contains(line))
+        #expect(try get("/metrics").text.contains(line.replacing("\"", with: "\\\"")))
+
+        try configure("access: {auditLog: audit.log}\n\(line)")
+        try nodes[0].reload()
+        #expect(try !run("status").contains("refused"))
+        for broker in brokers { try broker.connection.register(broker.registration).expectOK() }
+    }
+
+    @Test(arguments: [true, false]) func theLineHasTheSyntaxOfTheNodesSettings(hasFile: Bool) throws {
+        let node = try NameServerProcess(hasFile ? ["orderMessageEnable": "true"] : [:])
+        let client = try node.connect()
+        try client.send("PROXY TCP4 203.0.113.9 127.0.0.1 4000 9876\r\n")
+        let name = hasFile ? "hearsay.access.register.networks" : "HEARSAY_ACCESS_REGISTER_NETWORKS"
+        #expect(try client.register().remark?.contains(": \(name)=127.0.0.0/8,::1/128,10.0.0.0/8,") == true)
+    }
+
+    @Test func strangersRaiseNoAlarmAndHideNoBroker() throws {
+        try configure()
+        try nodes[0].start()
+        let (own, registration) = (try nodes[0].connect(), try broker("a"))
+        try own.register(registration).expectOK()
+        let stranger = try connection(to: nodes[0], from: "203.0.113.9")
+        let others = (0..<300).map { number in Registration { $0.broker = "x\(number)" } }
+        for attempt in [registration, registration] + others { #expect(try stranger.register(attempt).code == 16) }
+        #expect(try !run("status").contains("refused"))
+        #expect(try !get("/metrics").text.contains("hearsay_refused_broker{"))
+
+        #expect(try stranger.register(Registration { ($0.broker, $0.id) = ("a", "1") }).code == 16)
+        #expect(try status().contains("the registrations of a:1 at 10.0.0.1:10911 from 203.0.113.9 are refused"))
+    }
+
+    @Test(.slow, arguments: ["off", "observe", "protect"]) func aRestartIntoARefusalIsNotReady(mode: String) throws {
+        try configure(mode: mode)
+        let brokers = [("127.0.1.1", try broker("a")), ("127.0.1.2", try broker("b"))]
+        var links: [String: RawConnection] = [:]
+        func heartbeats() throws {
+            for node in nodes {
+                for (host, registration) in brokers {
+                    let key = "\(host) \(try node.running().pid)"
+                    links[key] = try links[key] ?? connection(to: node, from: host)
+                    _ = try links[key]?.register(registration)
+                }
+            }
+        }
+        func readiness(until isMet: (HTTPAnswer) -> Bool, at index: Int = 0) throws -> Bool {
+            try poll(within: .seconds(60), every: .milliseconds(100)) {
+                try heartbeats()
+                return isMet(try get("/readyz", at: index))
+            }
+        }
+        for node in nodes { try node.start() }
+        for index in nodes.indices { try #require(try readiness(until: { $0.status == 200 }, at: index)) }
+
+        let rule = "access.register.networks: [127.0.1.1]"
+        try configure(mode: mode, rule)
+        try nodes[0].reload()
+        for _ in 0..<2 { try heartbeats() }
+        #expect(try get("/readyz").status == 200, "a reload leaves the node ready")
+        #expect(try run("status").contains("access.register.networks: [127.0.1.1/32, 127.0.1.2/32]"))
+
+        try nodes[0].terminate()
+        try nodes[0].start()
+        if mode == "protect" {
+            // The handover is complete, and broker b has not tried yet.
+            try #require(try poll { try nodes[0].connect().route("of-b").code == 0 })
+            #expect(try get("/readyz").status == 503)
+        }
+        try #require(try readiness { $0.status == 503 && $0.text.contains("refusesBrokers") })
+        #expect(try status().contains("it refuses the registrations of b:0 at"))
+
+        try configure(mode: mode, rule.replacing("]", with: ", 127.0.1.2]"))
+        try nodes[0].reload()
+        #expect(try readiness { $0.status == 200 })
+    }
+
+    @Test func aReloadToEnforcingClosesPlainConnectionsAndReportsTheirBrokers() throws {
+        try configure()
+        try nodes[0].start()
+        var registration = try broker("a")
+        let (plain, stream) = (try nodes[0].connect(), try RawConnection(port: ports[0].http.port))
+        try plain.register(registration).expectOK()
+        try stream.send("GET /api/stream HTTP/1.1\r\nHost: localhost\r\n\r\n")
+        _ = try stream.receive(through: "\r\n\r\n")
+        try configure("tls: {mode: enforcing}")
+        try nodes[0].reload()
+        #expect(plain.closes(within: .seconds(30)))
+        _ = try stream.receiveToEnd()
+
+        // The node reads only the beginning of so large a request.
+        registration.topics = (0..<5_000).map { RegisteredTopic("t\($0)") }
+        _ = try? nodes[0].connect().register(registration)
+        #expect(try status("--tls").contains("from 127.0.0.1 are refused: it does not use TLS"))
+    }
+}
