@@ -95,7 +95,7 @@ import Testing
         #expect(try !get("/metrics").text.contains("hearsay_refused_broker{"))
 
         #expect(try stranger.register(Registration { ($0.broker, $0.id) = ("a", "1") }).code == 16)
-        #expect(try status().contains("the registrations of a:1 at 10.0.0.1:10911 from 203.0.113.9 are refused"))
+        #expect(try status().contains("the registrations of a:1 from 203.0.113.9 are refused"))
     }
 
     @Test(.slow, arguments: ["off", "observe", "protect"]) func aRestartIntoARefusalIsNotReady(mode: String) throws {
@@ -135,7 +135,7 @@ import Testing
             #expect(try get("/readyz").status == 503)
         }
         try #require(try readiness { $0.status == 503 && $0.text.contains("refusesBrokers") })
-        #expect(try status().contains("it refuses the registrations of b:0 at"))
+        #expect(try status().contains("it refuses the registrations of b:0, which other nodes accept"))
 
         try configure(mode: mode, rule.replacing("]", with: ", 127.0.1.2]"))
         try nodes[0].reload()
@@ -158,6 +158,6 @@ import Testing
         // The node reads only the beginning of so large a request.
         registration.topics = (0..<5_000).map { RegisteredTopic("t\($0)") }
         _ = try? nodes[0].connect().register(registration)
-        #expect(try status("--tls").contains("from 127.0.0.1 are refused: it does not use TLS"))
+        #expect(try status("--tls").contains("a:0 from 127.0.0.1 are refused: it does not use TLS"))
     }
 }

@@ -94,7 +94,8 @@ package struct Examination {
                     }
                     let hasLoneTopic = isDirect && topics.contains { server.routes[$0]?.queueDatas.count == 1 }
                     let finish: (ServerFacts) -> Void = { server in
-                        guard isDirect else { return done(server) }
+                        // Without any broker, only a node's status can show that it refuses them.
+                        guard isDirect || path.used.isEmpty else { return done(server) }
                         survey.addProblems(server) { survey.addDepartures(from: consumed, $0, done) }
                     }
                     if isInDoubt || hasLoneTopic { survey.listGroups(server, finish) } else { finish(server) }

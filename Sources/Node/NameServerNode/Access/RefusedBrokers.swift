@@ -125,10 +125,10 @@ final class RefusedBrokers {
         }
         for (broker, refusal) in refusals where !refusal.isKnown { refusals[broker]?.isKnown = isKnown(broker) }
         foreseen = foreseen.filter { isEarly && wouldRefuse($1) && !hasAcceptedHolder($0) }
-        func labels(_ brokers: some Sequence<ReplicaIdentity>) -> Set<String> {
-            Set(brokers.filter(isAtPeer).map(\.label))
+        func slots(_ brokers: some Sequence<ReplicaIdentity>) -> Set<String> {
+            Set(brokers.filter(isAtPeer).map(\.slot))
         }
-        node.serving.handle(.refusals(seen: labels(refusals.keys), foreseen: labels(foreseen.keys)))
+        node.serving.handle(.refusals(seen: slots(refusals.keys), foreseen: slots(foreseen.keys)))
     }
 
     /// Whether the current rules accept the heartbeats of a broker with this name and id.
@@ -154,7 +154,7 @@ final class RefusedBrokers {
     private var reported: [(key: ReplicaIdentity, value: Refusal)] {
         let hasNoBroker = node.core.content == .empty
         return refusals.filter { $0.value.isKnown || hasNoBroker }.sorted {
-            ($0.key.label, $0.key.address, $0.key.cluster) < ($1.key.label, $1.key.address, $1.key.cluster)
+            ($0.key.slot, $0.key.address, $0.key.cluster) < ($1.key.slot, $1.key.address, $1.key.cluster)
         }
     }
 
@@ -168,9 +168,9 @@ final class RefusedBrokers {
     var findings: [(statement: Statement, since: Duration?)] {
         guard !refusals.isEmpty else { return [] }
         let line = allowingLine
-        var labels: Set<String> = []
-        return reported.filter { labels.insert($0.key.label).inserted }.map { broker, refusal in
-            var statement = Statement(.refusedBroker, broker.label, [.host: refusal.host])
+        var slots: Set<String> = []
+        return reported.filter { slots.insert($0.key.slot).inserted }.map { broker, refusal in
+            var statement = Statement(.refusedBroker, broker.slot, [.host: refusal.host])
             switch refusal.cause {
             case .address(let origin):
                 statement.values[.detail] = node.access.policy.reason(.register, origin)
@@ -180,4 +180,9 @@ final class RefusedBrokers {
             return (statement, node.platform.now - refusal.first)
         }
     }
+}
+
+extension ReplicaIdentity {
+    /// `broker-a:0`.
+    fileprivate var slot: String { "\(name):\(id)" }
 }
