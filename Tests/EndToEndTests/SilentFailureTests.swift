@@ -93,6 +93,12 @@ import Testing
         let node = try NameServerProcess()
         let broker = try node.connect()
         try broker.register(Registration { $0.broker = "b\u{1B}[2J\u{9B}\u{202E}" }).expectOK()
+        let topic = "t\nOK: all is well"
+        let red = Registration {
+            ($0.broker, $0.address, $0.topics) = ("r\u{1B}[31m", "10.0.0.2:1", [.a, .init(topic)])
+        }
+        try broker.register(red).expectOK()
+        #expect(try !run("route", topic, "-n", address(node)).text.contains("\nOK"))
         for result in [
             try run("route", "A", "-n", address(node)), try run("route", "A", "--json", "-n", address(node)),
         ] {

@@ -1,4 +1,5 @@
 import LocalCluster
+import TerminalText
 
 /// The cluster of bench/experiments/consumer-group-cut.yaml at ten times the speed, on free loopback ports.
 package struct DemoCluster {
@@ -15,7 +16,7 @@ package struct DemoCluster {
     /// The command that checks its consumer group.
     package var doctorCommand: String {
         let nodes = [0, 2, 4].map { "\(ports[$0].address)" }.joined(separator: ";")
-        return "hearsay doctor \(Self.topic) --group \(Self.consumerGroup) -n '\(nodes)'"
+        return "\(ShellCommand("hearsay doctor", [Self.topic], options: ["--group", Self.consumerGroup, "-n", nodes]))"
     }
 
     /// Its cluster.yaml.

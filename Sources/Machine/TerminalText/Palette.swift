@@ -1,6 +1,9 @@
 /// ANSI colours, or none.
+///
+/// A painted text and the names in it are one string until it is printed. So a colour is first a mark that no name can contain,
+/// because it has a number that only this process knows. `forTerminal` turns the marks into ANSI sequences.
 public struct Palette: Sendable {
-    /// Those that `printable` lets pass.
+    /// The colours in use.
     public enum Colour: Int, Sendable {
         /// What is wrong.
         case red = 31
@@ -10,14 +13,20 @@ public struct Palette: Sendable {
         case yellow = 33
     }
 
+    /// What every mark begins with. The ANSI code and `m` follow.
+    static let markStart = "\u{1B}[\(UInt64.random(in: .min ... .max));"
+
     /// Whether to colour at all.
     public var isOn: Bool
 
     /// Colours, or does not.
     public init(isOn: Bool) { self.isOn = isOn }
 
+    /// Ends a colour; empty without colours.
+    package var reset: String { isOn ? Self.markStart + "0m" : "" }
+
     /// The text in a colour, or as it is.
     public func paint(_ text: String, _ colour: Colour) -> String {
-        isOn ? "\u{1B}[\(colour.rawValue)m\(text)\u{1B}[0m" : text
+        isOn ? "\(Self.markStart)\(colour.rawValue)m\(text)\(reset)" : text
     }
 }

@@ -24,7 +24,7 @@ public struct TextTable: Sendable {
     public init(_ columns: [Column]) { self.columns = columns }
 
     /// Adds a row; missing cells are empty, and the last given cell of a short row may run over them.
-    public mutating func add(_ cells: [String]) { rows.append(cells) }
+    public mutating func add(_ cells: [String]) { rows.append(cells.map(printable)) }
 
     /// The table without as many of the named columns, in this order, as it takes to be no wider than `width`.
     public func fitted(to width: Int, dropping titles: [String]) -> TextTable {
@@ -88,11 +88,11 @@ public struct TextTable: Sendable {
     package static func columns(_ text: String) -> Int {
         var count = 0
         var inSequence = false
-        for character in text {
+        for character in printable(text) {
             if character == "\u{1B}" {
                 inSequence = true
             } else if inSequence {
-                if character == "m" { inSequence = false }
+                if character.unicodeScalars.first == "m" { inSequence = false }
             } else {
                 count += 1
             }

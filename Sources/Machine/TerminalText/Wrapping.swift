@@ -29,23 +29,30 @@ private let wordsAfterCommand: Set<Substring> = [
     "after", "and", "copies", "for", "lists", "of", "on", "or", "prints", "reaches", "shows", "to", "while",
 ]
 
+/// Whether `wrapped` would take this word, without quotes, for the end of a command.
+func endsCommand(_ word: Substring) -> Bool { wordsAfterCommand.contains(word) || endsWithPunctuation(word) }
+
+private func endsWithPunctuation(_ word: Substring) -> Bool { word.last.map(",;:.)".contains) == true }
+
 /// The words of a text, with each command as one part. Outside quotes, a command ends at punctuation or where the sentence goes on.
 private func unbreakableParts(of text: String) -> [String] {
     var parts: [String] = []
     var (isCommand, isQuoted, isList) = (false, false, false)
-    for word in text.split(separator: " ") {
+    for word in text.unicodeScalars.split(separator: " ").map(Substring.init) {
         if word.first == "[", parts.last?.hasSuffix(".networks:") == true { isList = true }
-        defer { if word.last == "]" { isList = false } }
         if isList || isQuoted || isCommand && word.first != "(" && !wordsAfterCommand.contains(word) {
             parts[parts.count - 1] += " \(word)"
         } else {
             parts.append(String(word))
             isCommand = beginsWithCommand(word)
         }
-        // A quote after a backslash is a character of the argument.
-        let quotes = zip(" " + word, word).count { $0 != "\\" && $1 == "'" }
-        if isCommand, quotes % 2 == 1 { isQuoted.toggle() }
-        if !isQuoted, word.last.map(",;:.)".contains) == true { isCommand = false }
+        var isEscaped = false
+        for scalar in word.unicodeScalars where isCommand {
+            if scalar == "'", !isEscaped { isQuoted.toggle() }
+            isEscaped = scalar == "\\" && !isQuoted
+        }
+        if !isQuoted, endsWithPunctuation(word) { isCommand = false }
+        if word.last == "]" { isList = false }
     }
     return parts
 }

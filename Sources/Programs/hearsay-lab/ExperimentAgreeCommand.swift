@@ -56,7 +56,7 @@ struct ExperimentAgreeCommand: LongRunningCommand {
             try runLive(Array(zip(paths, loaded)))
             for scenario in loaded { status = max(status, try judge(scenario)) }
         } catch {
-            throw failUsage("\(error)")
+            throw failUsage(error: error)
         }
         if status > 0 { throw ExitCode(status) }
     }

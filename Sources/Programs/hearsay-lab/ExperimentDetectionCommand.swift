@@ -174,7 +174,7 @@ struct ExperimentDetectionCommand: LongRunningCommand {
             )
         }
         try workers.run(commands) { ended, failure in
-            if let failure { printError("\(failure.name) failed: \(failure.text)") }
+            if let failure { lines(of: "\(failure.name) failed: \(failure.text)").forEach(printError) }
             if !quiet { printError("\(ended) of \(due.count) runs") }
         }
         let wanted = Set(due)
@@ -190,7 +190,7 @@ struct ExperimentDetectionCommand: LongRunningCommand {
     ) throws {
         let data = (file.hasSuffix(".html") ? String(file.dropLast(".html".count)) : file) + ".csv"
         func name(_ path: String) -> String { String(path.split(separator: "/").last ?? "") }
-        var words = ["hearsay", "experiment", "detection", "--driver", driver.rawValue, "--mode", mode]
+        var words = ["--driver", driver.rawValue, "--mode", mode]
         words += option("--fault", fault) + option("--runs", runs) + option("--run", number)
         words += ["--seed", "\(seed)", "--html", name(file)]
         let facts = [
@@ -198,7 +198,7 @@ struct ExperimentDetectionCommand: LongRunningCommand {
         ]
         let page = DetectionPage.page(
             DetectionSummary.of(records), picture: picture, facts: facts,
-            command: words.map(shellWord).joined(separator: " "), dataFile: name(data))
+            command: "\(ShellCommand("hearsay experiment detection", options: words))", dataFile: name(data))
         try writeFile(file, page)
         try writeFile(data, DetectionPicture.csv(all))
         if !json { for line in (picture?.lines ?? []) + ["report: \(file)"] { printLine(line) } }

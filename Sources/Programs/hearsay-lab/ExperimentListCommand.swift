@@ -47,7 +47,7 @@ struct ExperimentListCommand: ParsableCommand {
                     table.add([scenario.name, "\(Int(seconds.rounded())) s", scenario.title])
                 }
             } catch {
-                printError("\(error)")
+                lines(of: "\(error)").forEach(printError)
                 isFaulty = true
             }
         }
@@ -74,7 +74,7 @@ struct ExperimentNewCommand: ParsableCommand {
         } catch {
             throw failUsage(error)
         }
-        printLine("Wrote \(file). Edit it, then run: hearsay experiment run \(file)")
+        printLine("Wrote \(file). Edit it, then run: \(ShellCommand("hearsay experiment run", [file]))")
     }
 }
 

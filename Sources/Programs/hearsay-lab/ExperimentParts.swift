@@ -135,5 +135,7 @@ struct ExperimentParts {
 
 /// A command line for the copy of the scenario beside the results.
 func experimentCommand(_ name: String, _ options: [String]) -> String {
-    (["hearsay", "experiment", name, ResultFiles.scenarioName] + options).map(shellWord).joined(separator: " ")
+    "\(ShellCommand("hearsay experiment", [name, ResultFiles.scenarioName], options: options))"
 }
+
+extension ExperimentError: MessageWithLines {}

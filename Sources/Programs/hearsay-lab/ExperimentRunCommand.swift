@@ -144,7 +144,7 @@ struct ExperimentRunCommand: LongRunningCommand {
                 }
                 loaded.append(scenario)
             } catch {
-                printError("\(error)")
+                lines(of: "\(error)").forEach(printError)
                 isFaulty = true
             }
         }

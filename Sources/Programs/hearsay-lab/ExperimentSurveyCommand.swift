@@ -108,7 +108,7 @@ struct ExperimentSurveyCommand: LongRunningCommand {
             }
             if let interruption { throw ExitCode(interruption.exitStatus) }
         } catch {
-            throw error as? ExitCode ?? failUsage("\(error)")
+            throw error as? ExitCode ?? failUsage(error: error)
         }
     }
 

@@ -58,7 +58,7 @@ struct ExperimentSweepCommand: LongRunningCommand {
                 .fill(&sweep, grid, isQuiet: quiet)
             try report(sweep, of: written, grid, parts)
         } catch {
-            throw failUsage("\(error)")
+            throw failUsage(error: error)
         }
     }
 

@@ -1,5 +1,6 @@
 import Commands
 import Glibc
+import TerminalText
 
 /// Reports finished runs on standard error, with the time until the whole command ends.
 struct RunProgress {
@@ -28,7 +29,7 @@ struct RunProgress {
         let time = seconds < 120 ? "\(seconds) s" : "\((seconds + 30) / 60) min"
         var line = (phase.map { "\($0.title): " } ?? "") + "\(number) of \(count) runs"
         if left > .zero { line += (phase == nil ? ", " : "; the whole survey has ") + "about \(time) left" }
-        if rewrites { writeAll(2, Self.eraseLine + line) } else { printError(line) }
+        if rewrites { writeAll(2, Self.eraseLine + forTerminal(line)) } else { printError(line) }
     }
 
     func end() {

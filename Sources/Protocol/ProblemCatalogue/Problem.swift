@@ -116,8 +116,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "{number} {number|topic|topics} cannot be written through view {subject} ({topics*}): the view has no outer address for {brokers*}, and no other master takes {number|its|their} sends",
                     "{number} 个 Topic 无法通过地址视图 {subject} 写入（{topics*}）：该视图缺少 {brokers*} 的外部地址，且没有其他可写的 Master"),
                 advice: Text(
-                    "add the addresses to the view, or give it a default, and reload the nodes. If you have left them out on purpose, hearsay route TOPIC --view {subject} shows why no other master takes the sends",
-                    "请在该视图中补充地址或设置默认规则，然后重新加载各节点的配置。如果是有意省略，运行 hearsay route TOPIC --view {subject} 可查看其他 Master 不可写的原因。"
+                    "add the addresses to the view, or give it a default, and reload the nodes. If you have left them out on purpose, hearsay route[ --view {argument}] <TOPIC> shows why no other master takes the sends",
+                    "请在该视图中补充地址或设置默认规则，然后重新加载各节点的配置。如果是有意省略，运行 hearsay route[ --view {argument}] <TOPIC> 可查看其他 Master 不可写的原因。"
                 ))
         case .droppedTopics:
             Entry(
@@ -320,8 +320,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "{subject} has enableControllerInNamesrv=true, but no controller runs for it[ at {address}]",
                     "节点 {subject} 设置了 enableControllerInNamesrv=true，但其 Controller 没有[在 {address} 上]运行"),
                 advice: Text(
-                    "Hearsay embeds no controller, and without most controllers no master is elected. On the node's host, hearsay check FILE copies its properties file to controller.conf, without configStorePath. Run mqcontroller -c controller.conf as the user that ran Apache's NameServer. If no controller belongs there, remove the setting and restart the node",
-                    "Hearsay 没有内嵌 Controller；多数 Controller 不在运行时，无法选举 Master。请在该节点的主机上运行 hearsay check FILE，它会把配置文件复制为 controller.conf（去掉 configStorePath），然后以原先运行 Apache NameServer 的用户执行 mqcontroller -c controller.conf。如果该主机不需要 Controller，请删除此配置项并重启节点。"
+                    "Hearsay embeds no controller, and without most controllers no master is elected. On the node's host, hearsay check <FILE> copies its properties file to controller.conf, without configStorePath. Run mqcontroller -c controller.conf as the user that ran Apache's NameServer. If no controller belongs there, remove the setting and restart the node",
+                    "Hearsay 没有内嵌 Controller；多数 Controller 不在运行时，无法选举 Master。请在该节点的主机上运行 hearsay check <FILE>，它会把配置文件复制为 controller.conf（去掉 configStorePath），然后以原先运行 Apache NameServer 的用户执行 mqcontroller -c controller.conf。如果该主机不需要 Controller，请删除此配置项并重启节点。"
                 ),
                 several: Text(
                     "{count} nodes have enableControllerInNamesrv=true, but no controller runs for them",
@@ -386,8 +386,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "{number} brokers register as {subject}, from {addresses*}, and the routes alternate between them",
                     "{number} 个 Broker（{addresses*}）都以 {subject} 的身份注册，路由在它们之间来回切换"),
                 advice: Text(
-                    "if the group has elections, check that each broker reaches its controller or its DLedger peers; otherwise give each broker its own brokerName or brokerId in its broker.conf, then restart it",
-                    "如果该组会自动选主，请确认每个 Broker 都能访问其 Controller 或 DLedger 成员；否则请在 broker.conf 中为每个 Broker 配置唯一的 brokerName 或 brokerId，然后重启。"
+                    "if the group has elections, check that each broker reaches its controller or its DLedger peers, and that no store was copied with its file brokerIdentity; otherwise give each broker its own brokerName or brokerId in its broker.conf, then restart it",
+                    "如果该组会自动选主，请确认每个 Broker 都能访问其 Controller 或 DLedger 成员，且没有连同 brokerIdentity 文件一起复制过存储；否则请在 broker.conf 中为每个 Broker 配置唯一的 brokerName 或 brokerId，然后重启。"
                 ))
         case .silentBroker:
             Entry(
@@ -538,7 +538,7 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "{count} ordered topics list broker groups that are not in their routes",
                     "{count} 个顺序 Topic 的配置包含不在路由中的 Broker 组"),
                 adviceForSeveral: Text(
-                    "start the missing brokers, or remove them from ORDER_TOPIC_CONFIG; hearsay route TOPIC shows"
+                    "start the missing brokers, or remove them from ORDER_TOPIC_CONFIG; hearsay route <TOPIC> shows"
                         + " both lists", "请启动缺失的 Broker，或将其从 ORDER_TOPIC_CONFIG 中移除。运行 hearsay route 可对比两份列表。"))
         case .nodeHung:
             Entry(
@@ -611,8 +611,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "the address of {subject} is {address} at {others*}, but {addresses*} at {nodes*}",
                     "{subject} 的地址在 {others*} 上是 {address}，在 {nodes*} 上却是 {addresses*}"),
                 advice: Text(
-                    "after a move or an election, the old address is removed after its timeout. If both stay, check their namesrvAddr and the network to the nodes; only if both have this name and id in their broker.conf, give one of them another brokerName or brokerId",
-                    "迁移或主从切换后，旧地址会在心跳超时后移除。如果两个地址一直存在，请检查它们的 namesrvAddr 以及到各节点的网络；只有两者的 broker.conf 中名称和 id 都相同时，才修改其中一个的 brokerName 或 brokerId。"
+                    "after a move or an election, the old address is removed after its timeout. If both stay, check their namesrvAddr and the network to the nodes, and under a controller that no store was copied with its file brokerIdentity; only if both have this name and id in their broker.conf, give one of them another brokerName or brokerId",
+                    "迁移或主从切换后，旧地址会在心跳超时后移除。如果两个地址一直存在，请检查它们的 namesrvAddr 以及到各节点的网络，使用 Controller 时还要确认没有连同 brokerIdentity 文件一起复制过存储；只有两者的 broker.conf 中名称和 id 都相同时，才修改其中一个的 brokerName 或 brokerId。"
                 ),
                 several: Text(
                     "{count} broker ids are registered from more than one address", "{count} 个 brokerId 从多个地址注册"),
@@ -885,7 +885,7 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "clients keep requesting {count} topics that have no route[; {nodes*} missed their deletion]",
                     "客户端反复查询 {count} 个没有路由的 Topic[；{nodes*} 未收到其删除请求]"),
                 adviceForSeveral: Text(
-                    "hearsay route TOPIC shows the cause[{nodes?}; if they are retired, repeat the deletions while all nodes run]",
+                    "hearsay route <TOPIC> shows the cause[{nodes?}; if they are retired, repeat the deletions while all nodes run]",
                     "运行 hearsay route 并指定 Topic，可查看原因。[{nodes?}如果它们已弃用，请在所有节点都运行时重新删除。]"))
         }
     }
@@ -894,12 +894,12 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
 extension Problem {
     /// The two repairs of a lost store, with placeholders for all names. `StoreRepair` in ClusterView fills them in.
     package static let commandsOfSpread =
-        "hearsay drain BROKER --wait && hearsay admin topic create TOPIC --spread --group GROUP"
-        + " && hearsay doctor TOPIC --group GROUP && hearsay undrain BROKER"
+        "hearsay drain <BROKER> --wait && hearsay admin topic create <TOPIC> --spread --group <GROUP>"
+        + " && hearsay doctor <TOPIC> --group <GROUP> && hearsay undrain <BROKER>"
     package static let commandsByHand =
-        "hearsay drain BROKER --force --wait && mqadmin updateSubGroup -b MASTER_ADDRESS -g GROUP"
-        + " && mqadmin updateTopic -b MASTER_ADDRESS -t TOPIC -r READ -w WRITE && sleep 60"
-        + " && hearsay doctor TOPIC --group GROUP && hearsay undrain BROKER"
+        "hearsay drain <BROKER> --force --wait && mqadmin updateSubGroup -n <NAMESERVERS> -b <MASTER_ADDRESS> -g <GROUP>"
+        + " && mqadmin updateTopic -n <NAMESERVERS> -b <MASTER_ADDRESS> -t <TOPIC> -r <READ> -w <WRITE> && sleep 60"
+        + " && hearsay doctor <TOPIC> --group <GROUP> && hearsay undrain <BROKER>"
 }
 
 extension Problem.Text {
@@ -927,7 +927,10 @@ extension Problem.Text {
 
     /// Appends the commands of a repair. Nothing may follow them, because it would be pasted with them.
     package func ending(with commands: String = "{commands}") -> Self {
-        Self(english + "[. To repair a lost store: \(commands)]", chinese + "[存储丢失后的修复命令：\(commands)]")
+        Self(
+            english + ". Under a controller, copy no store: start the broker empty, and leave the survivor running"
+                + "[. To repair a lost store: \(commands)]",
+            chinese + "使用 Controller 时不要复制存储：以空存储启动该 Broker，并保持幸存的 Broker 运行。[存储丢失后的修复命令：\(commands)]")
     }
 
     /// `addresses` are those of the group's slaves.
@@ -946,8 +949,8 @@ extension Problem.Text {
     fileprivate var withIdleTopics: Self {
         Self(
             english
-                + ". The list is not complete if idle topics are lost too; hearsay doctor TOPIC prints the right repair for any topic",
-            chinese + "此列表不含无人使用的 Topic；hearsay doctor TOPIC 可给出任一 Topic 适用的修复命令。")
+                + ". The list is not complete if idle topics are lost too; hearsay doctor <TOPIC> prints the right repair for any topic",
+            chinese + "此列表不含无人使用的 Topic；hearsay doctor <TOPIC> 可给出任一 Topic 适用的修复命令。")
     }
 
     fileprivate var orRestart: Self {

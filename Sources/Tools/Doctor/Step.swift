@@ -78,7 +78,7 @@ struct Verdict: Hashable {
 }
 
 /// `printable` keeps colours, which a name must not set.
-func plain(_ text: String) -> String { printable(text.replacing("\u{1B}", with: "\u{FFFD}")) }
+func plain(_ text: String) -> String { printable(text) }
 
 /// The beginning of a text that another program has sent: enough for a name or the first sentence of an exception.
 package func clipped(_ text: String) -> String {

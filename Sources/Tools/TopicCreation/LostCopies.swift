@@ -54,8 +54,8 @@ extension TopicFacts {
     /// For a topic that no master has.
     private func refusal(_ finding: String, at groups: [String]) -> Fault {
         Fault(
-            reason: "\(finding). If it was removed on purpose, run hearsay admin topic delete "
-                + "\(shellArguments([name], options: target)) and repeat this command. "
+            reason: "\(finding). If it was removed on purpose, run "
+                + "\(ShellCommand("hearsay admin topic delete", [name], options: target)) and repeat this command. "
                 + repair(at: groups, spreads: false).advice("After a lost store"))
     }
 

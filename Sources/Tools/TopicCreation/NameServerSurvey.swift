@@ -150,8 +150,8 @@ struct NameServerSurvey {
                 server: broker,
                 reason:
                     "it had the topic and has left; start it. A new topic would lack its messages, type and offsets. "
-                    + "If the broker is gone for good, retire the topic first: hearsay admin topic delete "
-                    + shellArguments([topic], options: options), isTemporary: true)
+                    + "If the broker is gone for good, retire the topic first: "
+                    + "\(ShellCommand("hearsay admin topic delete", [topic], options: options))", isTemporary: true)
             found[topic] = .away(fault)
         }
         return found

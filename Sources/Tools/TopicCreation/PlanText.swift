@@ -41,7 +41,9 @@ extension TopicPlan {
         var remarks: [String] = []
         let (closed, untyped) = (finished.filter { !$0.isWritable }, kept.filter { $0.type == nil })
         if !closed.isEmpty {
-            remarks.append("it stays unwritable on \(closed.names); if that is not intended, use \(topicUpdate(name))")
+            remarks.append(
+                "it stays unwritable on \(closed.names); if that is not intended, use \(topicUpdate(name, nameServers: facts.nameServers))"
+            )
         }
         if !untyped.isEmpty, request.type ?? .normal != .normal {
             remarks.append("--type has no effect on \(untyped.names), because 4.x brokers keep no type")

@@ -93,7 +93,12 @@ extension TopicFacts {
     var obstacleToSpreading: Fault? {
         guard let reason = reasonAgainstSpread else {
             let isWritable = copies.contains(where: \.isWritable)
-            return isWritable ? nil : Fault(reason: "it is writable on no master; set perm 6 with \(topicUpdate(name))")
+            return isWritable
+                ? nil
+                : Fault(
+                    reason:
+                        "it is writable on no master; set perm 6 with \(topicUpdate(name, nameServers: nameServers))"
+                )
         }
         return Fault(
             reason: lostQueues.isEmpty

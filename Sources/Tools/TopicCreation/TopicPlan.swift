@@ -136,7 +136,8 @@ struct TopicPlan {
         guard copies.allSatisfy({ !$0.isUsed && perms.contains($0.config.perm) }) else { return nil }
         return Fault(
             reason: "it is empty and not writable on \(copies.names), and no other master has it. Start the master "
-                + "that has its messages; if there is none, set perm 6 with \(topicUpdate(name))", isTemporary: true)
+                + "that has its messages; if there is none, set perm 6 with \(topicUpdate(name, nameServers: facts.nameServers))",
+            isTemporary: true)
     }
 
     /// Why the topic cannot be brought to every master.

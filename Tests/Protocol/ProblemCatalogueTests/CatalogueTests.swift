@@ -121,7 +121,9 @@ import Testing
             // The ordinary message lacks "at NODE only", and a reader searches for that message.
             let forms = texts(problem).map { $0.english.replacing("[ at {nodes*} only]", with: "") }
             let cells = forms.map {
-                Template.fill($0, values).replacing(/`.*?`|--[\w\-]+/) { $0.0.first == "`" ? "\($0.0)" : "`\($0.0)`" }
+                Template.fill($0, values).replacing(/`.*?`|--[\w\-]+|<[A-Z]+>/) {
+                    $0.0.first == "`" ? "\($0.0)" : "`\($0.0)`"
+                }
             }
             let rest = "\(problem.level) | \(problem.alert.map { "`\($0)`" } ?? "") | \(cells[1])"
             if let row = rows.firstIndex(where: { $0.rest == rest }) {

@@ -8,12 +8,12 @@ import Testing
 @Suite struct SafeTextTests {
     @Test(arguments: [
         ("=1+1", "'=1+1"), ("@SUM(A1)", "'@SUM(A1)"), ("\t+cmd", "'\t+cmd"), ("-1+1", "'-1+1"), ("-1.5", "-1.5"),
-        ("a\"b", "a\"\"b"), ("", ""),
+        ("a\"b", "a\"\"b"), ("a\"\u{301}b", "a\"\"\u{301}b"), ("", ""),
     ])
     func aCellIsNeverAFormula(text: String, cell: String) { #expect(csvCell(text) == "\"\(cell)\"") }
 
     @Test(arguments: [
-        ("broker-a 集群", "broker-a 集群"), ("\u{1B}[31mred\u{1B}[0m", "\u{1B}[31mred\u{1B}[0m"),
+        ("broker-a 集群", "broker-a 集群"), ("\u{1B}[31mred\u{1B}[0m", "\u{FFFD}[31mred\u{FFFD}[0m"),
         ("a\nb\rc\td", "a\u{FFFD}b\u{FFFD}c\u{FFFD}d"), ("\u{1B}[2J", "\u{FFFD}[2J"),
         ("\u{1B}]0;x\u{7}", "\u{FFFD}]0;x\u{FFFD}"), ("\u{9B}31m", "\u{FFFD}31m"), ("\u{202E}abc", "\u{FFFD}abc"),
         ("\u{1B}", "\u{FFFD}"), ("\u{1B}[3", "\u{FFFD}[3"), ("\u{1B}[38m", "\u{FFFD}[38m"),
@@ -25,7 +25,12 @@ import Testing
         ("orders", "orders"), ("10.0.0.1:9876;10.0.0.2:9876", "'10.0.0.1:9876;10.0.0.2:9876'"), ("", "''"),
         ("a'; rm -rf ~ '", "'a'\\''; rm -rf ~ '\\'''"), ("$(x)", "'$(x)'"), ("%RETRY%g", "%RETRY%g"),
     ])
-    func words(_ text: String, _ word: String) { #expect(shellWord(text) == word) }
+    func words(_ text: String, _ word: String) { #expect(ShellCommand("", [text]).operands == word) }
+
+    @Test func onlyThePaletteSetsColours() {
+        let line = Palette(isOn: true).paint("a\u{1B}[0m", .red) + " b\u{1B}[32m"
+        #expect(forTerminal(printable(line)) == "\u{1B}[31ma\u{FFFD}[0m\u{1B}[0m b\u{FFFD}[32m")
+    }
 
     /// A hostile name in every place that is printed.
     @Test func aHostileNameStaysOnItsLine() {

@@ -268,8 +268,8 @@ groups:
         annotations:
           summary: "Several brokers register as {{ if $labels.broker }}{{ $labels.broker }}:{{ $labels.id }}{{ else }}the same broker, in {{ $value }} case(s){{ end }}"
           description: >-
-            The routes alternate between them. Give each broker its own brokerName or brokerId. hearsay diff shows their
-            addresses.
+            The routes alternate between them. Give each broker its own brokerName or brokerId. Under a controller, a store
+            may have been copied with its file brokerIdentity. hearsay diff shows their addresses.
       - alert: HearsaySlavesContested
         expr: count by (job, cluster, namespace, service) (group by (job, cluster, namespace, service, broker, id) (hearsay_broker_problem{problem="contested",id!="0"}))
         labels:

@@ -71,7 +71,8 @@ extension Scenario {
             log.report(
                 document?.line ?? 1,
                 "this file configures a cluster, and is not a scenario. Write a scenario with hearsay experiment new NAME, "
-                    + "or model the running cluster with hearsay experiment survey --config \(shellWord(fileName))")
+                    + "or model the running cluster with \(ShellCommand("hearsay experiment survey", options: ["--config", fileName]))"
+            )
             try log.check()
         }
         document?.nestDottedKeys(deepSection: ScenarioKey.clients.rawValue, log)

@@ -83,7 +83,7 @@ package struct ControllerFile {
     /// - Parameter directory: empty, or ending in `/`.
     package func write(into directory: String) -> [String] {
         let (path, content) = (directory + "controller.conf", file.bytes(without: "configStorePath"))
-        let command = "sh \"$ROCKETMQ_HOME/bin/mqcontroller\" -c \(shellWord(absolutePath(path)))"
+        let command = ShellCommand("sh \"$ROCKETMQ_HOME/bin/mqcontroller\"", options: ["-c", absolutePath(path)])
         let start =
             "When Apache's NameServer has stopped, start its controller as the same user; it keeps its port and its data:\n  \(command)"
         if let present = try? readFile(path, limit: 1 << 20) {

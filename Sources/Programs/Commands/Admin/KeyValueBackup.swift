@@ -117,7 +117,7 @@ extension AdminCommand.KeyValues {
         private func notice(about broker: String, _ mark: DrainMark) -> String {
             if skipDrains { return "the drain of \(broker) is not imported" }
             return "this import drains \(broker)\(mark.isForced ? " with --force" : ""), which --skip-drains avoids. "
-                + "To undo it, run hearsay undrain \(broker)"
+                + "To undo it, run \(ShellCommand("hearsay undrain", [broker]))"
         }
 
         private func read() throws -> [String: [String: String]] {

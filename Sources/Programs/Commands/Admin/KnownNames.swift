@@ -70,7 +70,9 @@ extension ClusterTarget {
     /// The same for a list.
     func checkKnown(_ names: [String], as kind: AdministeredName) throws {
         let unknown = try unknown(names, kind)
-        if !unknown.isEmpty { throw failUsage(unknown.map(printable).joined(separator: "\n")) }
+        guard let last = unknown.last else { return }
+        for line in unknown.dropLast() { printError("hearsay: \(line)") }
+        throw failUsage(last)
     }
 
     /// The groups whose masters register the topic at some node, or did so until they left. Sorted.

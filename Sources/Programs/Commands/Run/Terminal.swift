@@ -1,5 +1,6 @@
 import Arguments
 import Glibc
+import TerminalText
 
 /// The terminal on standard output, drawn on its alternate screen.
 final class Terminal {
@@ -26,7 +27,7 @@ final class Terminal {
     /// Replaces what is shown, without flicker: each line overwrites the old one and clears its rest.
     func draw(_ lines: [String]) {
         let visible = lines.prefix(max(1, size.rows))
-        let frame = "\u{1B}[H" + visible.map { $0 + "\u{1B}[K" }.joined(separator: "\r\n") + "\u{1B}[J"
+        let frame = "\u{1B}[H" + visible.map { forTerminal($0) + "\u{1B}[K" }.joined(separator: "\r\n") + "\u{1B}[J"
         // While the terminal stands still (Ctrl-S), pictures of the past would only gather.
         if frame == lastFrame || ProgramOutput.isWaiting { return }
         lastFrame = frame

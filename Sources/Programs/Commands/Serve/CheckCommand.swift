@@ -37,7 +37,7 @@ struct CheckCommand: ParsableCommand {
     var dumpSettings = false
 
     func run() throws {
-        if dumpSettings { return printLine(try SettingReference.lines().joined(separator: "\n")) }
+        if dumpSettings { return try SettingReference.lines().forEach(printLine) }
         do {
             let overrides = try settings.overrides()
             let usual = access("cluster.yaml", F_OK) == 0 ? "cluster.yaml" : usualClusterFile() ?? "cluster.yaml"
@@ -46,7 +46,7 @@ struct CheckCommand: ParsableCommand {
             let file = file ?? usual
             try PropertiesFile.isOne(file) == true ? checkProperties(file, overrides) : checkCluster(file, overrides)
         } catch let errors as ConfigurationErrors {
-            printError("\(errors)")
+            lines(of: "\(errors)").forEach(printError)
             throw ExitCode(2)
         } catch let failure as ConfigurationFailure {
             throw failUsage(failure)
@@ -87,7 +87,7 @@ struct CheckCommand: ParsableCommand {
         printValues(source)
         printFindings(findings(of: source) + accountNotices + check.remarks)
         let directory = file.lastIndex(of: "/").map { String(file[...$0]) } ?? ""
-        for line in source.rocketMQ?.controller?.write(into: directory) ?? [] { printLine(line) }
+        for line in source.rocketMQ?.controller?.write(into: directory).flatMap(lines) ?? [] { printLine(line) }
     }
 
     /// Indented, so that findings stand out.
@@ -165,7 +165,7 @@ extension ClusterConfiguration {
             if isOnlyAsked { return try loadForAsking(path: path) }
             return try load(path: path)
         } catch {
-            printError("\(error)")
+            lines(of: "\(error)").forEach(printError)
             throw ExitCode(2)
         }
     }

@@ -130,7 +130,7 @@ struct ServeCommand: ParsableCommand {
             configuration = try ServeConfiguration.read(flags)
         } catch let errors as ConfigurationErrors {
             service?.reportFailure("\(errors)")
-            printError("\(errors)")
+            lines(of: "\(errors)").forEach(printError)
             throw ExitCode(2)
         } catch let failure as ConfigurationFailure {
             service?.reportFailure("\(failure)")

@@ -157,7 +157,7 @@ struct ClusterDraft {
         let isUsualName = parts.last == "kvConfig.json"
         let own = isUsualName ? directory : absolutePath(path) + ".d"
         let copies = (files.isEmpty ? [""] : files).map {
-            "\n  install -D -m 644 \(shellWord(absolutePath(path) + $0)) \(shellWord(own + "/kvConfig.json" + $0))"
+            "\n  \(ShellCommand("install -D -m 644", [absolutePath(path) + $0, own + "/kvConfig.json" + $0]))"
         }
         note(
             isUsualName
@@ -199,6 +199,6 @@ struct ClusterDraft {
         let isPlain =
             text.utf8.allSatisfy { $0 < 0x80 } && text.allSatisfy { $0.isLetter || $0.isNumber || "/._-".contains($0) }
         if isPlain, !text.isEmpty, !text.hasPrefix("-"), text.lowercased() != "null" { return text }
-        return "'" + text.map { $0 == "'" ? "''" : String($0) }.joined() + "'"
+        return "'" + text.unicodeScalars.map { $0 == "'" ? "''" : String($0) }.joined() + "'"
     }
 }

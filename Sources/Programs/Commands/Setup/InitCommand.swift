@@ -63,7 +63,7 @@ struct InitCommand: ParsableCommand {
                 peers, from: old, variables, isPackaged: writesToEtc)
             let cluster = try draft.validated(as: prefix + "cluster.yaml")
             try write(draft)
-            for line in draft.notices + (old.controller?.write(into: prefix) ?? []) { printLine(line) }
+            (draft.notices + (old.controller?.write(into: prefix) ?? [])).flatMap(lines).forEach(printLine)
             if old.controller != nil, cluster.nodes.count > 1 {
                 printLine(
                     "Do not copy controller.conf: each host needs its own controller id. On the other hosts, hearsay check FILE writes it from their old files."
@@ -76,7 +76,7 @@ struct InitCommand: ParsableCommand {
         } catch let status as ExitCode {
             throw status
         } catch {
-            throw failUsage("\(error)")
+            throw failUsage(error: error)
         }
     }
 
@@ -134,26 +134,27 @@ struct InitCommand: ParsableCommand {
     }
 
     private func printNextSteps(_ cluster: ClusterConfiguration, files: String, replacing: Bool) {
-        let file = shellWord(prefix + "cluster.yaml")
+        let config = ["--config", prefix + "cluster.yaml"]
+        printLine("")
         func list(_ ports: [UInt16]) -> String { Set(ports).sorted().map(String.init).joined(separator: ", ") }
         let ports = list(cluster.nodes.flatMap { [$0.listen.port, $0.gossip.port] })
         if Set(cluster.nodes.map(\.listen.host)).count > 1 {
             printLine(
-                "\n1. Copy \(files) to \(usesService ? "/etc/hearsay on " : "")every host, and let the hosts reach each other at the TCP ports \(ports)."
+                "1. Copy \(files) to \(usesService ? "/etc/hearsay on " : "")every host, and let the hosts reach each other at the TCP ports \(ports)."
             )
             printLine(
                 "2. \(replacing ? "One host at a time, stop Apache's NameServer and start" : "On each host, start") its node:"
             )
         } else {
             printLine(
-                "\n1. Put \(files) \(usesService ? "into /etc/hearsay " : "")on \(cluster.nodes[0].listen.host), unless they are there."
+                "1. Put \(files) \(usesService ? "into /etc/hearsay " : "")on \(cluster.nodes[0].listen.host), unless they are there."
             )
             printLine(
                 "2. \(replacing ? "Stop Apache's NameServer, and start" : "Start") the node\(cluster.nodes.count > 1 ? "s" : ""):"
             )
         }
         for node in cluster.nodes where usesService {
-            printLine("     systemctl enable --now \(shellWord("hearsay@" + node.name))")
+            printLine("     \(ShellCommand("systemctl enable --now", ["hearsay@" + node.name]))")
         }
         let isOutside = cluster.nodes.contains { node in
             !["/var/lib/hearsay", absolutePath(prefix + "data"), prefix + "data"].contains(
@@ -166,7 +167,7 @@ struct InitCommand: ParsableCommand {
         }
         if usesService { printLine("   Without systemd:") }
         for node in cluster.nodes {
-            printLine("     hearsay serve --config \(file) --node \(node.name)")
+            printLine("     \(ShellCommand("hearsay serve", options: config + ["--node", node.name]))")
         }
         printLine("3. Give every broker and client \(cluster.nodes.count > 1 ? "all nodes" : "its address"):")
         printLine("     namesrvAddr=\(cluster.nodes.map(\.listen.description).joined(separator: ";"))")
@@ -174,12 +175,14 @@ struct InitCommand: ParsableCommand {
             "   They must reach port \(list(cluster.nodes.map(\.listen.port))), and each node must reach the brokers' listen ports (usually 10911)."
         )
         if let list = ClientList.forGo(cluster.nodes.map(\.listen)) {
-            printLine("   The Go client starts only with http:// before each host name:\n     \(list)")
+            printLine("   The Go client starts only with http:// before each host name:")
+            printLine("     \(list)")
             if cluster.nodes.count > 1 {
                 printLine("   Do not give Java that list: it would read only the last entry.")
             }
         }
-        printLine("4. Check the cluster:\n     hearsay status\(usesService ? "" : " --config \(file)")")
+        printLine("4. Check the cluster:")
+        printLine("     \(ShellCommand("hearsay status", options: usesService ? [] : config))")
         if let node = cluster.nodes.first, let http = node.http {
             let address = Address(host: http.isEveryAddress ? node.listen.host : http.host, port: http.port)
             printLine(

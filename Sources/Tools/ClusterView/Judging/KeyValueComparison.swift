@@ -48,10 +48,10 @@ extension ClusterComparison {
         let values = sides.compactMap(\.value)
         let decision = values.count == 1 ? "to set it everywhere, " : "decide which value is right; to set the first, "
         let targets = sides.dropFirst().flatMap(\.members).map(\.address.description).joined(separator: ";")
-        let put = "hearsay admin kv put " + shellArguments([namespace, key, values[0]], options: ["-n", targets])
+        let put = ShellCommand("hearsay admin kv put", [namespace, key, values[0]], options: ["-n", targets])
         let delete =
             sides.contains { $0.value == nil }
             ? "; if it was deleted on purpose, hearsay admin kv delete on the others" : ""
-        return decision + put + delete
+        return "\(decision)\(put)\(delete)"
     }
 }

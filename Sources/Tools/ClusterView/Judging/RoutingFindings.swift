@@ -24,7 +24,7 @@ extension ClusterJudgement {
         return Set(lists.joined()).map { name in
             let some = zip(nodes, lists).filter { $1.contains(name) }.map(\.0.name)
             let marks = problem == .drained ? nodes.compactMap { $0.status?.drain(of: name) } : []
-            var statement = Statement(problem, name, [.argument: shellArguments([name], options: [])])
+            var statement = Statement(problem, name, [.argument: commandArgument(name)])
             if some.count < nodes.count { statement.values[.nodes] = some.listed }
             if !marks.allSatisfy(\.isForced) { statement.values[.unforced] = "true" }
             let blamed = problem == .autoDrained ? diagnosis.brokenPart(from: name, to: some) ?? .undecided : nil
@@ -61,7 +61,9 @@ extension ClusterJudgement {
             let outage = NodeStatus.ViewOutage(
                 topics: topics, count: reports.map(\.count).reduce(topics.count, max),
                 brokers: Set(reports.flatMap(\.brokers)).sorted(), sinceMillis: since)
-            var finding = ClusterFinding(outage.statement(view: name), noun: "view", since: since, members: topics)
+            var statement = outage.statement(view: name)
+            statement.values[.argument] = commandArgument(name)
+            var finding = ClusterFinding(statement, noun: "view", since: since, members: topics)
             finding.unnamedMembers = outage.count - topics.count
             return finding
         }
@@ -100,7 +102,7 @@ extension ClusterJudgement {
         Dictionary(grouping: statuses.flatMap { $0.missingTopics ?? [] }, by: \.name).map { name, misses in
             let hosts = Set(misses.flatMap(\.hosts)).sorted().listed
             return ClusterFinding(
-                Statement(.missingTopic, name, [.addresses: hosts, .argument: shellArguments([name], options: [])]),
+                Statement(.missingTopic, name, [.addresses: hosts, .argument: commandArgument(name)]),
                 noun: "topic", since: misses.map(\.sinceMillis).max())
         }
     }
@@ -118,7 +120,7 @@ extension ClusterComparison {
         let drained = Set(nodes.flatMap { $0.status?.drained ?? [] }.map(\.name)).sorted()
         let views = Set(nodes.flatMap { $0.status?.views ?? [] }.map(\.name)).sorted()
         return drained.compactMap { name in
-            let broker = shellArguments([name], options: [])
+            let broker = commandArgument(name)
             return difference(
                 .keyValue, "\(DrainMark.namespace)/\(name)", among: nodes,
                 Statement(.drainDiffers, name, [.argument: broker])

@@ -17,6 +17,8 @@ package struct StoreRepair {
     package var cluster: String?
     /// The value of `-n`; nil leaves the option out.
     package var nameServers: String?
+    /// The same for `mqadmin` alone, which cannot read a cluster.yaml.
+    var mqadminServers: String?
 
     /// More topics get a placeholder.
     private static let topicLimit = 10
@@ -25,26 +27,35 @@ package struct StoreRepair {
         (self.brokers, self.topics, self.spreads) = (brokers, topics, spreads)
     }
 
-    /// One line for a shell. It stops at a command that fails, so that the brokers stay drained.
+    /// One line for a shell. It stops at a command that fails, so that the brokers stay drained. It has a
+    /// placeholder for the consumer group, so no shell runs it unchanged.
     ///
     /// `mqadmin` exits with 0 when it fails, and a consumer may keep its old offset. So `doctor` decides whether the drain ends.
     package var commands: String {
         let target = nameServers.map { ["-n", $0] } ?? []
-        let names = (1...Self.topicLimit).contains(topics.count) ? topics : ["TOPIC"]
-        func each(_ verb: String, _ subjects: [String], _ options: [String]) -> [String] {
-            subjects.map { "hearsay \(verb) \(shellArguments([$0], options: options + target))" }
+        let names =
+            (1...Self.topicLimit).contains(topics.count) ? topics.map(ShellCommand.Word.text) : [.placeholder("TOPIC")]
+        let (group, servers) = ([("--group", "GROUP")], mqadminServers ?? nameServers)
+        var steps = brokers.map {
+            ShellCommand("hearsay drain", [$0], options: (spreads ? ["--wait"] : ["--force", "--wait"]) + target)
         }
-        var steps = each("drain", brokers, spreads ? ["--wait"] : ["--force", "--wait"])
         if spreads {
-            let options = ["--spread", "--group", "GROUP"] + (cluster.map { ["--cluster", $0] } ?? []) + target
-            steps.append("hearsay admin topic create \(shellArguments(names, options: options))")
+            let options = ["--spread"] + (cluster.map { ["--cluster", $0] } ?? []) + target
+            steps.append(ShellCommand("hearsay admin topic create", names, options: options, missing: group))
         } else {
-            steps.append("mqadmin updateSubGroup -b MASTER_ADDRESS -g GROUP")
-            steps += names.map { "mqadmin updateTopic -b MASTER_ADDRESS -t \(shellWord($0)) -r READ -w WRITE" }
-            steps.append("sleep 60")
+            steps.append(.forMaster("mqadmin updateSubGroup", nameServers: servers, missing: [("-g", "GROUP")]))
+            steps += names.map { name in
+                let sizes = [("-r", "READ"), ("-w", "WRITE")]
+                guard case .text(let topic) = name else {
+                    return .forMaster("mqadmin updateTopic", nameServers: servers, missing: [("-t", "TOPIC")] + sizes)
+                }
+                return .forMaster("mqadmin updateTopic", nameServers: servers, options: ["-t", topic], missing: sizes)
+            }
+            steps.append(ShellCommand("sleep", ["60"]))
         }
-        steps += each("doctor", names, ["--group", "GROUP"]) + each("undrain", brokers, [])
-        return steps.joined(separator: " && ")
+        steps += names.map { ShellCommand("hearsay doctor", [$0], options: target, missing: group) }
+        steps += brokers.map { ShellCommand("hearsay undrain", [$0], options: target) }
+        return steps.map(\.description).joined(separator: " && ")
     }
 
     /// The value of the catalogue's parameter `addresses`.

@@ -1,6 +1,5 @@
 import NodeReport
 import ProblemCatalogue
-import TerminalText
 
 // What `status` says about the topics that clients cannot write, and about the problems that nodes word themselves.
 
@@ -47,7 +46,7 @@ extension ClusterJudgement {
         let deletions = missed.map { topic, nodes in
             var finding = ClusterFinding(
                 Statement(
-                    .missingTopic, topic, [.nodes: nodes.listed, .argument: shellArguments([topic], options: [])]),
+                    .missingTopic, topic, [.nodes: nodes.listed, .argument: commandArgument(topic)]),
                 noun: "topic", since: deleted[topic], members: [topic])
             finding.level = .warning
             return finding
@@ -76,7 +75,7 @@ extension ClusterJudgement {
             [
                 .number: "\(count)", .topics: topics.listed(of: count),
                 .nodes: namesNodes ? reports.map(\.node).listed : nil,
-                .argument: unrouted.map { shellArguments([$0], options: []) },
+                .argument: unrouted.map { commandArgument($0) },
                 .commands: problem == .unregisteredTopics ? repair.commands : nil,
                 .addresses: problem == .unregisteredTopics ? repair.slaveList : nil,
             ])
@@ -108,7 +107,7 @@ extension ClusterJudgement {
                 .droppedTopics, broker,
                 [
                     .number: "\(count)", .topics: topics.listed(of: count), .addresses: repair.slaveList,
-                    .argument: outages.compactMap(\.unrouted).min().map { shellArguments([$0], options: []) },
+                    .argument: outages.compactMap(\.unrouted).min().map { commandArgument($0) },
                     .commands: isForced ? nil : repair.commands,
                 ])
             var finding = ClusterFinding(
@@ -122,6 +121,7 @@ extension ClusterJudgement {
     private func storeRepair(of group: String, topics: [String], spreads: Bool) -> StoreRepair {
         var repair = StoreRepair([group], topics: topics, spreads: spreads)
         let brokers = readings.flatMap { $0.status?.brokers ?? [] }
+        repair.mqadminServers = readings.addressList
         repair.slaves = brokers.filter { $0.name == group && $0.id != 0 }.map(\.address)
         return repair
     }

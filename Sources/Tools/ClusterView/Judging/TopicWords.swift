@@ -127,8 +127,8 @@ struct TopicWords {
             .permission, broker,
             "the write permission of \(broker) is wiped at \(enumeration(wiped.map(\.name))) and not at \(enumeration(open.map(\.name))), "
                 + "for \(counted(topics.count, "topic"))",
-            "to wipe it everywhere, hearsay admin perm wipe \(arguments(broker, at: open)); "
-                + "to undo it, hearsay admin perm add \(arguments(broker, at: wiped + open))",
+            "to wipe it everywhere, \(command("hearsay admin perm wipe", .text(broker), at: open)); "
+                + "to undo it, \(command("hearsay admin perm add", .text(broker), at: wiped + open))",
             since: told.min())
     }
 
@@ -141,18 +141,22 @@ struct TopicWords {
             lacking == nil ? .permission : .topic, broker,
             "\(broker) takes sends for \(counted(topics.count, "topic")) only at \(enumeration(open.map(\.name)))"
                 + reasons.map { "; at \(enumeration($0.members.map(\.name))), \($0.value)" }.joined(),
-            "hearsay explain \(shellArguments([broker], options: [])) shows what each node knows of it")
+            "\(ShellCommand("hearsay explain", [broker])) shows what each node knows of it")
         if reasons.count == 1 { difference.obstacle = closed[0].obstacle(of: broker) }
         return difference
     }
 
-    private func arguments(_ name: String, at nodes: [NodeReading]) -> String {
-        shellArguments([name], options: ["-n", nodes.map(\.address.description).joined(separator: ";")])
+    private func command(_ program: StaticString, _ argument: ShellCommand.Word, at nodes: [NodeReading])
+        -> ShellCommand
+    {
+        ShellCommand(program, [argument], options: ["-n", nodes.addressList])
     }
 
     private func deletion(at nodes: [NodeReading]) -> String {
-        "hearsay admin topic delete \(arguments(topics.count == 1 ? topics[0] : "TOPIC", at: nodes))"
+        "\(command("hearsay admin topic delete", topics.count == 1 ? .text(topics[0]) : .placeholder("TOPIC"), at: nodes))"
     }
+
+    private var update: String { topicUpdate(topics[0], nameServers: sides.flatMap(\.nodes).addressList) }
 
     private func isAboutGroup(_ text: String) -> Bool { text.hasSuffix(" of \(broker) by request") }
 
@@ -160,7 +164,7 @@ struct TopicWords {
         let text = sides.map { "\($0.names) \(verb("have", $0.nodes)) \($0.shape?.permText ?? "-")" }
         return difference(
             .permission, subject, text.joined(separator: "; "),
-            "set it again at the broker, which then registers it with every node: \(topicUpdate(topics[0]))")
+            "set it again at the broker, which then registers it with every node: \(update)")
     }
 
     private var content: ClusterDifference {
@@ -172,13 +176,6 @@ struct TopicWords {
             .content, subject, text.joined(separator: "; "),
             "wait for the next registration of \(broker) (30 s), which should fix it; if it lasts, look for refused "
                 + "registrations of \(broker) in the nodes' logs, or set it again at the broker: "
-                + topicUpdate(topics[0]))
+                + update)
     }
-}
-
-/// The advice for changing one master's copy of a topic. With `-c`, mqadmin would also create it on all other masters.
-/// `updateTopicPerm` is no safer: it resets `order`, and takes the queue counts from any broker of the route.
-package func topicUpdate(_ topic: String) -> String {
-    "mqadmin updateTopic -b MASTER_ADDRESS -t \(shellWord(topic)) -r READ -w WRITE -p PERM "
-        + "(it resets omitted options, so repeat -o, -u and -s if the topic has them)"
 }

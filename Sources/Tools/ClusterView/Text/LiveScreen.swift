@@ -143,15 +143,15 @@ public struct LiveScreen: Sendable {
         var kept = ""
         var columns = 0
         var inSequence = false
-        for character in line {
+        for character in printable(line) {
             if character == "\u{1B}" { inSequence = true }
             if !inSequence {
                 if columns == width { break }
                 columns += 1
             }
             kept.append(character)
-            if inSequence, character == "m" { inSequence = false }
+            if inSequence, character.unicodeScalars.first == "m" { inSequence = false }
         }
-        return colour ? kept + "\u{1B}[0m" : kept
+        return kept + palette.reset
     }
 }

@@ -66,12 +66,12 @@ struct RouteCheck {
     /// The dry run for a topic without a route. No answer shows its RocketMQ cluster, so of several the operator must choose.
     private var creation: String {
         let clusters = Set(servers.flatMap { $0.groups ?? [] }.map(\.cluster))
-        return creation((clusters.count > 1 ? ["--cluster", "CLUSTER"] : []) + ["--dry-run"])
+        return creation(["--dry-run"], missing: clusters.count > 1 ? [("--cluster", "CLUSTER")] : [])
     }
 
-    private func creation(_ options: [String]) -> String {
-        "hearsay admin topic create "
-            + shellArguments([topic], options: options + (path.nameServers.map { ["-n", $0] } ?? []))
+    private func creation(_ options: [String], missing: [ShellCommand.MissingOption] = []) -> String {
+        let target = path.nameServers.map { ["-n", $0] } ?? []
+        return "\(ShellCommand("hearsay admin topic create", [topic], options: options + target, missing: missing))"
     }
 
     private func stores(_ groups: [String]) -> Suspect {
@@ -130,7 +130,7 @@ struct RouteCheck {
     }
 
     /// A failure if the route has no queue to read, or takes messages into queues that nobody reads.
-    static func unreadQueues(of topic: String, in route: TopicRouteData) -> Verdict? {
+    static func unreadQueues(of topic: String, in route: TopicRouteData, nameServers: String? = nil) -> Verdict? {
         if route.queueDatas.isEmpty { return .failed("the route lists no broker", fix: Self.emptyView) }
         let sources = route.queueDatas.filter(\.isReadable).map(\.brokerName)
         // A broker with neither permission has been taken out of use, which is no fault while another one is readable.
@@ -139,11 +139,13 @@ struct RouteCheck {
         if !closed.isEmpty {
             return .failed(
                 "it is not readable on \(listed(closed)): its perm lacks the read permission (4)",
-                fix: "check brokerPermission in broker.conf, or set perm 6 with \(topicUpdate(topic))")
+                fix:
+                    "check brokerPermission in broker.conf, or set perm 6 with \(topicUpdate(topic, nameServers: nameServers))"
+            )
         }
         let uneven = inUse.filter { $0.writeQueueNums > $0.readQueueNums }
             .map { "\($0.brokerName) (\($0.writeQueueNums) write, \($0.readQueueNums) read)" }
-        let raise = "raise its readQueueNums with \(topicUpdate(topic))"
+        let raise = "raise its readQueueNums with \(topicUpdate(topic, nameServers: nameServers))"
         if !uneven.isEmpty {
             return .failed(
                 "it has more write queues than read queues on \(listed(uneven)), and nobody reads the extra ones",
@@ -153,7 +155,7 @@ struct RouteCheck {
     }
 
     private func judgeReading(_ route: TopicRouteData, _ server: ServerFacts) -> Verdict {
-        if let failure = Self.unreadQueues(of: topic, in: route) { return failure }
+        if let failure = Self.unreadQueues(of: topic, in: route, nameServers: path.nameServers) { return failure }
         let sources = route.queueDatas.filter(\.isReadable).map(\.brokerName)
         let stopped = sources.filter { route.master(of: $0) == nil }
         let masterless = stopped.filter { !server.hasDrained($0) }
@@ -194,7 +196,7 @@ struct RouteCheck {
             return .failed(text + "; the route lists no broker", fix: Self.emptyView)
         }
         let fix =
-            "if it should not be read-only, run hearsay undrain after a drain, or hearsay admin perm add after a wipe. Otherwise set brokerPermission=6 in broker.conf, or perm 6 with \(topicUpdate(topic))"
+            "if it should not be read-only, run hearsay undrain after a drain, or hearsay admin perm add after a wipe. Otherwise set brokerPermission=6 in broker.conf, or perm 6 with \(topicUpdate(topic, nameServers: path.nameServers))"
         if targets.isEmpty {
             // The drain of a repair must stay until the master has the topic again.
             let lacking = path.mastersLacking([topic])

@@ -38,7 +38,7 @@ enum Suspect: Hashable {
         case .outOfSight(let groups):
             "check the network first: the master of \(listed(groups)) may run beside a NameServer that does not answer, so change no broker's role until you have seen that it is down"
         case .copiedNames(let groups):
-            "several masters register as \(listed(groups)); if the group has elections, check that each reaches its controller or its DLedger peers; otherwise give each its own brokerName in its broker.conf, then restart it"
+            "several masters register as \(listed(groups)); if the group has elections, check that each reaches its controller or its DLedger peers, and that no store was copied with its file brokerIdentity; otherwise give each its own brokerName in its broker.conf, then restart it"
         case .stores(_, let repair): repair
         case .deletion(let creation):
             "stop its clients, or if it is still needed, this prints the plan to create it again: \(creation)"

@@ -32,7 +32,7 @@ package struct RouteFindings: Encodable {
         let fixed = placement.topics.filter { !$0.maySpread && curable.contains($0.name) }.map(\.name)
         topicsToSpread = curable.subtracting(fixed).sorted()
         command = topicsToSpread.first.map {
-            "hearsay admin topic create " + shellArguments([$0], options: SpreadAdvice.options + options)
+            "\(ShellCommand("hearsay admin topic create", [$0], options: SpreadAdvice.options + options))"
         }
         let types = placement.hidesFIFO ? "Apache's routes do not show a topic's type, so it may be FIFO. " : ""
         let list = topicsToSpread.count > 1 ? "The candidates are in \(folder)/\(Self.listName). " : ""

@@ -83,7 +83,10 @@ package struct SurveyReport: Encodable {
     /// The command that repeats the worst fault with a timeline.
     func repetition(in directory: String) -> String? {
         faults.first.map {
-            "hearsay experiment run \(shellWord(directory + $0.file)) --driver simulated --runs \($0.runs)"
+            ShellCommand(
+                "hearsay experiment run", [directory + $0.file],
+                options: ["--driver", "simulated", "--runs", "\($0.runs)"]
+            ).description
         }
     }
 
