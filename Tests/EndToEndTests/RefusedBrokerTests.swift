@@ -142,6 +142,28 @@ import Testing
         #expect(try readiness { $0.status == 200 })
     }
 
+    @Test(.slow) func aBrokerWithoutAClientCertificateIsReported() throws {
+        let authority = TestAuthority("ca")
+        for name in ["node", "client"] { try authority.issue(name, into: directory) }
+        let tls = "tls: {certificate: node.pem, privateKey: node.key, authority: ca.pem, clientCertificates: "
+        try configure(tls + "optional}")
+        try nodes[0].start()
+        let broker = try NodeProcess(
+            ProductsDirectory.executable("hearsay"),
+            arguments: ["broker", "--name", "a", "--listen", try PortReservation().address, "-n", nodes[0].address]
+                + ["--topic", "A", "--tls", "--heartbeat", "500ms"])
+        try #require(try poll { try nodes[0].connect().route("A").code == 0 }, "\(broker.errorText)")
+        try configure(tls + "require}")
+        try nodes[0].reload()
+        let isReported = try poll(within: .seconds(60), every: .milliseconds(200)) {
+            try status(
+                "--tls", "--tls-certificate", directory.file("client.pem"), "--tls-key", directory.file("client.key")
+            )
+            .contains("a:0 from 127.0.0.1 are refused: it has no client certificate")
+        }
+        #expect(isReported, "\(broker.errorText)")
+    }
+
     @Test func aReloadToEnforcingClosesPlainConnectionsAndReportsTheirBrokers() throws {
         try configure()
         try nodes[0].start()

@@ -170,7 +170,8 @@ import Testing
     private static let openToAll = "hearsay.access.register.networks=0.0.0.0/0,::/0\n"
 
     @Test(arguments: [
-        ("", false), (openToAll, true), (openToAll + "bindAddress=127.0.0.1", false),
+        ("", false), (openToAll, true), ("hearsay.access.register.networks=0.0.0.0/0", true),
+        (openToAll + "bindAddress=127.0.0.1", false),
         ("hearsay.access.register.networks=10.0.0.0/8", false),
         (openToAll + "bindAddress=127.0.0.1\nhearsay.nodes.bind=0.0.0.0", true),
     ]) func checkReportsWhatIsOpen(properties: String, isOpen: Bool) throws {

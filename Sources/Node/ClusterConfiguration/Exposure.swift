@@ -51,7 +51,9 @@ extension NodeSettings {
                 "is open to \(rules.administer.networks) without accounts, and \(listening): "
                     + "anyone in these networks can wipe permissions, delete topics and change settings")
         }
-        if rules.register.networks.isEverywhere, !rules.register.needsAccount {
+        if rules.register.networks.blocks.contains(where: AddressBlock.everywhere.contains),
+            !rules.register.needsAccount
+        {
             let administers = rules.sharesAdministration && cluster.access.accountsFile == nil
             add(
                 "access.register",

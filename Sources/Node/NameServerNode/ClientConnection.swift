@@ -427,7 +427,14 @@ final class ClientConnection: StreamHandler {
         case .slowPeer: node.logRefusal(.slowReader, of: stream.remoteAddress)
         // A client that just exits was not refused. One that rejects the handshake sends an alert first.
         case .secure(.truncated), .secure(.peerLeft): break
-        case .secure(let failure): node.logRefusal(.tlsFailed(failure), of: stream.remoteAddress)
+        case .secure(let failure):
+            node.logRefusal(.tlsFailed(failure), of: stream.remoteAddress)
+            switch failure {
+            case .noPeerCertificate, .peerCertificate:
+                let reason = ConnectionRefusal.tlsFailed(failure).text(node.options)
+                node.refusedBrokers.noteHandshake(from: clientHost, because: reason)
+            default: break
+            }
         default: break
         }
         node.connectionClosed(self)

@@ -52,6 +52,9 @@ enum ConnectionRefusal {
         case .tlsDisabled: "it uses TLS, and tls.mode (tls.server.mode) is disabled" + Self.grpcHint
         case .noCertificate:
             "it uses TLS, and this node has no certificate: set tls.certificate (tls.server.certPath)" + Self.grpcHint
+        case .tlsFailed(.noPeerCertificate): "it has no client certificate, and tls.clientCertificates is require"
+        case .tlsFailed(.peerCertificate(let reason)):
+            "its client certificate is not accepted (\(reason)): it must be issued by tls.authority"
         case .tlsFailed(let failure): failure.sentence
         case .slowReader:
             "it left more than \(options.stream.unsentLimit) bytes of responses unread (limits.unsentBytes)"

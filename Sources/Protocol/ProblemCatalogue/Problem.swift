@@ -266,14 +266,14 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                     "the registrations of {subject}[ from {host}] are refused[ by {nodes*}][: {detail}]",
                     "[来自 {host} 的 ]{subject} 的注册被[ {nodes*} ]拒绝[：{detail}]"),
                 advice: Text(
-                    "if the broker belongs to this cluster, change the access rule or the limit, and reload the nodes; otherwise stop it[. This setting allows it: {setting}]",
-                    "如果该 Broker 属于本集群，请修改访问规则或限制并重新加载各节点的配置；否则请将其停止。[以下设置可允许其注册：{setting}]"),
+                    "if the broker belongs to this cluster, give it the TLS or the account that it lacks, or change the nodes' rule or limit and reload or restart them; otherwise stop it[. This setting allows it: {setting}]",
+                    "如果该 Broker 属于本集群，请为其配置所缺的 TLS 或账号，或修改各节点的规则或限制，然后重新加载或重启；否则请将其停止。[以下设置可允许其注册：{setting}]"),
                 several: Text(
                     "the registrations of {count} brokers are refused[, the first because {detail}]",
                     "{count} 个 Broker 的注册被拒绝[，第一个的原因：{detail}]"),
                 adviceForSeveral: Text(
-                    "if they belong to this cluster, change the access rule or the limit, and reload the nodes; otherwise stop them[. This setting allows them: {setting}]",
-                    "如果它们属于本集群，请修改访问规则或限制并重新加载各节点的配置；否则请将其停止。[以下设置可允许其注册：{setting}]"))
+                    "if they belong to this cluster, give them the TLS or the account that they lack, or change the nodes' rule or limit and reload or restart the nodes; otherwise stop them[. This setting allows them: {setting}]",
+                    "如果它们属于本集群，请为其配置所缺的 TLS 或账号，或修改各节点的规则或限制，然后重新加载或重启；否则请将其停止。[以下设置可允许其注册：{setting}]"))
         case .refusedClient:
             Entry(
                 sentence: Text(
@@ -290,8 +290,8 @@ package enum Problem: String, CaseIterable, Sendable, Encodable {
                 sentence: Text(
                     "{subject} accepts connections and closes them[: {detail}]", "节点 {subject} 接受连接后随即关闭[：{detail}]"),
                 advice: Text(
-                    "its port probably wants TLS or a client certificate: repeat the command with --tls; the node's log gives the reason",
-                    "该端口可能要求 TLS 或客户端证书，请加上 --tls 重新执行命令。节点日志中有具体原因。"))
+                    "its port probably wants TLS or a client certificate: repeat the command with --tls, or also with --tls-certificate and --tls-key; the node's log gives the reason",
+                    "该端口可能要求 TLS 或客户端证书，请加上 --tls（或再加上 --tls-certificate 和 --tls-key）重新执行命令。节点日志中有具体原因。"))
         case .nodeUnverified:
             Entry(
                 kind: .nodeDown,

@@ -81,8 +81,11 @@ struct Verdict: Hashable {
 func plain(_ text: String) -> String { printable(text) }
 
 /// The beginning of a text that another program has sent: enough for a name or the first sentence of an exception.
-package func clipped(_ text: String) -> String {
-    let kept = text.unicodeScalars.prefix(200).prefix { $0 != "\n" }
+package func clipped(_ text: String) -> String { clipped(text, to: 200) }
+
+/// The same with another limit, for a refusal that ends with a line to paste.
+func clipped(_ text: String, to limit: Int) -> String {
+    let kept = text.unicodeScalars.prefix(limit).prefix { $0 != "\n" }
     return String(kept) + (kept.endIndex < text.endIndex ? "..." : "")
 }
 

@@ -24,6 +24,9 @@ extension NameServer {
     /// The detector's id for a first-hand or learned replica.
     public func brokerID(of replica: ReplicaIdentity) -> BrokerID? { registry.brokerID(of: replica) }
 
+    /// The replica that has this id of the detector.
+    package func identity(of id: BrokerID) -> ReplicaIdentity { registry.identity(of: id) }
+
     /// Why a broker is suspect or unreachable, in words.
     public func silence(of id: BrokerID, _ now: Instant) -> String { registry.silence(of: id, now) }
 

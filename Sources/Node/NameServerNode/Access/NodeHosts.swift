@@ -51,8 +51,14 @@ final class NodeHosts {
         func blocks(_ hosts: [String]) -> [AddressBlock] {
             Set(hosts).subtracting(["0.0.0.0", "::"]).sorted().compactMap(AddressBlock.init(host:))
         }
-        let hosts = listed.flatMap { resolved[$0.host] ?? [$0.host] } + (node.gossip?.authenticatedHosts ?? [])
-        node.access.trust(nodes: blocks(hosts), own: blocks(node.options.hostAddresses()))
+        let own = node.options.hostAddresses()
+        var hosts = listed.flatMap { resolved[$0.host] ?? [$0.host] } + (node.gossip?.authenticatedHosts ?? [])
+        // Debian gives a host's own name a loopback address. A suggested line must still allow this host at the other nodes.
+        let ownName = node.listedAddress.flatMap { $0.isLoopback ? nil : resolved[$0.host] }
+        if ownName?.allSatisfy({ Address(host: $0, port: 0).isLoopback }) == true {
+            hosts += own.filter { !$0.contains("%") }
+        }
+        node.access.trust(nodes: blocks(hosts), own: blocks(own))
     }
 
     private func lookUpNext() {

@@ -41,6 +41,8 @@ final class RefusedBrokers {
     private var refusals: [ReplicaIdentity: Refusal] = [:]
     /// The peers' brokers that have not tried yet and will probably be refused, each with its likely source.
     private var foreseen: [ReplicaIdentity: ProbeEndpoint] = [:]
+    /// The hosts whose client certificates were refused since the last `tick`, with the reason.
+    private var failedHandshakes: [String: String] = [:]
     private var rulesChangedAt: Instant?
     private var nextInquiry = Instant.zero
 
@@ -57,6 +59,15 @@ final class RefusedBrokers {
         let broker = ReplicaIdentity(
             cluster: text("clusterName") ?? "", name: name, id: node.header.integer("brokerId") ?? 0,
             address: text("brokerAddr") ?? "")
+        add(broker, from: host, cause)
+    }
+
+    /// A TLS handshake has failed for lack of a valid client certificate. It names no broker, so it counts for those on that host.
+    func noteHandshake(from host: String, because reason: String) {
+        if failedHandshakes.count < Self.limit { failedHandshakes[host] = reason }
+    }
+
+    private func add(_ broker: ReplicaIdentity, from host: String, _ cause: Cause) {
         let (now, old) = (node.platform.now, refusals[broker])
         guard !hasAcceptedHolder(broker) else { return }
         let isKnown = old?.isKnown == true || isKnown(broker)
@@ -93,11 +104,21 @@ final class RefusedBrokers {
 
     /// Called once a second.
     func tick() {
+        if !failedHandshakes.isEmpty { attributeHandshakes() }
         guard !refusals.isEmpty || !foreseen.isEmpty else { return }
         review()
         guard !refusals.isEmpty, node.platform.now >= nextInquiry else { return }
         nextInquiry = node.platform.now + Self.inquiryInterval
         node.serving.listed.ask(except: []) { _ in }
+    }
+
+    private func attributeHandshakes() {
+        let probed = node.probeTargets.hosts.map { (node.core.identity(of: $0), $1) }
+        let listed = node.serving.listed.brokers.map { ($0, Address($0.address)?.host ?? "") }
+        for (broker, host) in probed + listed {
+            if let reason = failedHandshakes[host] { add(broker, from: host, .other(reason)) }
+        }
+        failedHandshakes = [:]
     }
 
     // MARK: Judging

@@ -54,6 +54,7 @@ struct ReadinessReport {
         if problem == .refusesBrokers {
             (statement.values[.brokers], statement.values[.setting]) = (obstacle.refused.listed, allowingLine)
         }
+        if problem == .notReady, !obstacle.refuses { statement.values[.detail] = obstacle.text }
         if problem == .awaitsMasters || problem == .delaysService {
             statement.values[.seconds] = obstacle.rest.inSeconds
         }

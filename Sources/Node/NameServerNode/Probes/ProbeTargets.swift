@@ -23,6 +23,9 @@ final class ProbeTargets {
 
     init(node: NameServerNode) { self.node = node }
 
+    /// The host at which each broker is probed.
+    var hosts: [BrokerID: String] { addresses.mapValues(\.host) }
+
     func stop() {
         (names, waiting) = ([:], [])
         timer.cancel()

@@ -127,7 +127,7 @@ struct ServerSurvey {
             // An account without a right on the default topic may still look up its own topics.
             if case .lacks = Denial(answer) { return .answers }
             return answer.code == ResponseCode.noPermission
-                ? .denies(clipped(remark)) : remark.hasPrefix("CODE: 17") ? .isProxy : .answers
+                ? .denies(clipped(remark, to: 4_000)) : remark.hasPrefix("CODE: 17") ? .isProxy : .answers
         }
     }
 
