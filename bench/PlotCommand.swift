@@ -29,10 +29,10 @@ struct PlotCommand: ParsableCommand {
             guard !pictures.isEmpty else {
                 throw LoadError(.usage, "no measurements in \(files.joined(separator: ", "))")
             }
-            for picture in pictures {
-                try TextFile.write("\(output)/\(picture.name).svg", picture.svg)
-                printLine("\(output)/\(picture.name).svg")
+            if let earlier = try TextFile.publish(pictures.map { ("\($0.name).svg", $0.svg) }, in: output) {
+                printLine("the earlier charts are now in \(earlier)")
             }
+            for picture in pictures { printLine("\(output)/\(picture.name).svg") }
             try checkAnswers(in: reports, files: files)
         }
     }

@@ -7,7 +7,7 @@ struct SweepCommand: ParsableCommand {
         commandName: "sweep",
         abstract: "Measure one workload over rates, topics, brokers or connections, and draw the curve.",
         discussion: """
-            Writes WORKLOAD-AXIS.svg, .csv and .json after each point. Without --values, rates range from 1 % of the \
+            Writes WORKLOAD-AXIS.svg, .csv and .json after each point. Earlier files move to earlier/N. Without --values, rates range from 1 % of the \
             capacity to above it. The exit status is 1 if a response was wrong, or was missing below saturation.
 
               hearsay-bench sweep hit
@@ -44,13 +44,14 @@ struct SweepCommand: ParsableCommand {
                 throw LoadError(.usage, "name a workload, or a --file")
             }
             let steps = try steps(of: workload, written?.settings ?? WorkloadSettings(fleet: workload.usualFleet))
-            let stem = "\(output)/\(workload.rawValue)-\(over.rawValue)"
-            try TextFile.prepare(stem + ".json")
+            let stem = "\(workload.rawValue)-\(over.rawValue)"
+            try TextFile.prepare("\(output)/\(stem).json")
             var curve = Curve(
                 over == .rate ? workload.title(steps[0].settings) : "\(workload.rawValue), by \(over.rawValue)",
                 over: over)
             var report = Report(of: nil)
             var table = MeasurementTable()
+            var earlier: String?
             for step in steps {
                 Activity.begin(workload.rawValue + (step.value.map { ", \($0) \(over.rawValue)" } ?? ""))
                 let server = try target.open()
@@ -68,12 +69,18 @@ struct SweepCommand: ParsableCommand {
                     table.print(found)
                     report.measurements.append(found)
                     curve.points.append((step.value.map(Double.init) ?? found.pace, found))
-                    try report.write(stem + ".json")
-                    try TextFile.write(stem + ".csv", curve.csv)
-                    try TextFile.write(stem + ".svg", curve.svg)
+                    let files = [
+                        (stem + ".csv", curve.csv), (stem + ".svg", curve.svg), (stem + ".json", try report.json()),
+                    ]
+                    if curve.points.count == 1 {
+                        earlier = try TextFile.publish(files, in: output)
+                    } else {
+                        for (name, text) in files { try TextFile.write("\(output)/\(name)", text) }
+                    }
                 }
             }
-            printLine(stem + ".svg")
+            if let earlier { printLine("the earlier result is now in \(earlier)") }
+            printLine("\(output)/\(stem).svg")
             if report.hasWrongAnswers { throw ExitCode(1) }
             try pace.checkBound(report.measurements)
         }

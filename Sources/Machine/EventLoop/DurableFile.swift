@@ -12,6 +12,8 @@ package struct DurableFile: Sendable {
         case owner
         /// All users, for a file that another service collects.
         case everybody
+        /// Those whom the umask allows, for a file of the user.
+        case byUmask
 
         fileprivate var fileMode: mode_t { self == .owner ? 0o600 : 0o644 }
         fileprivate var directoryMode: mode_t { self == .owner ? 0o700 : 0o755 }
@@ -22,8 +24,12 @@ package struct DurableFile: Sendable {
 
     let path: String
     private let readers: Readers
+    private let temporarySuffix: String
 
-    package init(_ path: String, readers: Readers = .owner) { (self.path, self.readers) = (path, readers) }
+    /// - Parameter temporarySuffix: with one writer for each path, the default lets the next write remove what a crash has left.
+    package init(_ path: String, readers: Readers = .owner, temporarySuffix: String = ".tmp") {
+        (self.path, self.readers, self.temporarySuffix) = (path, readers, temporarySuffix)
+    }
 
     private var directory: String {
         guard let slash = path.lastIndex(of: "/") else { return "." }
@@ -31,7 +37,7 @@ package struct DurableFile: Sendable {
     }
 
     /// All bytes; nil when there is no such file; an error when there are more than `limit`.
-    func read(limit: Int) throws(PlatformError) -> [UInt8]? {
+    package func read(limit: Int) throws(PlatformError) -> [UInt8]? {
         let descriptor = open(path, O_RDONLY | O_CLOEXEC)
         if descriptor < 0, errno == ENOENT { return nil }
         guard descriptor >= 0 else { throw PlatformError("read \(path)") }
@@ -112,7 +118,7 @@ package struct DurableFile: Sendable {
         }
     }
 
-    private func write(_ content: [UInt8], to descriptor: Int32, _ operation: String) throws(PlatformError) {
+    func write(_ content: [UInt8], to descriptor: Int32, _ operation: String) throws(PlatformError) {
         var written = 0
         while written < content.count {
             let count = content.withUnsafeBytes {
@@ -135,10 +141,9 @@ package struct DurableFile: Sendable {
     /// Temporary file in the same directory, all bytes, fsync, rename, fsync of the directory. Permissions are those of
     /// the file at `model`, if there is one.
     private func put(_ content: [UInt8], like model: String) throws(PlatformError) {
-        // One writer per path, so one name: what a crash leaves behind is overwritten by the next write.
-        let temporary = path + ".tmp"
+        let temporary = path + temporarySuffix
         var status = stat()
-        let mode = stat(model, &status) == 0 ? status.st_mode & 0o777 : readers.fileMode
+        let mode = stat(model, &status) == 0 ? status.st_mode & 0o777 : readers == .byUmask ? nil : readers.fileMode
         do throws(PlatformError) {
             try writeDurably(content, to: temporary, mode: mode)
             guard Glibc.rename(temporary, path) == 0 else { throw PlatformError("replace \(path)") }
@@ -149,17 +154,20 @@ package struct DurableFile: Sendable {
         try sync(directory)
     }
 
-    private func writeDurably(_ content: [UInt8], to temporary: String, mode: mode_t) throws(PlatformError) {
+    private func writeDurably(_ content: [UInt8], to temporary: String, mode: mode_t?) throws(PlatformError) {
         // A file that a crash left behind would keep its own mode.
         unlink(temporary)
-        let descriptor = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, mode)
+        let descriptor = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, mode ?? 0o666)
         guard descriptor >= 0 else { throw PlatformError("write \(temporary)") }
         defer { close(descriptor) }
         // This only restores bits that the umask took away, and SMB volumes refuse it.
-        fchmod(descriptor, mode)
+        if let mode { fchmod(descriptor, mode) }
         try write(content, to: descriptor, "write \(temporary)")
         guard fsync(descriptor) == 0 else { throw PlatformError("sync \(temporary)") }
     }
+
+    /// Makes the file's directory, if it is missing.
+    func makeDirectory() throws(PlatformError) { try makeDirectory(directory) }
 
     /// Makes a directory and the missing ones above it, each durable in its parent.
     private func makeDirectory(_ directory: String) throws(PlatformError) {

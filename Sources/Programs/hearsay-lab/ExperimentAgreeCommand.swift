@@ -62,7 +62,7 @@ struct ExperimentAgreeCommand: LongRunningCommand {
     }
 
     private func results(_ scenario: Scenario, _ arm: Arm) -> String {
-        "\(folder)/\(arm.rawValue)/\(scenario.name)/results.json"
+        "\(folder)/\(arm.rawValue)/\(scenario.name)"
     }
 
     /// The longest first, so that all end at about the same time.
@@ -71,7 +71,7 @@ struct ExperimentAgreeCommand: LongRunningCommand {
         var commands: [(name: String, arguments: [String])] = []
         for (path, scenario) in files.sorted(by: { $0.scenario.duration > $1.scenario.duration }) {
             for arm in scenario.arms {
-                unlink(results(scenario, arm))
+                try ResultFiles.moveAside(in: results(scenario, arm))
                 let own = [
                     "--arms", arm.rawValue, "--run", "1", "--set", "timeScale=1", "--output",
                     "\(folder)/\(arm.rawValue)", "--quiet",

@@ -23,8 +23,10 @@ struct ExperimentCompareCommand: ParsableCommand {
     @Argument(help: ArgumentHelp("Further results.", valueName: "more"), completion: .directory) var more: [String] = []
     @Option(parsing: .list, help: "Compare only these arms, separated by commas. Default: all.") var arms: String?
     @Option(help: ArgumentHelp("The HTML report to write.", valueName: "file"), completion: .file)
-    var output = "comparison.html"
+    var output = ExperimentCompareCommand.defaultOutput
     @Flag(help: "Print JSON, one object per figure and arm.") var json = false
+
+    private static let defaultOutput = "comparison.html"
 
     func validate() throws { _ = try armsListed(in: arms) }
 
@@ -46,10 +48,15 @@ struct ExperimentCompareCommand: ParsableCommand {
         }
     }
 
+    private func save(_ page: String) throws(ExperimentError) {
+        guard output == Self.defaultOutput else { return try writeFile(output, page) }
+        try publish([(output, page)], in: ".", isQuiet: json)
+    }
+
     private func compare(_ chosen: [Arm]?, of result: ExperimentResult) throws(ExperimentError) {
         let arms = chosen ?? result.arms.map(\.arm)
         guard arms.count > 1 else { throw ExperimentError("a comparison needs two arms or two result directories") }
-        try writeFile(output, HTMLReport.comparison(of: arms, in: result))
+        try save(HTMLReport.comparison(of: arms, in: result))
         for arm in arms.dropFirst() { show(ResultComparison(arms[0], arm, of: result), showsArms: false) }
         if !json { printLine(result.realism) }
     }
@@ -61,7 +68,7 @@ struct ExperimentCompareCommand: ParsableCommand {
                 results[index].arms.removeAll { !chosen.contains($0.arm) }
             }
         }
-        try writeFile(output, HTMLReport.comparison(results))
+        try save(HTMLReport.comparison(results))
         for index in results.indices.dropFirst() {
             show(ResultComparison(results[0], results[index], names: (names[0], names[index])), showsArms: true)
         }

@@ -160,7 +160,7 @@ struct ExperimentDetectionCommand: LongRunningCommand {
         let folder = "\(output)/detection"
         try makeDirectories(folder)
         let file = records ?? "\(folder)/runs.jsonl"
-        if records == nil { unlink(file) }
+        if records == nil { try publish([], in: folder, superseding: ["runs.jsonl"], isQuiet: quiet) }
         let workers = SideBySide(executable: ownExecutable(), directory: folder, limit: jobs ?? 8)
         let commands = due.map { job in
             (

@@ -85,6 +85,20 @@ func writeFile(_ path: String, _ text: String, overwrites: Bool = true) throws(E
     try OutputFiles.replace(path, with: Array(text.utf8))
 }
 
+/// Writes a result of text files; see `ResultWriter.publish`.
+func publish(
+    _ files: [(name: String, text: String)], in directory: String, superseding others: [String] = [], isQuiet: Bool
+)
+    throws(ExperimentError)
+{
+    let contents: [OutputFiles.File] = files.map { name, text in (name, { Array(text.utf8) }) }
+    printEarlierResult(try OutputFiles.publish(contents, in: directory, superseding: others), isQuiet: isQuiet)
+}
+
+func printEarlierResult(_ directory: String?, isQuiet: Bool) {
+    if let directory, !isQuiet { printError("the earlier result is now in \(directory)") }
+}
+
 /// `hearsay 0.1.0, commit e762a6d`.
 let programDescription = "\(softwareVersion), commit \(programCommit)"
 

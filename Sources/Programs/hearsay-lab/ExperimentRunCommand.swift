@@ -13,7 +13,8 @@ struct ExperimentRunCommand: LongRunningCommand {
         abstract:
             "Run scenarios, check the results and write a report for each.",
         discussion: """
-            Writes report.html, results.json, and each arm's history and timeline (SVG) to DIR/NAME. Exits with 0 if every check \
+            Writes report.html, results.json, and each arm's history and timeline (SVG) to DIR/NAME. An earlier result \
+            moves to DIR/NAME/earlier/N. Exits with 0 if every check \
             passed, with 1 if one failed or is unknown, and with 2 if a scenario could not be run or saved.
 
             Results depend on when a fault starts between two heartbeats. With --runs, each run has its own seed, and its \
@@ -178,7 +179,7 @@ struct ExperimentRunCommand: LongRunningCommand {
             for sentence in result.warnings { printLine("warning: \(sentence)") }
         }
         do {
-            try ResultFiles.write(result, into: folder)
+            printEarlierResult(try ResultFiles.publish(result, in: folder), isQuiet: quiet)
         } catch {
             printError("hearsay: the result of \(scenario.name) was not saved: \(error)")
             return 2

@@ -3,7 +3,6 @@ import Basics
 import ClusterConfiguration
 import Commands
 import Experiments
-import Glibc
 import LocalSystem
 import TerminalText
 
@@ -89,9 +88,14 @@ struct ExperimentSurveyCommand: LongRunningCommand {
             let subject = try subject()
             let folder = "\(output)/\(subject.scenario.name)-survey"
             let routes = RouteFindings(subject, options: running.words + option("--cluster", cluster), folder: folder)
-            try makeDirectories("\(folder)/faults")
-            try writeFile("\(folder)/\(ResultFiles.scenarioName)", subject.scenario.yaml ?? "")
-            try writeFile("\(folder)/\(RouteFindings.listName)", routes.topicsToSpread.map { $0 + "\n" }.joined())
+            try publish(
+                [
+                    (RouteFindings.listName, routes.topicsToSpread.map { $0 + "\n" }.joined()),
+                    (ResultFiles.scenarioName, subject.scenario.yaml ?? ""),
+                ], in: folder,
+                superseding: ["survey.html", "survey.csv"]
+                    + OutputFiles.names(in: "faults", of: folder, ending: ".yaml"),
+                isQuiet: quiet)
             Interruption.catchSignals()
             let screen = SurveyScreen(routes, scope: scope, folder: folder)
             for line in screen.opening where !json { printLine(line) }
@@ -99,12 +103,11 @@ struct ExperimentSurveyCommand: LongRunningCommand {
             var study = try SurveyStudy(survey, routes: routes, runs: runs)
             let parts = ExperimentParts(kind: .simulated, folder: folder, watchesNodes: false)
             let interruption = try simulate(&study, parts)
-            let replacesPage = access("\(folder)/survey.html", F_OK) == 0
             let report = try writeReport(study, of: subject.scenario, parts)
             if json {
                 printJSON(report)
             } else {
-                for line in screen.closing(report, of: survey, replacesPage: replacesPage) { printLine(line) }
+                for line in screen.closing(report, of: survey) { printLine(line) }
             }
             if let interruption { throw ExitCode(interruption.exitStatus) }
         } catch {

@@ -89,20 +89,14 @@ struct ExperimentSweepCommand: LongRunningCommand {
         printLine(written.realism(of: written.arms, driver: driver))
         for sentence in written.shortcomings { printLine("note: \(sentence)") }
         for sentence in remarks.warnings { printLine("warning: \(sentence)") }
-        try save(
-            [(ResultFiles.scenarioName, written.yaml ?? ""), ("sweep.csv", sweep.csv), ("sweep.html", page)],
-            in: parts.folder
-        ) { _ in false }
         let charts = SweepCharts(sweep, of: written).files(facts: "\(written.name), \(driver.rawValue)")
-        try save(charts, in: "\(parts.folder)/\(SweepCharts.directory)") { $0.hasSuffix(".svg") }
+        try publish(
+            charts.map { ("\(SweepCharts.directory)/\($0.name)", $0.text) }
+                + [(ResultFiles.scenarioName, written.yaml ?? ""), ("sweep.csv", sweep.csv), ("sweep.html", page)],
+            in: parts.folder,
+            superseding: OutputFiles.names(in: SweepCharts.directory, of: parts.folder, ending: ".svg"),
+            isQuiet: quiet)
         printLine("report: \(parts.folder)/sweep.html")
-    }
-
-    private func save(
-        _ files: [(name: String, text: String)], in directory: String, removing isEarlier: (String) -> Bool
-    ) throws {
-        try OutputFiles.replace(
-            in: directory, with: files.map { name, text in (name, { Array(text.utf8) }) }, removing: isEarlier)
     }
 
     /// The medians, and below them what the marks mean and which figures are distorted.

@@ -79,6 +79,14 @@ struct CurveTests {
         #expect(TextFile.read(stem + ".svg").contains(">hearsay</text>"))
     }
 
+    @Test(.slow) func aSweepMovesTheEarlierCurveAside() throws {
+        let directory = TemporaryDirectory()
+        try directory.write("earlier", to: "hit-rate.json")
+        #expect(try bench(["sweep", "hit", "--values", "20,40", "-o", directory.path]).ending == .exit(0))
+        #expect(TextFile.read(directory.file("earlier/1/hit-rate.json")) == "earlier")
+        #expect(TextFile.names(in: directory.file("earlier")) == ["1"])
+    }
+
     @Test func nothingIsMeasuredThatCannotBeKept() throws {
         let run = try bench(["run", "hit", "--json", "/dev/null/results.json"])
         #expect(run.ending == .exit(2) && run.lines.isEmpty)

@@ -32,7 +32,7 @@ import Testing
             }
         }
         let screen = SurveyScreen(routes, scope: .brief, folder: "out")
-        return screen.opening + screen.closing(SurveyReport(study, folder: "out"), of: survey, replacesPage: false)
+        return screen.opening + screen.closing(SurveyReport(study, folder: "out"), of: survey)
     }
 
     /// Changes of the default cluster, the number of faults, and some of them.
@@ -96,7 +96,7 @@ import Testing
         #expect(totals.count == 5 && totals.allSatisfy { abs($0 / done - 1) < 0.1 })
     }
 
-    @Test(.slow) func aSecondSurveySaysThatItReplacesTheReport() throws {
+    @Test(.slow) func aSecondSurveyKeepsTheEarlierReport() throws {
         let directory = TemporaryDirectory()
         let yaml = """
             name: tiny
@@ -110,8 +110,12 @@ import Testing
         let words = ["survey", try directory.write(yaml, to: "t.yaml"), "--for", "5s", "--output", directory.path]
         let (first, again) = try (experiment(words).process, experiment(words).process)
         #expect(first.outputLines.contains { $0.hasPrefix("What hurts most: master a ") }, "\(first.errorText)")
-        #expect(first.errorText.contains("the whole survey has about") && again.errorText == "")
-        #expect(again.outputLines.joined() == first.outputLines.joined() + " (replaces the earlier report)")
+        #expect(first.errorText.contains("the whole survey has about"))
+        #expect(again.errorText == "the earlier result is now in \(directory.path)/tiny-survey/earlier/1\n")
+        #expect(again.outputLines.joined() == first.outputLines.joined())
+        for name in ["survey.html", "survey.csv", "scenario.yaml"] {
+            #expect(text(of: directory.file("tiny-survey/earlier/1/\(name)")) != nil)
+        }
         #expect(text(of: directory.file("tiny-survey/survey.html"))?.contains("which --all tries") == true)
     }
 }

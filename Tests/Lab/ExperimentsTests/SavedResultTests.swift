@@ -77,22 +77,18 @@ import Testing
         #expect(done.text.contains("was not saved: cannot write \(directory.path)/short/report.html: Is a directory"))
     }
 
-    @Test func aSetOfFilesIsReplacedWholeOrNotAtAll() throws {
-        func replace(_ names: [String], _ byte: UInt8) throws {
-            try OutputFiles.replace(in: directory.path, with: names.map { ($0, { [byte] }) }) { $0 == "b" }
+    @Test(.slow, arguments: [("run", "short", "runs.csv"), ("sweep", "short-sweep", "sweep.csv")])
+    func anEarlierResultIsMovedAside(command: String, folder: String, table: String) throws {
+        func result(runs: String) throws -> String? {
+            let done =
+                command == "run"
+                ? try run("", "--runs", runs) : try run("", "--runs", runs, "--vary", "nodes=2", command: command)
+            #expect(done.status == .exit(0), "\(done.text)")
+            return text(of: directory.file("\(folder)/\(table)"))
         }
-        try replace(["a", "b"], 1)
-        #expect(throws: ExperimentError.self) { try replace(["a", "no/such"], 2) }
-        #expect(
-            contents(of: directory.file("a")) == [1] && WorkDirectory.names(in: directory.path).sorted() == ["a", "b"])
-        try replace(["a"], 3)
-        #expect(contents(of: directory.file("a")) == [3] && WorkDirectory.names(in: directory.path) == ["a"])
-    }
-
-    @Test func aFullDiskIsNamed() {
-        #expect(throws: ExperimentError("cannot write /dev/full: No space left on device")) {
-            try OutputFiles.writeInPlace([1], to: "/dev/full")
-        }
+        let first = try #require(try result(runs: "3"))
+        #expect(try result(runs: "2") != first && text(of: directory.file("\(folder)/earlier/1/\(table)")) == first)
+        if command == "run" { #expect(try ResultFiles.read(directory.file("short/earlier/1")).runs.count == 3) }
     }
 
     @Test(.slow, arguments: [1, 40]) func aSweepResumesAfterATornLine(lostBytes: Int) throws {

@@ -1,3 +1,4 @@
+import EventLoop
 import Glibc
 
 /// Small files, whole.
@@ -19,34 +20,20 @@ public enum TextFile {
     /// Makes the folders that lead to a file, and says why it cannot be written: before minutes are spent on what is to go into it.
     public static func prepare(_ path: String?) throws(LoadError) {
         guard let path else { return }
-        for slash in path.indices.dropFirst() where path[slash] == "/" { mkdir(String(path[..<slash]), 0o777) }
-        let isNew = access(path, F_OK) != 0
-        guard let file = fopen(path, "a") else {
-            throw LoadError(.machine, "write \(path): \(String(cString: strerror(errno)))")
-        }
-        fclose(file)
-        if isNew { unlink(path) }
+        do { try ResultWriter.prepare(path) } catch { throw LoadError(.machine, "\(error)") }
     }
 
-    /// Replaces a file in place, because its reader may hold it open. The room is reserved first, so a full disk leaves it as it was.
+    /// Replaces a file, or leaves it as it was.
     public static func write(_ path: String, _ bytes: [UInt8]) throws(LoadError) {
-        func failure(_ code: Int32) -> LoadError {
-            LoadError(.machine, "write \(path): \(String(cString: strerror(code)))")
-        }
-        try prepare(path)
-        let descriptor = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0o666)
-        guard descriptor >= 0 else { throw failure(errno) }
-        let (length, refusal) = (lseek(descriptor, 0, SEEK_END), posix_fallocate(descriptor, 0, bytes.count))
-        if refusal == ENOSPC || refusal == EDQUOT {
-            ftruncate(descriptor, length)
-            close(descriptor)
-            throw failure(refusal)
-        }
-        lseek(descriptor, 0, SEEK_SET)
-        ftruncate(descriptor, bytes.count)
-        guard let file = fdopen(descriptor, "w") else { throw failure(errno) }
-        let count = fwrite(bytes, 1, bytes.count, file)
-        guard fclose(file) == 0, count == bytes.count else { throw failure(errno) }
+        do { try ResultWriter.replace(path, with: bytes) } catch { throw LoadError(.machine, "\(error)") }
+    }
+
+    /// Writes a result, and returns where the earlier one is now; see `ResultWriter.publish`.
+    package static func publish(_ files: [(name: String, text: String)], in directory: String) throws(LoadError)
+        -> String?
+    {
+        let contents: [ResultWriter.File] = files.map { name, text in (name, { Array(text.utf8) }) }
+        do { return try ResultWriter.publish(contents, in: directory) } catch { throw LoadError(.machine, "\(error)") }
     }
 
     /// Replaces a file.

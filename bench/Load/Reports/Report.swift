@@ -57,17 +57,17 @@ public struct Report: Codable, Sendable {
     private static let sizeLimit = 64 << 20
 
     /// Writes it as JSON with sorted keys, so that two files can be compared with any tool.
-    public func write(_ path: String) throws(LoadError) {
+    public func write(_ path: String) throws(LoadError) { try TextFile.write(path, try json()) }
+
+    package func json() throws(LoadError) -> String {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.sortedKeys, .prettyPrinted]
         encoder.nonConformingFloatEncodingStrategy = .convertToString(
             positiveInfinity: "inf", negativeInfinity: "-inf", nan: "nan")
         do {
-            try TextFile.write(path, [UInt8](try encoder.encode(self)) + [10])
-        } catch let error as LoadError {
-            throw error
+            return String(decoding: try encoder.encode(self), as: UTF8.self) + "\n"
         } catch {
-            throw LoadError(.machine, "write \(path): \(error)")
+            throw LoadError(.machine, "encode the result: \(error)")
         }
     }
 

@@ -1,3 +1,4 @@
+import EventLoop
 import Glibc
 import Platform
 import Supervisor
@@ -56,7 +57,9 @@ enum WorkDirectory {
 
     /// Writes a file at once, in place: who reads it may hold it open.
     static func write(_ text: String, to path: String) throws(ExperimentError) {
-        try OutputFiles.writeInPlace(Array(text.utf8), to: path)
+        do { try ResultWriter.writeInPlace(Array(text.utf8), to: path) } catch {
+            throw ExperimentError("cannot \(error)")
+        }
     }
 
     /// Removes a file or a directory with all that is in it, not following links; what is not there is removed already.
@@ -72,16 +75,7 @@ enum WorkDirectory {
 
     /// What is in a directory; nothing when there is none.
     static func names(in path: String) -> [String] {
-        guard let directory = opendir(path) else { return [] }
-        defer { closedir(directory) }
-        var names: [String] = []
-        while let entry = readdir(directory) {
-            let name = withUnsafePointer(to: &entry.pointee.d_name) {
-                $0.withMemoryRebound(to: CChar.self, capacity: 256) { String(cString: $0) }
-            }
-            if name != ".", name != ".." { names.append(name) }
-        }
-        return names
+        ResultWriter.names(in: path)
     }
 
     /// The first four kilobytes of a file, in one line.

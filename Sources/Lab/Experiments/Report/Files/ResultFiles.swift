@@ -28,10 +28,15 @@ public enum ResultFiles {
     static func historyName(_ arm: Arm) -> String { "history-\(arm.rawValue).jsonl" }
     static func timelineName(_ arm: Arm) -> String { "timeline-\(arm.rawValue).svg" }
 
-    /// Writes all files, and makes the directory where it is missing. An earlier result is replaced only by a whole new one.
+    /// Writes all files, and makes the directory where it is missing. An earlier result moves to `earlier/N` there.
     ///
     /// - Throws: with the file's path and what the system said.
     public static func write(_ result: ExperimentResult, into directory: String) throws(ExperimentError) {
+        _ = try publish(result, in: directory)
+    }
+
+    /// Like `write`, and returns where the earlier result is now.
+    package static func publish(_ result: ExperimentResult, in directory: String) throws(ExperimentError) -> String? {
         let (names, timeline) = (PartyNames(result.scenario), TimelineSection(result))
         var files: [OutputFiles.File] = []
         for arm in result.arms {
@@ -42,8 +47,16 @@ public enum ResultFiles {
         if let yaml = result.scenario.yaml { files.append((scenarioName, { Array(yaml.utf8) })) }
         files.append((reportName, { Array(HTMLReport.page(result, timeline).utf8) }))
         files.append((resultName, { ResultRecord(result).text }))
-        let earlier = [runsName] + Arm.allCases.map(historyName) + Arm.allCases.map(timelineName)
-        try OutputFiles.replace(in: directory, with: files) { earlier.contains($0) }
+        return try OutputFiles.publish(files, in: directory, superseding: allNames)
+    }
+
+    /// Moves the directory's result aside, so that it cannot be taken for that of a run that fails.
+    package static func moveAside(in directory: String) throws(ExperimentError) {
+        _ = try OutputFiles.publish([], in: directory, superseding: allNames + [scenarioName])
+    }
+
+    private static var allNames: [String] {
+        [resultName, reportName, runsName] + Arm.allCases.map(historyName) + Arm.allCases.map(timelineName)
     }
 
     /// Whether the directory has a result of more than one run.

@@ -28,9 +28,8 @@ package struct SurveyScreen {
         return lines + assumptions(room: Self.openingHeight - lines.count - end.count) + end
     }
 
-    /// - Parameter replacesPage: whether the directory had the page of an earlier survey.
-    package func closing(_ report: SurveyReport, of survey: Survey, replacesPage: Bool) -> [String] {
-        let end = ["report: \(folder)/survey.html" + (replacesPage ? " (replaces the earlier report)" : "")]
+    package func closing(_ report: SurveyReport, of survey: Survey) -> [String] {
+        let end = ["report: \(folder)/survey.html"]
         guard scope == .brief else { return report.lines + end }
         func title(_ row: SurveyRow) -> String {
             row.title + (survey.lengths.count > 1 ? " for \(row.length ?? "")" : "")
