@@ -130,6 +130,25 @@ private func capture(_ version: String) throws -> [UInt8] {
         #expect(skipping.output.contains("nothing was compared: no recorded answer was left"), "\(skipping.output)")
     }
 
+    @Test(arguments: ["brokers (broker-a)", "key-values (Other)"]) func aNodeInUseNeedsForce(content: String) throws {
+        let node = try NameServerProcess()
+        let connection = try node.connect()
+        if content.hasPrefix("brokers") {
+            try connection.register()
+        } else {
+            #expect(try connection.call(100, ["namespace": "Other", "key": "k", "value": "v"]).code == 0)
+        }
+        let put = RawRequest(100, ["namespace": "N", "key": "k", "value": "v"]).frame(opaque: 1)
+        let bytes = recording([
+            RecordedEvent(connection: 1, microseconds: 0, kind: .toServer(put)),
+            RecordedEvent(microseconds: 500_000, kind: .ended("done")),
+        ])
+        func isWritten() throws -> Bool { try connection.call(101, ["namespace": "N", "key": "k"]).code == 0 }
+        let (ending, output) = try replay(bytes, to: node.port)
+        #expect(try ending == .exit(2) && output.contains("has \(content)") && !isWritten(), "\(output)")
+        #expect(try replay(bytes, to: node.port, ["--force"]).ending == .exit(0) && poll { try isWritten() })
+    }
+
     /// A server that answers nothing costs its time, and is told.
     @Test func noAnswer() throws {
         let silent = StandInListener()
@@ -142,8 +161,10 @@ private func capture(_ version: String) throws -> [UInt8] {
         var command = try #require(RemotingCommand(frame: answer.bytes))
         command.opaque = 5
         events.append(RecordedEvent(connection: 1, microseconds: 2, kind: .toClient(command.encoded())))
+        let refused = try replay(recording(events), to: silent.port, ["--timeout", "200ms"])
+        #expect(refused.ending == .exit(2) && refused.output.contains("did not list its brokers"), "\(refused)")
         let (ending, output) = try replay(
-            recording(events), to: silent.port, ["--speed", "max", "--timeout", "200ms"])
+            recording(events), to: silent.port, ["--speed", "max", "--timeout", "200ms", "--force"])
         #expect(ending == .exit(1) && output.contains("no answer in time"), "\(output)")
         #expect(output.contains("has no end marker"))
     }

@@ -18,11 +18,12 @@ struct ReplayCommand: ParsableCommand {
             NameServer's information about itself.
 
             Recorded signatures are masked; use --access-key to sign the requests again. Replay changes the \
-            NameServer's tables, so use an empty NameServer. If the recorded NameServer already knew brokers, --skip \
+            NameServer's tables, so it refuses one that has brokers or key-values, or does not list them. \
+            If the recorded NameServer already knew brokers, --skip \
             31s ignores the responses until all of them have registered again.
 
             Exits with 0 if all responses match, 1 if one differs or is missing, 2 for a usage error, an invalid \
-            recording or an unreachable NameServer.
+            recording, or a NameServer that is unreachable or not empty.
 
               hearsay replay monday.recording --to 127.0.0.1:9876 --speed max --skip 31s
             """)
@@ -56,6 +57,7 @@ struct ReplayCommand: ParsableCommand {
     @Option(help: "Do not compare responses from this initial part of the recording.")
     var skip = TimeArgument(.zero)
     @Option(help: "How long to wait for a response.") var timeout = TimeArgument(.seconds(3))
+    @Flag(help: "Replay also to a NameServer that is not known to be empty.") var force = false
     @OptionGroup var tls: TLSClientOptions
     @OptionGroup var signing: SigningOptions
     @Flag(help: "Print JSON.") var json = false
@@ -80,15 +82,27 @@ struct ReplayCommand: ParsableCommand {
         if report.exitStatus != 0 { throw ExitCode(report.exitStatus) }
     }
 
+    /// The namespaces whose key-values the recording changes; nil for a pipe, which can be read only once.
+    private func recordedNamespaces() throws -> Set<String>? {
+        var status = stat()
+        guard stat(file, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return nil }
+        var reader = try RecordingReader(RecordingFile(reading: file))
+        return reader.changedNamespaces()
+    }
+
     private func report(_ target: Address, _ options: ReplayOptions, _ security: ConnectionSecurity) throws
         -> ReplayReport
     {
         do {
+            let reader = try RecordingReader(RecordingFile(reading: file))
+            let server = ReplayTarget(
+                address: target, security: security, timeout: options.timeout, recordedNamespaces: recordedNamespaces)
+            if !force, let obstacle = try server.obstacle() { throw failUsage(printable(obstacle)) }
             let loop = try EventLoop()
             var report: ReplayReport?
             let replay = Replay(
                 platform: try security.nameServers(over: loop), target: target,
-                reader: try RecordingReader(RecordingFile(reading: file)), options: options
+                reader: reader, options: options
             ) {
                 report = $0
                 loop.stop()

@@ -262,3 +262,18 @@ public final class Replay {
         }
     }
 }
+
+extension RecordingReader {
+    /// Reads as far as a replay would, and returns the namespaces whose key-values the requests change.
+    package mutating func changedNamespaces() -> Set<String> {
+        var namespaces = Set<String>()
+        while let event = try? next() {
+            guard case .toServer(let frame) = event.kind, let request = RemotingCommand(frame: frame),
+                [RequestCode.putKVConfig, RequestCode.deleteKVConfig].contains(request.code),
+                let namespace = request["namespace"]
+            else { continue }
+            namespaces.insert(namespace)
+        }
+        return namespaces
+    }
+}
