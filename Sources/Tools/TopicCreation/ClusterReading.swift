@@ -43,7 +43,10 @@ struct ClusterReading {
     )
         throws -> [TopicFacts]
     {
-        let routed = servers.routes.mapValues { Set($0.flatMap(\.brokerDatas).map(\.brokerName)) }
+        // Without all routes of a topic, only the masters of the other clusters can show that they lack it.
+        let routed = servers.routes.filter { !servers.unreadRoutes.contains($0.key) }.mapValues {
+            Set($0.flatMap(\.brokerDatas).map(\.brokerName))
+        }
         let wanted = servers.groups.map { group in
             (
                 group: group,
@@ -58,12 +61,14 @@ struct ClusterReading {
         let departures = try servers.departures(
             of: topics.filter { Array(holdings[$0, default: [:]].values).copies.isEmpty })
         let slaves = Dictionary(uniqueKeysWithValues: servers.groups.map { ($0.name, $0.slaves) })
+        let clusters = Dictionary(uniqueKeysWithValues: servers.groups.map { ($0.name, $0.cluster) })
         return topics.map { topic in
             func of(own: Bool) -> [Holding] {
                 servers.groups.filter { ($0.cluster == cluster) == own }.compactMap { holdings[topic]?[$0.name] }
             }
             return TopicFacts(
-                name: topic, own: of(own: true), foreign: of(own: false), routes: servers.routes[topic] ?? [],
+                name: topic, own: of(own: true), foreign: of(own: false), clusters: clusters,
+                routes: servers.routes[topic] ?? [],
                 hasOrderEntry: orderEntries[topic] ?? .success(false), departure: departures[topic],
                 cluster: request.cluster, nameServers: servers.list, slaves: slaves)
         }

@@ -10,13 +10,20 @@ struct Fault: Error, Hashable {
     var reason: String
     /// Whether it can end by itself, so that `--wait` tries again.
     var isTemporary = false
-    /// Whether the server does not allow or know the request. A check that needs it is then left out.
+    /// Whether the server does not allow or know the request. `--force` then leaves out the check of a spread.
     var isDenied = false
 
     /// The same fault, where the command cannot do without the request.
     var required: Fault { Fault(server: server, reason: reason, isTemporary: isTemporary) }
     var unchecked: Fault {
         Fault(server: server, reason: "not checked: \(reason)", isTemporary: isTemporary, isDenied: isDenied)
+    }
+
+    /// Why a spread stops at a denied check.
+    var uncheckedSpread: Fault {
+        var fault = unchecked
+        fault.reason += ". A spread cannot be undone; allow the request, or add --force to spread without this check"
+        return fault
     }
 
     /// One line for each reason. It names every server, and some of the topics.

@@ -50,6 +50,8 @@ struct NameServerSurvey {
     private(set) var faults: [Fault] = []
     /// By topic, from each NameServer that has one. No entry if every lookup has failed.
     private(set) var routes: [String: [TopicRouteData]] = [:]
+    /// The topics whose lookup has failed at some NameServer.
+    private(set) var unreadRoutes: Set<String> = []
     /// Groups that Hearsay's nodes have removed within the last hour.
     private(set) var lost: [NodeStatus.Lost] = []
 
@@ -87,7 +89,10 @@ struct NameServerSurvey {
         for broker in statuses.flatMap(\.brokers) { add(broker.name, broker.cluster) }
         for (topic, _, result) in try ask(about: topics, RemotingCommand.init(inspectingRouteOf:)) {
             if result.code == ResponseCode.topicNotExist { routes[topic, default: []] += [] }
-            guard let route = result.decoded(TopicRouteData.self) else { continue }
+            guard let route = result.decoded(TopicRouteData.self) else {
+                if result.code != ResponseCode.topicNotExist { unreadRoutes.insert(topic) }
+                continue
+            }
             routes[topic, default: []].append(route)
             for group in route.brokerDatas { add(group.brokerName, group.cluster) }
         }

@@ -26,6 +26,7 @@ final class Spread {
     private static let rebalancing = Duration.seconds(30)
 
     private let pollPeriod: Duration
+    private let isForced: Bool
     private let access: any ClusterAccess
     private let progress: Progress
     private let tables: GroupTables
@@ -33,8 +34,9 @@ final class Spread {
     private var next: [String: (stage: Stage, masters: Set<Master>)] = [:]
     private var stored = Set<Subscription>()
 
-    init(pollPeriod: Duration, _ access: any ClusterAccess, _ progress: Progress, _ tables: GroupTables) {
-        (self.pollPeriod, self.access, self.progress, self.tables) = (pollPeriod, access, progress, tables)
+    init(_ request: TopicRequest, _ access: any ClusterAccess, _ progress: Progress, _ tables: GroupTables) {
+        (pollPeriod, isForced) = (request.pollPeriod, request.isForced)
+        (self.access, self.progress, self.tables) = (access, progress, tables)
     }
 
     /// Takes each plan through one stage.
@@ -133,6 +135,7 @@ final class Spread {
                 }
             }
         }
+        guard isForced else { return faults.mapValues { $0.map { $0.isDenied ? $0.uncheckedSpread : $0 } } }
         progress.warn(faults.mapValues { $0.filter(\.isDenied).map(\.unchecked) })
         return faults.mapValues { $0.filter { !$0.isDenied } }
     }
@@ -147,7 +150,8 @@ final class Spread {
                 reason: "gRPC consumers cannot connect if they use the own proxy of \(hiding.names), because before "
                     + "RocketMQ 5.3.2 it hides closed queues. Stop them during the spread, or upgrade",
                 isTemporary: true)
-            progress.fail(topic, faults + (hiding.isEmpty ? [] : [cause]) + [advice])
+            progress.fail(topic, faults)
+            if !faults.allSatisfy(\.isDenied) { progress.fail(topic, (hiding.isEmpty ? [] : [cause]) + [advice]) }
         }
     }
 

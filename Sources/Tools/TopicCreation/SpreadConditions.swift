@@ -72,6 +72,8 @@ struct SpreadConditions {
                 "consumer group \(clipped(group)) chooses its queues with assign(), and may never read the new ones; "
                 + "stop it during the spread"
             return members(of: group).compactMap { $0.value?.chooseQueues == true ? Fault(reason: reason) : $0.fault }
+                // The spread must later see the members connect to the new masters.
+                + plan.targets.compactMap { cluster.members[group]?[$0]?.fault }.filter(\.isDenied)
         }
     }
 

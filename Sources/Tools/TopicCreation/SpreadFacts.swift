@@ -6,7 +6,7 @@ struct SpreadFacts {
     let settings: Readings<[BrokerSetting: String]>
     let modes: Readings<[String: [String: [UInt8]]]>
     let tables: Readings<GroupTable>
-    /// By consumer group, at the masters that have its topic.
+    /// By consumer group, at the masters that have its topic or will get it.
     let members: [String: Readings<Members>]
 
     /// - Parameter named: the groups of `--group`, which share the reading of the tables.
@@ -17,7 +17,7 @@ struct SpreadFacts {
         (oldReleases, hidingClosedQueues) = (reading.oldReleases, reading.hidingClosedQueues)
         settings = try access.settings(of: plans.flatMap(\.masters))
         modes = try access.requestModes(of: plans.flatMap(\.sources).filter { !reading.oldReleases.contains($0) })
-        members = try access.members(of: plans.byGroup(\.sources))
+        members = try access.members(of: plans.byGroup(\.masters))
         tables = try groups.read(at: plans.flatMap(\.masters), for: named + plans.flatMap(\.groups))
     }
 

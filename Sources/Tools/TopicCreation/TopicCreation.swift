@@ -37,7 +37,7 @@ package final class TopicCreation {
     package init(_ request: TopicRequest, access: any ClusterAccess, output: @escaping (String) -> Void) {
         (self.request, self.access) = (request, access)
         (progress, tables) = (Progress(access, output: output), GroupTables(access, withForbidden: request.spreads))
-        spread = Spread(pollPeriod: request.pollPeriod, access, progress, tables)
+        spread = Spread(request, access, progress, tables)
     }
 
     /// - Throws: a `TopicRequest.Mistake`, or an error of the access.
@@ -80,7 +80,7 @@ package final class TopicCreation {
         let drafts = reading.facts.map { TopicPlan($0, request, after: begun[$0.name]) }
         let facts = try SpreadFacts(
             drafts.filter(\.spreads), reading, named: request.groups, tables, access)
-        let plans = drafts.map { $0.checked(against: facts) }
+        let plans = drafts.map { $0.checked(against: facts, isForced: request.isForced) }
         var open: [TopicPlan] { progress.open(plans) }
         announce(plans)
         try createGroups(for: plans, on: reading.masters)

@@ -7,6 +7,8 @@ struct TopicFacts {
     var own: [Holding]
     /// Of the broker groups of other clusters that its routes list. Clients use those as part of the same topic.
     var foreign: [Holding] = []
+    /// The RocketMQ cluster of each broker group.
+    var clusters: [String: String] = [:]
     var routes: [TopicRouteData] = []
     /// Whether a NameServer has it in ORDER_TOPIC_CONFIG.
     var hasOrderEntry: Result<Bool, Fault> = .success(false)

@@ -43,7 +43,7 @@ struct TopicPlan {
     /// The writes that give all staged copies this permission.
     func changes(to perm: Int32) -> [Copy] { staged.filter { $0.config.perm != perm }.map { $0.with(perm: perm) } }
 
-    /// The plan of a spread is complete only after `checked(against:)`.
+    /// The plan of a spread is complete only after `checked`.
     ///
     /// - Parameter earlier: the plan that this run has begun.
     init(_ found: TopicFacts, _ request: TopicRequest, after earlier: TopicPlan?) {
@@ -61,7 +61,7 @@ struct TopicPlan {
         let takesSends =
             faults.isEmpty && finished.count >= request.masters
             && kept.contains { $0.isWritable && facts.routesSends(to: $0.master.name) }
-        let obstacles = obstacles(request)
+        let obstacles = obstacles(request, isBegun: earlier != nil)
         if takesSends, earlier == nil, !obstacles.isEmpty, mayLeaveOutMasters(request) {
             (warnings, missing) = (warnings + obstacles, [])
         } else {
@@ -74,12 +74,16 @@ struct TopicPlan {
         if earlier == nil { warnings += own.filter(looksStaged).map(\.leftover) }
     }
 
-    func checked(against cluster: SpreadFacts) -> TopicPlan {
+    func checked(against cluster: SpreadFacts, isForced: Bool) -> TopicPlan {
         guard spreads else { return self }
         var plan = self
         plan.checks = SpreadConditions(plan: self, cluster: cluster).table
         for fault in plan.checks.flatMap(\.faults) {
-            if fault.isDenied { plan.warnings.append(fault.unchecked) } else { plan.faults.append(fault) }
+            if fault.isDenied, isForced {
+                plan.warnings.append(fault.unchecked)
+            } else {
+                plan.faults.append(fault.isDenied ? fault.uncheckedSpread : fault)
+            }
         }
         return plan
     }
@@ -141,10 +145,11 @@ struct TopicPlan {
     }
 
     /// Why the topic cannot be brought to every master.
-    private func obstacles(_ request: TopicRequest) -> [Fault] {
+    private func obstacles(_ request: TopicRequest, isBegun: Bool) -> [Fault] {
         // A broker group that was not read may have the topic, with messages and other settings.
         let unread = facts.own.faults + (request.spreads || !missing.isEmpty ? facts.foreign.faults : [])
         if !unread.isEmpty || !faults.isEmpty || targets.isEmpty { return unread }
+        if !request.isForced, !isBegun, let sharing { return [sharing] }
         let obstacles = obstaclesToCopying + facts.copies.compactMap { facts.groups[$0.master]?.fault }
         guard obstacles.isEmpty, isUsed, !request.spreads else { return obstacles }
         if let obstacle = facts.obstacleToSpreading {
@@ -155,6 +160,17 @@ struct TopicPlan {
         return [
             Fault(reason: "it has \(use), so only --spread adds it to \(targets.names); see --spread --dry-run first")
         ]
+    }
+
+    /// Why new copies would get the messages of another cluster. A copy that is restored is already in the route.
+    private var sharing: Fault? {
+        let (others, routed) = (facts.foreign.copies, facts.lostQueues.map(\.brokerName))
+        if others.isEmpty || targets.allSatisfy({ routed.contains($0.name) }) { return nil }
+        let clusters = Set(others.compactMap { facts.clusters[$0.master.name] })
+        return Fault(
+            reason:
+                "another RocketMQ cluster has it (\(listed(clusters)), on \(others.names)). A topic has one route, so "
+                + "its producers would also send to \(targets.names); choose another name, or add --force")
     }
 
     /// Wrong credentials are no outage. `--spread` asks for all masters, so the routes must show that it has no work.

@@ -37,6 +37,8 @@ package struct TopicRequest {
     /// How often consumers fetch their routes.
     package var pollPeriod = Duration.seconds(30)
     package var spreads = false
+    /// Whether to go on if another cluster has the topic, or if a check of a spread is denied.
+    package var isForced = false
     package var isDryRun = false
 
     package init(names: [String], groups: [String] = []) {

@@ -109,6 +109,23 @@ import TopicCreation
         #expect(site.brokers.map { $0.writes.map(\.second) } == [[20], [20], [20]])
     }
 
+    @Test(arguments: [false, true], [false, true]) func aTopicOfAnotherClusterNeedsForce(isUsed: Bool, spreads: Bool)
+        throws
+    {
+        let other = try site.add("x", cluster: "D")
+        other.put()
+        if isUsed { other.use() }
+        let problems = try site.create { ($0.cluster, $0.spreads) = ("C", spreads) }
+        #expect(problems.hasPrefix("T: another RocketMQ cluster has it (D, on x)") && !site.hasWrites, "\(problems)")
+    }
+
+    @Test func aRefusedLookupDoesNotHideAnotherCluster() throws {
+        let other = try site.add("x", cluster: "D")
+        other.put()
+        (site.fixed[105], site.unrouted) = (Site.answer(16), ["x"])
+        #expect(try site.create { $0.cluster = "C" }.contains("another RocketMQ cluster") && !site.hasWrites)
+    }
+
     @Test func anotherClusterIsOnlyRead() throws {
         let other = try site.add("x", cluster: "D", release: .v4)
         #expect(throws: TopicRequest.Mistake.self) { try site.create() }
@@ -116,9 +133,10 @@ import TopicCreation
         other.put()
         other.use()
         #expect(
-            try site.create { $0.cluster = "C" }.hasPrefix(
+            try site.create { ($0.cluster, $0.isForced) = ("C", true) }.hasPrefix(
                 "T: it has messages on x, so only --spread adds it to a and b"))
-        #expect(try site.spread() == "" && a.topic == other.topic)
+        #expect(try site.spread(force: true) == "" && a.topic == other.topic)
+        #expect(try site.create { $0.cluster = "C" } == "")
         other.isHung = true
         #expect(try site.create(["T", "U"]) { $0.cluster = "C" } == "" && other.writes.isEmpty)
         #expect(try site.spread().hasPrefix("T: x: cannot reach"))

@@ -117,6 +117,8 @@ final class Site: ClusterAccess {
     private(set) var brokers: [Broker] = []
     /// Answers of the second NameServer by request code, in place of the true ones.
     var fixed: [Int32: CallResult] = [:]
+    /// The brokers that routes omit.
+    var unrouted: Set<String> = []
     /// Masks the permissions in routes, as a drain does.
     var routePerm: Int32 = 7
     /// The run ends when the brokers have been asked this many more times.
@@ -149,7 +151,9 @@ final class Site: ClusterAccess {
             separator: "\n")
     }
 
-    func spread() throws -> String { try create { ($0.cluster, $0.spreads) = ("C", true) } }
+    func spread(force: Bool = false) throws -> String {
+        try create { ($0.cluster, $0.spreads, $0.isForced) = ("C", true, force) }
+    }
 
     var hasWrites: Bool { brokers.contains { !$0.writes.isEmpty } }
     var elapsed: Duration { .nanoseconds(world.time) }
@@ -181,6 +185,7 @@ final class Site: ClusterAccess {
         for broker in brokers where broker.isRegistered {
             let (name, identity) = (broker.core.identity.name, broker.core.identity)
             info.brokerAddrTable[name] = broker.listing
+            if unrouted.contains(name) { continue }
             guard let topic = broker.core.topics[request["topic"] ?? ""] ?? broker.staleTopic else { continue }
             route.brokerDatas.append(
                 BrokerData(cluster: identity.cluster, brokerName: name, brokerAddrs: [0: "\(identity.address)"]))

@@ -114,9 +114,23 @@ import TopicCreation
         #expect(try site.spread() == "" && b.topic == a.topic && !b.codes.contains(200))
     }
 
-    @Test(arguments: [Int32(26), 203, 402]) func aDeniedCheckIsAWarning(code: Int32) throws {
-        (a.fixed[code], b.fixed[code]) = ((16, "no"), (1, "AclException: no"))
-        #expect(try site.spread() == "" && b.topic == a.topic && site.output.contains("warning: T: a: not checked"))
+    @Test(arguments: [(Int32(26), "a"), (26, "b"), (203, "a"), (203, "b"), (402, "a")], [Int32(16), 3])
+    func aDeniedCheckNeedsForce(request: (code: Int32, master: String), answer: Int32) throws {
+        (request.master == "a" ? a : b).fixed[request.code] = (answer, "no")
+        let problems = try site.spread()
+        #expect(problems.contains("not checked") && problems.contains("--force") && !site.hasWrites, "\(problems)")
+        #expect(try site.spread(force: true) == "" && b.topic == a.topic)
+        #expect(site.output.contains("warning: T: \(request.master): not checked"))
+    }
+
+    @Test func aCheckThatIsDeniedLaterStopsTheSpread() throws {
+        site.at(second: 10) { [b] in b.fixed[203] = (16, "no") }
+        #expect(try site.spread().contains("--force") && b.perms == ["0", "4", "0"])
+    }
+
+    @Test func forceDoesNotOverruleAFailedCheck() throws {
+        (a.fixed[26], b.fixed[26]) = ((0, "maxMessageSize=1"), (0, "maxMessageSize=2"))
+        #expect(try site.spread(force: true).contains("maxMessageSize") && !site.hasWrites)
     }
 
     @Test(arguments: [(Int64(88), true), (93, false)]) func queuesStayClosedUntilEveryMemberConnects(

@@ -30,6 +30,8 @@ struct TopicCreateCommand: ParsableCommand {
     @Option(help: "Fail with fewer masters, and create nothing.") var masters = 1
     @Flag(help: "Also add masters to a topic that is in use. This cannot be undone, and breaks the order of keys.")
     var spread = false
+    @Flag(help: "Go on if another RocketMQ cluster has the topic, or if a broker denies a check of --spread.")
+    var force = false
     @Flag(help: "Only check the conditions and print the plan.") var dryRun = false
     @OptionGroup var polling: PollPeriodOption
     @OptionGroup var admin: AdminOptions
@@ -38,7 +40,7 @@ struct TopicCreateCommand: ParsableCommand {
         var request = TopicRequest(names: names, groups: group)
         (request.cluster, request.queues, request.type, request.masters) = (cluster, queues, type, masters)
         (request.wait, request.pollPeriod) = (wait?.duration, polling.pollPeriod.duration)
-        (request.spreads, request.isDryRun) = (spread, dryRun)
+        (request.spreads, request.isForced, request.isDryRun) = (spread, force, dryRun)
         let (access, output) = (try TargetAccess(admin), admin.json ? printError : printLine)
         var outcome: TopicCreation.Outcome
         do {
