@@ -52,6 +52,40 @@ import Testing
         }
     }
 
+    /// A node with `needWaitForService` refuses lookups, but takes deletions.
+    @Test(
+        arguments: [
+            ("D", false, [], 2, "(C and D)"), ("D", false, ["--force"], 0, "done"),
+            ("D", false, ["--cluster", "D"], 0, "done"),
+            ("C", false, [], 0, "done"), ("D", true, [], 1, "cannot check"), ("C", true, [], 0, "done"),
+        ] as [(String, Bool, [String], Int32, String)])
+    func aTopicIsDeletedFromOneCluster(
+        second: String, refusesLookups: Bool, words: [String], status: Int32, text: String
+    ) throws {
+        let node = try NameServerProcess(["needWaitForService": "\(refusesLookups)"])
+        let brokers = [try node.connect(), try node.connect()]
+        try brokers[0].register().expectOK()
+        try brokers[1].register(
+            Registration { ($0.cluster, $0.broker, $0.address) = (second, "broker-b", "127.0.0.1:10") }
+        ).expectOK()
+        let result = try outcome(
+            try NodeProcess(hearsay, arguments: ["admin", "topic", "delete", "A", "-n", address(node)] + words))
+        #expect(result.status == .exit(status) && result.text.contains(text), "\(result)")
+        if !refusesLookups { #expect(try (brokers[0].route("A").code == 0) == (status != 0 || words.contains("D"))) }
+        withExtendedLifetime(brokers) {}
+    }
+
+    @Test(arguments: [
+        ("", true), ("# HELP hearsay_doctor_step old\nhearsay_doctor_step 1\n# Full disk: a\n", true),
+        ("Orders\n", false),
+        ("# hearsay_doctor_\n", false), ("# HELP hearsay_doctor_step old\nnode_load1 1\n", false),
+    ])
+    func doctorReplacesOnlyItsOwnMetrics(content: String, isReplaced: Bool) throws {
+        let (node, file) = (try NameServerProcess(), try directory.write(content, to: "doctor.prom"))
+        let result = try run("doctor", "-n", address(node), "--metrics", file)
+        #expect((result.status != .exit(2)) == isReplaced && (text(of: file) != content) == isReplaced, "\(result)")
+    }
+
     @Test func repeatedListsAddUpAndMisspeltNamesFail() throws {
         let nodes = try (0..<2).map { _ in try NameServerProcess() }
         let brokers = try nodes.map { try $0.connect() }

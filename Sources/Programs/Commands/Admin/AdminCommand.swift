@@ -137,17 +137,23 @@ struct AdminCommand: ParsableCommand {
         struct Delete: ParsableCommand {
             static let configuration = CommandConfiguration(
                 abstract: "Delete a topic from the routes.",
-                discussion: "Delete it at its brokers first. Otherwise it returns with their next registration."
-            )
+                discussion: """
+                    Delete it at its brokers first. Otherwise it returns with their next registration. Without --cluster, \
+                    the command refuses if several RocketMQ clusters have the topic, or if it cannot check that.
+                    """)
             @Argument(help: "The topic.") var topic: String
             @Option(parsing: .list, help: "Delete it only from the brokers of this RocketMQ cluster.") var cluster:
                 String?
+            @Flag(help: "Delete it also if several RocketMQ clusters may have it.") var force = false
             @OptionGroup var admin: AdminOptions
 
             func run() throws {
                 try checkTopic(topic)
+                // A NameServer takes an empty name for all clusters.
+                guard cluster != "" else { throw failUsage("--cluster is empty") }
                 let target = try admin.target()
                 if let cluster { try target.checkKnown(cluster, as: .cluster) }
+                if cluster == nil, !force { try target.checkOneClusterHas(topic) }
                 var request = RemotingCommand(request: RequestCode.deleteTopicInNameServer, fields: ["topic": topic])
                 request["clusterName"] = cluster
                 // Not a fault: what is to be gone is gone.

@@ -42,7 +42,7 @@ struct DoctorCommand: ParsableCommand {
     var checks: String?
     @Option(
         help:
-            "Also write the results to this file, atomically, for node_exporter's textfile collector. The next run continues its counts.",
+            "Also write the results to this file, atomically, for node_exporter's textfile collector. The next run continues its counts. A file with other content is refused.",
         completion: .file)
     var metrics: String?
     @Option(
@@ -131,7 +131,19 @@ struct DoctorCommand: ParsableCommand {
         else {
             throw failUsage("--metrics needs the name of a regular file, such as doctor.prom")
         }
-        return (try? readFile(metrics, limit: min(Int(status.st_size), DoctorMetrics.byteLimit))) ?? []
+        guard status.st_size > 0 else { return [] }
+        let content: [UInt8]
+        do {
+            content = try DurableFile(metrics).read(limit: DoctorMetrics.byteLimit) ?? []
+        } catch {
+            throw failUsage("--metrics: cannot check that doctor has written the file: \(error)")
+        }
+        guard DoctorMetrics.mayReplace(content) else {
+            throw failUsage(
+                "--metrics: doctor has not written \(metrics), and does not replace it; name another file, or remove this one"
+            )
+        }
+        return content
     }
 
     /// The list as a client would have it, and the cluster.yaml that it comes from.

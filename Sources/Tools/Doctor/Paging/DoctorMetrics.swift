@@ -38,6 +38,14 @@ package struct DoctorMetrics {
     /// Those of the previous run, until a report is added.
     package private(set) var fullDisks: FullDisks, unready: UnreadyServers
 
+    /// Whether a file is empty, or has only what some release of `doctor` writes.
+    package static func mayReplace(_ file: [UInt8]) -> Bool {
+        let family = "hearsay_doctor_"
+        let starts = [family, "# HELP \(family)", "# TYPE \(family)", diskPrefix, unreadyPrefix]
+        return (file.isEmpty || file.starts(with: starts[1].utf8))
+            && file.split(separator: 0x0A).allSatisfy { line in starts.contains { line.starts(with: $0.utf8) } }
+    }
+
     /// - Parameter file: that of the last run. Lines that cannot be read are ignored.
     package init(after file: [UInt8]) {
         let lines = file.split(separator: 0x0A)
