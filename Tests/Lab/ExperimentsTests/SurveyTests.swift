@@ -222,7 +222,9 @@ import Testing
         try #require(first.ending == .exit(0), "\(first.process.errorText)")
         #expect(first.process.errorText.contains(" left\n"))
         let again = try experiment(words + ["--json"]).process
-        #expect(again.errorText == "", "nothing is left to run")
+        #expect(
+            again.errorText == "the earlier result is now in \(directory.path)/small-survey/earlier/1\n",
+            "nothing is left to run")
         #expect(again.outputLines.count == 1 && again.outputLines[0].contains(first.process.outputLines[0]))
 
         let name = "master-pause-15s"
