@@ -39,7 +39,8 @@ public final class Consumer {
     public let topic: String
     /// As given.
     public let options: ConsumerOptions
-    /// Called with messages in order of offset; may stop the consumer.
+    /// Called with one message at a time, in order of offset. Only messages that it was called with are committed, so it may
+    /// stop the consumer at any message. While it is nil, messages stay at the broker.
     public var onMessages: ((MessageQueue, Replica, [StoredMessage]) -> Void)?
     /// Called when a broker said that an offset is outside its queue: where reading stood, and where it goes on.
     public var onCorrection: ((MessageQueue, _ from: Int64, _ to: Int64) -> Void)?
@@ -50,7 +51,21 @@ public final class Consumer {
     /// The same, each with the offset of its next message.
     var positions: [(MessageQueue, Int64?)] { assignments.map { ($0.queue, $0.reader.offset) } }
 
+    /// Whether the consumer has learned which queues to read. A member of a large group may get none.
+    package private(set) var hasShare = false
+    /// The queues whose offsets `stop` could not commit, in no particular order.
+    package private(set) var failedCommits: [(queue: MessageQueue, reason: RouteClientError)] = []
+
+    /// The queues of its share in which reading has not begun, or fails now.
+    package var unreadQueues: [MessageQueue] {
+        // A repeated pull that has not failed by then is waiting for messages.
+        func fails(since time: Instant) -> Bool { client.platform.now - time < QueueReader.errorRest * 2 }
+        return assignments.filter { $0.reader.offset == nil || $0.failedAt.map(fails) == true }.map(\.queue)
+    }
+
     private let client: RouteClient
+    /// The message that `onMessages` is being called with.
+    private var delivery: (assignment: Assignment, offset: Int64)?
     private var assignments: [Assignment] = []
     private var isRunning = false
     private var isAskingMembers = false
@@ -64,6 +79,8 @@ public final class Consumer {
         let queue: MessageQueue
         var reader: QueueReader
         var committed: Int64?
+        /// When a request last failed with no other replica to try; nil if one has succeeded since.
+        var failedAt: Instant?
         var isDropped = false
 
         init(_ queue: MessageQueue, _ reader: QueueReader) {
@@ -112,7 +129,10 @@ public final class Consumer {
         for assignment in last {
             guard let offset = assignment.reader.offset, offset != assignment.committed else { continue }
             waiting += 1
-            client.commit(offset, of: assignment.queue, group: group) { _ in done() }
+            client.commit(offset, of: assignment.queue, group: group) { [self] in
+                if case .failure(let failure) = $0 { failedCommits.append((assignment.queue, failure.reason)) }
+                done()
+            }
         }
         for address in greeted.sorted() {
             waiting += 1
@@ -120,6 +140,12 @@ public final class Consumer {
             client.brokers.call(address, goodbye, timeout: client.options.brokerTimeout) { _ in done() }
         }
         done()
+    }
+
+    /// Call it within `onMessages`, before `stop`, if the program could not take the message. The group then gets it again.
+    package func returnMessage() {
+        guard let delivery else { preconditionFailure("no message is being delivered") }
+        delivery.assignment.reader.move(to: delivery.offset)
     }
 
     // MARK: Events
@@ -185,7 +211,10 @@ public final class Consumer {
 
     private func rebalance() {
         let queues = client.book.subscribeQueues(of: topic)
-        guard let group = options.group else { return assign(queues) }
+        guard let group = options.group else {
+            hasShare = !queues.isEmpty
+            return assign(queues)
+        }
         guard !isAskingMembers, !queues.isEmpty else { return }
         isAskingMembers = true
         askMembers(of: group, brokers: topicBrokers.map(\.brokerName)[...])
@@ -208,6 +237,7 @@ public final class Consumer {
             isAskingMembers = false
             guard isRunning else { return }
             let queues = client.book.subscribeQueues(of: topic)
+            hasShare = true
             assign(AverageAllocation.queues(of: client.clientID, among: members, from: queues))
             tick()
         }
@@ -262,7 +292,9 @@ public final class Consumer {
     ) {
         guard isRunning, !assignment.isDropped else { return }
         switch result {
-        case .success(let value): note(&assignment.reader, value)
+        case .success(let value):
+            assignment.failedAt = nil
+            note(&assignment.reader, value)
         case .failure(let failure): failed(failure, on: assignment)
         }
         advance(assignment)
@@ -275,9 +307,10 @@ public final class Consumer {
         guard isRunning, !assignment.isDropped else { return }
         switch result {
         case .success(let (answer, replica)):
+            assignment.failedAt = nil
             let before = assignment.reader.offset
             let messages = assignment.reader.pulled(answer, from: replica.brokerID, now: client.platform.now)
-            if !messages.isEmpty { onMessages?(assignment.queue, replica, messages) }
+            deliver(messages, from: replica, on: assignment)
             if answer.status == .offsetIllegal, let before, let after = assignment.reader.offset, after != before {
                 onCorrection?(assignment.queue, before, after)
             }
@@ -287,7 +320,25 @@ public final class Consumer {
         arm()
     }
 
+    /// Keeps the reader just after the message that is being delivered, because `onMessages` may cause a commit.
+    private func deliver(_ messages: [StoredMessage], from replica: Replica, on assignment: Assignment) {
+        guard let end = assignment.reader.offset else { return }
+        defer { delivery = nil }
+        for message in messages {
+            guard let onMessages else {
+                assignment.reader.move(to: message.queueOffset)
+                return assignment.reader.failed(canTryAnother: false, now: client.platform.now)
+            }
+            delivery = (assignment, message.queueOffset)
+            assignment.reader.move(to: message.queueOffset + 1)
+            onMessages(assignment.queue, replica, [message])
+            if assignment.isDropped { return }
+        }
+        assignment.reader.move(to: end)
+    }
+
     private func failed(_ failure: ReadFailure, on assignment: Assignment) {
+        if !failure.canTryAnother { assignment.failedAt = client.platform.now }
         assignment.reader.failed(canTryAnother: failure.canTryAnother, now: client.platform.now)
         onError?(failure.reason)
     }

@@ -134,6 +134,9 @@ public struct QueueReader: Sendable {
         if !canTryAnother { restsUntil = now + QueueReader.errorRest }
     }
 
+    /// Continues at `offset`, which lies within or just after the messages that `pulled` has returned.
+    mutating func move(to offset: Int64) { self.offset = offset }
+
     /// Something changed (a route, say): stop resting.
     public mutating func wake() { restsUntil = nil }
 

@@ -178,8 +178,11 @@ bool lines_wait(int milliseconds) {
 }
 
 static atomic_int output_error;
+static atomic_bool output_is_cut;
 
 int lines_output_error(void) { return output_error; }
+
+bool lines_output_is_whole(void) { return !output_is_cut; }
 
 void lines_write_now(int descriptor, const char *bytes, size_t count) {
     // Who handles signals does on this thread what they ask for: it must get there, whether anybody reads or not.
@@ -192,7 +195,7 @@ void lines_write_now(int descriptor, const char *bytes, size_t count) {
     while (count > 0) {
         struct pollfd reader = {descriptor, POLLOUT, 0};
         int ready = ppoll(&reader, 1, is_in_a_hurry ? &not_at_all : NULL, &blocked);
-        if (ready == 0) return;
+        if (ready == 0) break;
         if (ready < 0) {
             is_in_a_hurry = true;
             continue;
@@ -205,7 +208,8 @@ void lines_write_now(int descriptor, const char *bytes, size_t count) {
         } else if (written == 0 || (errno != EINTR && errno != EAGAIN)) {
             // A reader that has seen enough, such as head, is no failure.
             if (written < 0 && descriptor == STDOUT_FILENO && errno != EPIPE) output_error = errno;
-            return;
+            break;
         }
     }
+    if (count > 0 && descriptor == STDOUT_FILENO) output_is_cut = true;
 }

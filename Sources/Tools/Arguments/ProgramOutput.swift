@@ -40,6 +40,10 @@ public enum ProgramOutput {
         put(text, descriptor, worth: 1)
     }
 
+    /// Whether all text for standard output has been written. It is false after an error, a closed pipe, or a signal that has
+    /// ended the wait for a reader. It does not cover the time after `neverWait`.
+    package static var isWhole: Bool { lines_output_is_whole() }
+
     /// Whether something said before has not been taken yet.
     public static var isWaiting: Bool { lines_are_waiting() }
 

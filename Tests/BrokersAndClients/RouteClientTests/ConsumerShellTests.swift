@@ -61,6 +61,38 @@ import Testing
         #expect(seen.ledger.byQueue.map(\.count.received) == [50, 50, 50, 50])
     }
 
+    @Test(arguments: [1, 7, 32, 40], [false, true])
+    func onlyWhatTheProgramHasTakenIsCommitted(count: Int, returnsLast: Bool) throws {
+        let world = try World()
+        let broker = try world.broker("a")
+        try broker.live()
+        fill(broker.store, 0..<50, queues: 1)
+        let client = world.client([try world.nameServer(["T": World.route([broker], queues: 1)]).address])
+        let (consumer, seen) = (Consumer(client: client, topic: "T", options: options("G")), Seen())
+        seen.attach(consumer) {
+            guard seen.texts.count >= count else { return }
+            if returnsLast { consumer.returnMessage() }
+            consumer.stop { world.stop() }
+        }
+        try consumer.start()
+        world.run()
+        #expect(seen.texts.count == count)
+        #expect(broker.store.committed["G/T/0"] == Int64(returnsLast ? count - 1 : count))
+    }
+
+    @Test func withoutAHandlerNoMessageIsCommitted() throws {
+        let world = try World()
+        let broker = try world.broker("a")
+        try broker.live()
+        fill(broker.store, 0..<5, queues: 1)
+        let client = world.client([try world.nameServer(["T": World.route([broker], queues: 1)]).address])
+        let consumer = Consumer(client: client, topic: "T", options: options("G"))
+        try consumer.start()
+        world.when({ broker.count(11) >= 2 }) { consumer.stop { world.stop() } }
+        world.run()
+        #expect(broker.store.committed["G/T/0"] == 0)
+    }
+
     @Test func startingLastSkipsWhatIsThere() throws {
         let world = try World()
         let broker = try world.broker("a")

@@ -25,6 +25,8 @@ bool lines_wait(int milliseconds);
 void lines_write_now(int descriptor, const char *bytes, size_t count);
 /// The errno with which `lines_write_now` last failed on standard output; 0 if it never did.
 int lines_output_error(void);
+/// Whether `lines_write_now` has written all that it was given for standard output.
+bool lines_output_is_whole(void);
 
 /// From now on a crash is told on standard error, in a few lines that begin with "crash: " (Crash.c).
 ///

@@ -1,5 +1,6 @@
 import Arguments
 import Basics
+import ClusterView
 import EventLoop
 import Glibc
 import Platform
@@ -14,11 +15,13 @@ struct ConsumeCommand: ParsableCommand {
         abstract: "Consume a topic's messages, from a slave if the master is down.",
         discussion: """
             Without --group it reads all queues and commits no offsets. With --group it shares the queues with the \
-            group's other consumers, resumes at the group's offsets, and commits what it has read; messages may be \
-            delivered twice when a consumer joins or leaves. If the topic has no route, it waits for one. Ctrl-C \
+            group's other consumers, resumes at the group's offsets, and commits the messages that it has counted; \
+            with --print, only those that it has written. Messages may be delivered twice when a consumer joins or \
+            leaves. If the topic has no route, it waits for one. Ctrl-C \
             prints the summary.
 
-            Exits with 0 on success, 1 if --count messages did not arrive before --idle-exit, 2 for a usage error.
+            Exits with 1 if it could read no queue, could not commit, or had an output error other than a closed pipe. At --idle-exit, it also exits \
+            with 1 if a queue cannot be read, or if fewer than --count messages have arrived. Exits with 2 for a usage error.
 
               hearsay consume Orders --from first --idle-exit 5s --print --namesrv 127.0.0.1:9876
             """)
@@ -61,7 +64,8 @@ struct ConsumeCommand: ParsableCommand {
                 seed: .random(in: .min ... .max))
             let session = ConsumeSession(self, client: client, loop: loop)
             try session.run()
-            if let count, session.ledger.received < count, !session.wasInterrupted { throw ExitCode(1) }
+            for fault in session.faults { printError("hearsay: \(fault)") }
+            if !session.faults.isEmpty { throw ExitCode(1) }
         } catch let error as PlatformError {
             throw failUsage(error)
         }
@@ -72,9 +76,11 @@ extension StartingPoint: ExpressibleByArgument {}
 
 /// One run of `hearsay consume`.
 private final class ConsumeSession {
-    private(set) var ledger = DeliveryLedger()
-    private(set) var wasInterrupted = false
+    /// Why the run has not succeeded. `Program` reports an output error.
+    private(set) var faults: [String] = []
 
+    private var ledger = DeliveryLedger()
+    private var wasInterrupted = false
     private let command: ConsumeCommand
     private let client: RouteClient
     private let loop: EventLoop
@@ -82,7 +88,7 @@ private final class ConsumeSession {
     private let startedAt: Instant
     private var isStopping = false
     private var lastError: String?
-    private lazy var idleTimer = loop.makeTimer { [unowned self] in stop() }
+    private lazy var idleTimer = loop.makeTimer { [unowned self] in becameIdle() }
     private lazy var progress = ProgressLine(platform: loop) { [unowned self] in
         "\(oneDecimal($0.seconds)) s: received \(ledger.received) from \(consumer.queues.count) queues, duplicates "
             + "\(ledger.duplicates), missing \(ledger.missing)"
@@ -121,9 +127,12 @@ private final class ConsumeSession {
 
     private func received(_ messages: [StoredMessage], from queue: MessageQueue, by replica: Replica) {
         for message in messages {
-            if let count = command.count, ledger.received >= count { break }
-            ledger.record(message, from: queue, by: replica)
             if command.print { show(message, queue) }
+            guard ProgramOutput.isWhole else {
+                consumer.returnMessage()
+                return stop()
+            }
+            ledger.record(message, from: queue, by: replica)
         }
         lastError = nil
         armIdle()
@@ -142,11 +151,37 @@ private final class ConsumeSession {
         idleTimer.start(at: loop.now + idle.duration)
     }
 
-    private func interrupted() {
-        // The second Ctrl-C does not wait for brokers to hear the goodbye.
-        if isStopping { return loop.stop() }
-        wasInterrupted = true
+    private func becameIdle() {
+        faults += unread.map { [$0] } ?? []
+        if let count = command.count { faults.append("only \(ledger.received) of \(count) messages have arrived") }
         stop()
+    }
+
+    private func interrupted() {
+        // The second Ctrl-C does not wait for the brokers.
+        if wasInterrupted {
+            faults.append("stopped before the brokers had confirmed the group's offsets")
+            return loop.stop()
+        }
+        wasInterrupted = true
+        let readsSome = consumer.unreadQueues.count < consumer.queues.count
+        if !isStopping, ledger.received == 0, !readsSome, let unread { faults.append(unread) }
+        stop()
+    }
+
+    /// What cannot be read now; nil if the consumer reads its whole share.
+    private var unread: String? {
+        guard consumer.hasShare else { return "no queue of \(command.topic) could be read" }
+        let queues = consumer.unreadQueues.map { "\($0.brokerName):\($0.queueID)" }
+        return queues.isEmpty ? nil : "could not read \(enumeration(shortened(queues)))"
+    }
+
+    /// Only a queue that has delivered messages has an offset to lose.
+    private var uncommitted: String? {
+        let read = Set(ledger.byQueue.map(\.queue))
+        let failed = consumer.failedCommits.filter { read.contains($0.queue) }.sorted { $0.queue < $1.queue }
+        let queues = enumeration(shortened(failed.map { "\($0.queue.brokerName):\($0.queue.queueID)" }))
+        return failed.first.map { "could not commit \(queues), so the group may get messages again: \($0.reason)" }
     }
 
     private func stop() {
@@ -156,6 +191,7 @@ private final class ConsumeSession {
         let elapsed = loop.now - startedAt
         consumer.stop { [self] in
             progress.stop()
+            faults += uncommitted.map { [$0] } ?? []
             ConsumePrinter(isJSON: command.json, topic: command.topic, group: command.group, elapsed: elapsed)
                 .print(ledger)
             client.close()
@@ -233,6 +269,7 @@ struct ConsumePrinter {
     func print(_ ledger: DeliveryLedger) {
         if isJSON { return printJSON(report(ledger)) }
         printLine("received \(ledger.received) messages from \(topic) in \(oneDecimal(elapsed.seconds)) s")
+        if ledger.received == 0, ledger.corrections == 0 { return }
         printLine(
             "duplicates \(ledger.duplicates), missing offsets \(ledger.missing), moved by a broker \(ledger.corrections)"
         )

@@ -15,7 +15,8 @@ struct ProduceCommand: ParsableCommand {
             A failed send is retried on another broker, and slow or failing brokers are avoided for a while. Brokers \
             that allow it create a topic that does not exist. Ctrl-C stops after the sends in progress.
 
-            Exits with 0 if every message was accepted, 1 if a message failed after all retries, 2 for a usage error.
+            Exits with 0 if every message was accepted, 1 if a message failed after all retries or a second Ctrl-C left \
+            one unconfirmed, 2 for a usage error.
 
               hearsay produce Orders --count 10000 --rate 500 --namesrv 127.0.0.1:9876
             """)
@@ -69,7 +70,7 @@ struct ProduceCommand: ParsableCommand {
         }
     }
 
-    /// Runs to the end; answers whether a message failed.
+    /// Runs to the end; answers whether a message failed, or was left without an answer.
     private func run(_ load: ProduceRun, _ client: RouteClient, _ loop: EventLoop) -> Bool {
         let progress = ProgressLine(platform: loop) { ProducePrinter.progress(load, after: $0) }
         load.onFinished = {
@@ -89,7 +90,7 @@ struct ProduceCommand: ParsableCommand {
         if !quiet { progress.start() }
         load.start()
         loop.run()
-        return load.summary.failed > 0
+        return load.summary.failed > 0 || load.underWay > 0
     }
 
     private func check() throws {
