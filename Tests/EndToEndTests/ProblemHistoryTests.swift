@@ -269,6 +269,7 @@ private final class Stage {
                 _ = try RawConnection(port: stage.viewPort.port).route("A")
                 try #require(try poll { try stage.run("status", "--fail-on", "critical").status == .exit(1) })
                 let status = try stage.run("status")
+                #expect(status.status == .exit(1), "\(status)")
                 #expect(status.output.contains("1 topic cannot be written through view outside (A)"), "\(status)")
             } end: {
                 try $0.reload(0, more: views($0, "addresses: {'a:0': 'x:10'}"))

@@ -18,8 +18,8 @@ struct StatusCommand: ParsableCommand {
             Below the tables, each problem has one line per cause and says what to do. The last line is the verdict. A problem \
             is critical if clients fail now, a warning if redundancy is lost or something needs repair, and otherwise a notice.
 
-            Exits with 0 if all nodes answer and agree. Exits with 1 if a node does not answer or the nodes differ, and with \
-            --strict also for any other warning or critical problem. With --fail-on, only the level counts. Exits with 2 for wrong usage, or if no node answers.
+            Exits with 1 if a problem is critical, a node does not answer or the nodes differ, and with --strict also for \
+            any other warning. With --fail-on, only the level counts. Exits with 2 for wrong usage, or if no node answers.
 
               hearsay status --config cluster.yaml
               hearsay status --watch
@@ -29,7 +29,7 @@ struct StatusCommand: ParsableCommand {
 
     @OptionGroup var nodes: TargetOptions
     @Option(help: "How long to wait for a node.") var timeout = TimeArgument(.seconds(3))
-    @Flag(help: "Exit with 1 for any warning or critical problem, even if all nodes answer and agree.") var strict =
+    @Flag(help: "Exit with 1 for any warning too.") var strict =
         false
     @Option(help: "Exit with 1 only for a problem of this level or a worse one. For a pager, use critical.") var failOn:
         Problem.Level?

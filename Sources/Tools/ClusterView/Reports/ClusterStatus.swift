@@ -112,13 +112,13 @@ public struct ClusterStatus: Sendable, Encodable {
     /// The nodes of the cluster that were not asked; nil for none.
     private var leftOut: [String]?
 
-    /// 0 = all nodes answer and agree, 1 = some does not, 2 = none answers.
-    public var exitStatus: Int32 { nodes.contains(where: \.isUp) ? (isHealthy ? 0 : 1) : 2 }
+    /// 0 = all nodes answer and agree, 1 = some does not, or a problem is critical, 2 = none answers.
+    public var exitStatus: Int32 { max(exitStatus(failingOn: .critical), isHealthy ? 0 : 1) }
     /// As `exitStatus`, but 1 whenever the verdict is `NOT OK`.
     public var strictExitStatus: Int32 { exitStatus == 0 && !judged.causes.isEmpty ? 1 : exitStatus }
     /// 1 if a problem has this level or a worse one, 2 if no node answers, and otherwise 0.
     package func exitStatus(failingOn level: Problem.Level) -> Int32 {
-        exitStatus == 2 ? 2 : judged.level.map { $0 >= level } == true ? 1 : 0
+        !nodes.contains(where: \.isUp) ? 2 : judged.level.map { $0 >= level } == true ? 1 : 0
     }
 
     let judged: Verdict
