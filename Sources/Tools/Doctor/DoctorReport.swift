@@ -9,7 +9,7 @@ package struct DoctorReport: Encodable {
         var sends: SendForecast
     }
 
-    private enum CodingKeys: CodingKey { case steps, producers, queues, isOK, clientFails }
+    private enum CodingKeys: CodingKey { case steps, producers, queues, isOK, isComplete, clientFails }
 
     let question: Question
     let path: PathFacts
@@ -22,6 +22,18 @@ package struct DoctorReport: Encodable {
 
     /// Whether no step has failed.
     package var isOK: Bool { steps.allSatisfy { $0.result != .failed } }
+    /// Whether the routes and a group's offsets could be read. Other gaps, such as a disk report, do not count.
+    package var isComplete: Bool { unread == nil }
+    /// What could not be read, if the check means nothing without it.
+    var unread: String? {
+        let refused = question.topics.filter { topic in path.servers.contains { $0.missingRight(on: topic) != nil } }
+        if !refused.isEmpty { return "the route of \(listed(refused))" }
+        if question.topics.isEmpty, path.servers.contains(where: { $0.state == .answers && $0.groups == nil }) {
+            return "the list of brokers"
+        }
+        guard let group, case let brokers = group.unreadOffsets, !brokers.isEmpty else { return nil }
+        return "the offsets of \(group.target.name) on \(listed(brokers))"
+    }
     /// Whether the producer fails to send, or the group fails to consume. Otherwise failed steps are only warnings.
     package var clientFails: Bool { verdicts.contains(where: \.fails) }
     /// See `ClientVerdict.unreadyRuns`.
@@ -85,6 +97,7 @@ package struct DoctorReport: Encodable {
         try fields.encode(producers, forKey: .producers)
         try fields.encodeIfPresent(queues, forKey: .queues)
         try fields.encode(isOK, forKey: .isOK)
+        try fields.encode(isComplete, forKey: .isComplete)
         try fields.encode(clientFails, forKey: .clientFails)
     }
 
@@ -151,6 +164,7 @@ package struct DoctorReport: Encodable {
         if path.servers.contains(where: \.isUnverified) {
             return lines + ["Verdict: a warning, because the routes of an unverified NameServer were not checked"]
         }
+        if let unread { return lines + ["Verdict: unknown, because \(unread) could not be read"] }
         let client = group == nil ? "producers" : "the group"
         return lines + (isOK ? [] : ["Verdict: a warning, because the failed steps do not stop \(client)"])
     }

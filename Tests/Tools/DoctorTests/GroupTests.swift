@@ -159,11 +159,53 @@ import Testing
         let report = try site.examine(group, reading: topic)
         #expect(report.failures == test.fails && report.text.contains(test.prints), "\(report.text)")
         #expect(report.clientFails == !test.fails.isEmpty)
+        #expect(report.isComplete || !test.edits.isEmpty, "\(report.text)")
         #expect(
             Set(ports.flatMap(\.requests).map(\.code)).isSubset(of: [
                 14, 28, 30, 38, 201, 202, 203, 208, 303, 307, 321, 351,
             ])
         )
+    }
+
+    /// One of two masters refuses these requests with this code. Nil stands for no answer.
+    @Test(
+        arguments: [
+            ([], 16, true), ([28, 201, 303], 16, true), ([203, 208], 16, true), ([208, 14], 16, false),
+            ([208], 2, false),
+            ([208], 3, false), ([208], nil, false), ([202, 208, 14, 30], 16, false),
+        ] as [([Int32], Int32?, Bool)])
+    func aCheckIsCompleteOnlyWithTheOffsets(requests: [Int32], code: Int32?, isComplete: Bool) throws {
+        let site = Site()
+        let ports = ["a", "b"].map { name in
+            let port = Port(.broker(), routes: [:])
+            port.name = name
+            port.rewrite = { request, answer in
+                Edit.body(208, #"{"offsetTable":{}}"#).apply(request, &answer)
+                if [14, 30].contains(request.code) {
+                    answer = .response(to: request, code: 0, fields: ["offset": "0"])
+                }
+                guard name == "b", requests.contains(request.code) else { return }
+                let remark = code == 16 ? "User:c has no permission to access Group:g from x" : "no"
+                answer = code.map { .response(to: request, code: $0, remark: remark) }
+            }
+            return port
+        }
+        try site.addNameServer("Orders", on: ports.map { ($0.name, try site.open($0)) })
+        let report = try site.examine("g", reading: "Orders")
+        #expect(report.isOK && report.isComplete == isComplete, "\(report.text)")
+        #expect(report.text.hasSuffix("the offsets of g on b could not be read") != isComplete, "\(report.text)")
+    }
+
+    @Test func aCheckWithoutTheRouteIsIncomplete() throws {
+        let (site, server) = (Site(), Port(.oldNameServer, routes: [:]))
+        server.rewrite = { request, answer in
+            guard request["topic"] == "Orders" else { return }
+            answer = .response(to: request, code: 16, remark: "User:c has no permission to access Topic:Orders from x")
+        }
+        site.nameServers = [try site.open(server)]
+        let reports = try site.examine([.producer(of: ["Orders"]), .group("g", reading: "Orders")])
+        #expect(reports.allSatisfy { !$0.isComplete && !$0.clientFails }, "\(reports.map(\.text))")
+        #expect(RunSummary(reports).lines(colour: false).last?.hasPrefix("Verdict: unknown") == true)
     }
 
     /// A request occupies a thread of the broker for 10 s, even if its connection has closed.

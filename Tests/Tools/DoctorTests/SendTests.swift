@@ -83,6 +83,18 @@ import Testing
         #expect(report.clientFails == staysBusy && report.text.contains("too busy for the first"), "\(report.text)")
     }
 
+    @Test(arguments: [(500, false), (900, false), (5_000, true)] as [(Int64, Bool)])
+    func onlyALongStallIsCritical(milliseconds: Int64, fails: Bool) throws {
+        var start: Int64?
+        try open().rewrite = { [unowned world = site.world] request, answer in
+            guard request.code == 10 else { return }
+            start = start ?? world.time
+            let isBusy = world.time - (start ?? 0) < milliseconds * 1_000_000
+            answer = .response(to: request, code: isBusy ? 2 : 0, remark: "")
+        }
+        #expect(try examine().clientFails == fails)
+    }
+
     @Test func anotherRefusalGetsNoSecondMessage() throws {
         #expect(try examine(replying: [(0, 14, "the disk is full")]).clientFails)
     }

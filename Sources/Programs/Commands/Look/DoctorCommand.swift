@@ -23,8 +23,8 @@ struct DoctorCommand: ParsableCommand {
             older than 120 s and its offset does not move for 30 s, so the command may wait that long. Check several \
             groups with --checks: each run can occupy four of a broker's admin threads.
 
-            Exits with 0 if no step fails, even if some could not be checked. Exits with 1 if a step fails, and with 2 for \
-            wrong usage or a file that cannot be read or written.
+            Exits with 1 if a step fails, or if a route or a group's offsets could not be read. Other steps that could not be \
+            checked leave 0. Exits with 2 for wrong usage or a file that cannot be read or written.
 
               hearsay doctor Orders -n 'host1:9876;host2:9876'
               hearsay doctor Orders --group billing
@@ -88,7 +88,7 @@ struct DoctorCommand: ParsableCommand {
                 throw failUsage("--metrics: \(error)")
             }
         }
-        if !reports.allSatisfy(\.isOK) { throw ExitCode(1) }
+        if !reports.allSatisfy({ $0.isOK && $0.isComplete }) { throw ExitCode(1) }
     }
 
     /// Runs a loop until the task has called back.

@@ -46,6 +46,16 @@ struct GroupCheck {
         equalIDs?.result == .failed || steps.contains { $0.result == .failed && $0.kind != .members }
     }
 
+    /// The broker groups whose masters have not reported the group's offsets. If no group has a master, that is all of them.
+    var unreadOffsets: Set<String> {
+        // Broadcasting members keep their offsets themselves.
+        if last.isBroadcasting { return [] }
+        if target.groupsWithMaster.isEmpty { return Set(target.queues.map(\.brokerName)) }
+        return target.groupsWithMaster.filter { name in
+            [first, last].contains { $0.masters[name]?.hasReportedOffsets != true }
+        }
+    }
+
     /// The unconsumed messages of the queues that could be read; nil if none could.
     var lag: Int64? {
         let lags = target.queues.compactMap { first[$0]?.lag }

@@ -94,6 +94,8 @@ struct MasterSample {
     let isDenied: Bool
     /// Why the request for the offsets or the ages has failed.
     let refusal: String?
+    /// Whether the master has answered the requests for the offsets. The group need not have any.
+    private(set) var hasReportedOffsets = false
     /// One client id for each connection.
     var members: Answer<[String]>
     var messageModel: String?
@@ -124,8 +126,9 @@ struct MasterSample {
 
     /// Reads an answer to request 208.
     mutating func replaceOffsets(with result: CallResult) {
-        queues = [:]
-        for (key, value) in LooseJSON(result.body)["offsetTable"].entries ?? [] {
+        let entries = LooseJSON(result.body)["offsetTable"].entries
+        (queues, hasReportedOffsets) = ([:], entries != nil)
+        for (key, value) in entries ?? [] {
             guard let queue = MessageQueue(key), let stored = value["brokerOffset"].natural else { continue }
             queues[queue] = value["consumerOffset"].natural.map {
                 QueueSample(stored: stored, consumed: $0, fetched: value["pullOffset"].natural)
@@ -140,6 +143,10 @@ struct MasterSample {
             if results[0].reason.hasPrefix("no consumer for this group") { members = .known([]) }
         }
         let numbers = results.dropFirst().map { LooseJSON.scalar((try? $0.get())?["offset"] ?? "").natural }
+        let areAnswered = zip(numbers, results.dropFirst()).allSatisfy {
+            $0 != nil || $1.code == ResponseCode.queryNotFound
+        }
+        if areAnswered { hasReportedOffsets = true }
         for (index, queue) in queues.enumerated() {
             if let stored = numbers[2 * index], let read = numbers[2 * index + 1] {
                 self.queues[queue] = QueueSample(stored: stored, consumed: read)

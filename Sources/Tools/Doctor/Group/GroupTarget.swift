@@ -16,6 +16,9 @@ struct GroupTarget {
     /// By broker group.
     private(set) var masters: [String: Address] = [:]
 
+    /// The broker groups that have readable queues and a master, whether or not it can be asked.
+    private(set) var groupsWithMaster: Set<String> = []
+
     /// Nil for a producer.
     init?(_ question: Question, _ path: PathFacts) {
         guard let name = question.group, let topic = question.topics.first else { return nil }
@@ -26,6 +29,7 @@ struct GroupTarget {
         isStatic = routes.contains { $0.topicQueueMappingByBroker?.isEmpty == false }
         let sources = Set(queues.map(\.brokerName))
         for broker in path.used.keys.sorted() where broker.id == 0 && sources.contains(broker.name) {
+            groupsWithMaster.insert(broker.name)
             if path.losses[broker.address]?.stopsReading == true { continue }
             let canBeAsked =
                 switch path.brokers[broker.address] {

@@ -71,10 +71,12 @@ package struct RunSummary {
     }
 
     private var closingLines: [String] {
-        var (critical, warnings) = ([String](), [String]())
+        var (critical, incomplete, warnings) = ([String](), [String](), [String]())
         for report in reports {
             if report.clientFails {
                 critical.append(report.question.line)
+            } else if !report.isComplete {
+                incomplete.append(report.question.line)
             } else if !report.isOK {
                 warnings.append(report.question.line)
             }
@@ -82,6 +84,8 @@ package struct RunSummary {
         let verdict =
             if !critical.isEmpty {
                 "critical, because clients fail in \(critical.count) of \(reports.count) checks"
+            } else if !incomplete.isEmpty {
+                "unknown, because routes or offsets could not be read in \(incomplete.count) of \(reports.count) checks"
             } else if !warnings.isEmpty {
                 "a warning, because the failed steps do not stop clients"
             } else {
@@ -89,7 +93,9 @@ package struct RunSummary {
             }
         var lines = reports.contains { $0.question.group == nil } ? DoctorReport.coverage(of: reports) : []
         if reports.contains(where: { $0.question.group != nil }) { lines.append(DoctorReport.nothingRead) }
-        for (title, checks) in [("Checks with a warning", warnings), ("Critical checks", critical)]
+        for (title, checks) in [
+            ("Checks with a warning", warnings), ("Incomplete checks", incomplete), ("Critical checks", critical),
+        ]
         where !checks.isEmpty {
             lines.append("\(title): \(checks.joined(separator: ", "))")
         }

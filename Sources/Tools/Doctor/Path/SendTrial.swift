@@ -29,9 +29,12 @@ enum SendTrial: Equatable {
     /// Added to the timeout. A master waits for its slave so long before it answers with code 12.
     private static let confirmationTime = Duration.seconds(3)
 
+    /// Between a busy answer and the second message. A broker refuses at once while it stalls, and a short stall is no outage.
+    private static let busyPause = Duration.seconds(1)
+
     var isDecisive: Bool { if case .unproven = self { false } else { true } }
 
-    /// Sends one message. If that is slow or meets a busy broker, a second one follows at once, and decides.
+    /// Sends one message. If that is slow or meets a busy broker, a second one follows, and decides.
     ///
     /// - Parameters:
     ///   - topic: nil if there is none for a test message.
@@ -59,7 +62,8 @@ enum SendTrial: Equatable {
             guard first.doubt != nil, hasAnswered || result.code != nil else {
                 return done(Outcome(trial: first.trial))
             }
-            send(with: given) { done(Outcome(trial: $1.trial, doubt: first.doubt)) }
+            let again = { send(with: given) { done(Outcome(trial: $1.trial, doubt: first.doubt)) } }
+            if isBusy(result) { given.wait(until: given.platform.now + busyPause, again) } else { again() }
         }
         func begin(with given: Dialer) { send(with: given) { decide($0, $1, with: given) } }
         guard !hasAnswered, dialer.secured != nil else { return begin(with: dialer) }
@@ -75,12 +79,14 @@ enum SendTrial: Equatable {
     /// A message waits for the rest of the running flush, and then for its own. One that follows at once waits for two whole
     /// flushes, which can take twice as long. A third of the timeout leaves room for flushes that vary.
     private static func doubt(about result: CallResult, after time: Duration, limit: Duration) -> String? {
-        guard case .success(let answer) = result else { return "the first got no answer" }
-        // A busy page cache has the general code 1.
-        if answer.code == ResponseCode.systemBusy || answer.remark?.contains("broker busy") == true {
-            return "the broker was too busy for the first"
-        }
+        guard case .success = result else { return "the first got no answer" }
+        if isBusy(result) { return "the broker was too busy for the first" }
         return time > limit / 3 ? "the first took \(time.inSeconds) s" : nil
+    }
+
+    private static func isBusy(_ result: CallResult) -> Bool {
+        // A busy page cache has the general code 1.
+        result.code == ResponseCode.systemBusy || (try? result.get())?.remark?.contains("broker busy") == true
     }
 
     /// Request 10. Its default topic does not exist, so that the broker cannot create a topic from it.
