@@ -12,7 +12,7 @@ import Testing
         let cluster = try GossipCluster.started(GossipCluster.Plan(modes: [mode, mode, mode]))
         let client = try cluster.nodes[2].connect()
         let put = try run(cluster, "admin", "kv", "put", "space", "key", "value")
-        #expect(put.status == .exit(0) && put.output.contains("done, but not sent to ns-2 and ns-3"), "\(put)")
+        #expect(put.status == .exit(1) && put.output.contains("done, but not sent to ns-2 and ns-3"), "\(put)")
         #expect(try client.call(101, ["namespace": "space", "key": "key"]).code == 22)
         let all = try run(cluster, "admin", "kv", "put", "space", "key", "value", "--all-nodes")
         #expect(all.lines == ["ns-1: done", "ns-2: done", "ns-3: done"] && all.errors.isEmpty, "\(all)")
@@ -26,6 +26,34 @@ import Testing
         try client.register(Registration { $0.broker = "broker-c" }).expectOK()
         let route = try Command(["route", "A", "--config", cluster.file, "--timeout", "20s"])
         #expect(route.errors.contains("\(cluster.nodes[2].address) answers differently"), "\(route)")
+    }
+
+    /// The statuses are those of a drain, a key-value, a permission and the deletion of a topic.
+    @Test(
+        arguments: [
+            (["off", "off"], "", [1, 1, 1, 1]), (["protect", "protect"], "", [0, 1, 1, 1]),
+            (["protect", "observe"], "", [1, 1, 1, 1]), (["replicate", "replicate"], "kv", [0, 0, 1, 1]),
+            (["replicate", "replicate"], "kv, perm", [0, 0, 0, 1]),
+        ] as [([String], String, [Int32])])
+    func aChangeAtOneNodeSucceedsOnlyIfGossipCopiesIt(modes: [String], copied: String, statuses: [Int32]) throws {
+        var plan = GossipCluster.Plan(modes: modes)
+        plan.gossip = copied.isEmpty ? [] : ["replicate: [\(copied)]"]
+        let cluster = try GossipCluster.started(plan)
+        let changes = ["drain broker-a", "admin kv put N k v", "admin perm wipe broker-b", "admin topic delete orders"]
+        for (change, status) in zip(changes, statuses) {
+            let words = change.split(separator: " ").map(String.init)
+            let command = try Command(words + ["-n", cluster.nodes[0].address, "--timeout", "20s"])
+            #expect(command.status == .exit(status), "\(change): \(command)")
+            #expect(command.errors.contains("does not reach ns-2") == (status == 1), "\(change): \(command)")
+        }
+        #expect(try run(cluster, "admin", "kv", "get", "N", "k").status == .exit(0))
+    }
+
+    @Test func aDrainAtOneNodeSucceedsWhileAnotherRestarts() throws {
+        let cluster = try GossipCluster.started(GossipCluster.Plan(modes: ["protect", "protect", "protect"]))
+        try cluster.nodes[2].terminate()
+        let drain = try run(cluster, "drain", "broker-a")
+        #expect(drain.status == .exit(0) && drain.output.contains("gossip brings it to ns-2 and ns-3"), "\(drain)")
     }
 
     @Test func aDrainWaitsForTheClientsOfOtherNodes() throws {
@@ -51,7 +79,7 @@ import Testing
     @Test func withoutGossipADrainAtOneNodeIsNoAllClear() throws {
         let cluster = try GossipCluster.started(GossipCluster.Plan(modes: ["off", "off"]))
         let drain = try run(cluster, "drain", "broker-a", "--wait", "--poll-period", "1ms")
-        #expect(drain.status == .exit(1) && drain.errors.contains("not in force at ns-2"), "\(drain)")
+        #expect(drain.status == .exit(1) && drain.errors.contains("does not reach ns-2"), "\(drain)")
         #expect(
             try run(cluster, "drain", "broker-a", "--wait", "--poll-period", "1ms", "--all-nodes").status == .exit(0))
     }
@@ -68,7 +96,10 @@ import Testing
         try other.line(within: .seconds(60)) { $0.contains("boot success") ? () : nil }
         let status = try run(cluster, "status", "--strict", "--all-nodes")
         #expect(status.status == .exit(1) && status.output.contains("the state of ns-2 is unknown"), "\(status)")
-        #expect(try run(cluster, "diff", "--all-nodes").status == .exit(1))
+        for words in [["diff"], ["events"], ["explain", "broker-a"], ["route", "orders"], ["admin", "kv", "export"]] {
+            let command = try Command(words + ["--all-nodes", "-n", cluster.nodes[0].address, "--timeout", "20s"])
+            #expect(command.status == .exit(1), "\(command)")
+        }
         #expect(try run(cluster, "admin", "kv", "put", "space", "key", "value", "--all-nodes").status == .exit(1))
         #expect(try cluster.nodes[1].connect().call(101, ["namespace": "space", "key": "key"]).code == 22)
         withExtendedLifetime((other, directory)) {}

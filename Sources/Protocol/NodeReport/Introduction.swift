@@ -7,4 +7,6 @@ package struct Introduction: Decodable, Sendable {
     package var nodeNames: [String]?
     /// Nil without gossip.
     package var peers: [GossipReport.Peer]?
+    /// Those of `drains`, `kv` and `perm` that it copies by gossip; nil without gossip, and from earlier releases.
+    package var replicates: [String]?
 }

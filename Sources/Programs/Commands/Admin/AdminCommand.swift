@@ -16,7 +16,8 @@ struct AdminCommand: ParsableCommand {
             every address that may register brokers, and changes to settings only from its own host (access.administer \
             in cluster.yaml).
 
-            Exits with 0 if every node succeeded, 1 if a node refused or did not answer, 2 for a usage error.
+            Exits with 0 if every node succeeded, 1 if a node refused or did not answer, 2 for a usage error. A change \
+            also exits with 1 if the cluster has a node that gets it neither directly nor by gossip; add --all-nodes.
 
               hearsay admin kv put ORDER_TOPIC_CONFIG orders broker-a:8 --config cluster.yaml
               hearsay admin perm wipe broker-a --namesrv '10.0.0.1:9876;10.0.0.2:9876'

@@ -30,7 +30,7 @@ struct AdminOptions: ParsableArguments {
 
     /// Sends the request to every node at once and prints what each answered; `values` reads what an answer tells.
     ///
-    /// Throws exit status 1 when a node did not do it.
+    /// Throws exit status 1 when a node did not do it, or when a change will not reach a node that is left out.
     func send(
         _ request: RemotingCommand, to target: ClusterTarget,
         values: (RemotingCommand) throws -> [String: String]? = { _ in nil }
@@ -50,7 +50,7 @@ struct AdminOptions: ParsableArguments {
                 return outcome
             }
         }
-        try report(outcomes, target)
+        try report(outcomes, of: ClusterChange([request]), target)
     }
 
     /// Sends many requests to every node, and prints how many each has done and why it did not do the others.
@@ -66,25 +66,33 @@ struct AdminOptions: ParsableArguments {
                     node: node.name, code: answer.code, remark: "\(answer.remark ?? "refused"); done: \(count)")
             }
         }
-        try report(outcomes, target)
+        try report(outcomes, of: ClusterChange(requests), target)
     }
 
-    private func report(_ outcomes: [Outcome], _ target: ClusterTarget) throws {
+    /// - Parameter change: nil if the requests only read.
+    private func report(_ outcomes: [Outcome], of change: ClusterChange?, _ target: ClusterTarget) throws {
         var outcomes = outcomes
         let leftOut = target.leftOut.map(\.name)
         for index in outcomes.indices where !leftOut.isEmpty { outcomes[index].leftOut = leftOut }
-        if json { printJSON(outcomes) } else { for outcome in outcomes { print(outcome) } }
-        if !outcomes.allSatisfy(\.isDone) || target.options.allNodes && !leftOut.isEmpty { throw ExitCode(1) }
+        let sources = zip(target.nodes, outcomes).filter { $1.isDone && change?.isReplicated(by: $0) == true }.map(\.0)
+        let unreached = try change.map { try target.unreached(by: $0, from: sources) } ?? leftOut
+        let extent = target.extent(unreached: unreached)
+        if json { printJSON(outcomes) } else { for outcome in outcomes { print(outcome, extent: extent) } }
+        guard outcomes.allSatisfy(\.isDone) else { throw ExitCode(1) }
+        guard change != nil else { return try target.checkCoverage() }
+        guard unreached.isEmpty else {
+            target.reportUnreached(unreached)
+            throw ExitCode(1)
+        }
     }
 
-    private func print(_ outcome: Outcome) {
+    private func print(_ outcome: Outcome, extent: String) {
         switch (outcome.isDone, outcome.values) {
         case (false, _):
             let code = outcome.code.map { " (code \($0))" } ?? ""
             printError(printable("\(outcome.node): not done\(code): \(outcome.remark ?? "no reason given")"))
         case (true, nil):
-            let rest = outcome.leftOut.map { ", but not sent to \(enumeration(shortened($0)))" } ?? ""
-            printLine(printable("\(outcome.node): done\(rest)\(outcome.remark.map { "; \($0)" } ?? "")"))
+            printLine(printable("\(outcome.node): done\(extent)\(outcome.remark.map { "; \($0)" } ?? "")"))
         case (true, let values?):
             if values.isEmpty { printLine("\(outcome.node): nothing") }
             for (key, value) in values.sorted(by: { $0.key < $1.key }) {

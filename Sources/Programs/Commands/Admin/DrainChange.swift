@@ -110,24 +110,10 @@ struct DrainChange {
     }
 
     private func replicatesMarks(_ node: Int) -> Bool {
-        Self.replicatingModes.contains(readings[node].gossip?.mode)
+        ClusterChange.drains.isReplicated(inMode: readings[node].gossip?.mode)
     }
 
     private var isReplicated: Bool { readings.indices.contains(where: replicatesMarks) }
-
-    private static let replicatingModes: [String?] = ["protect", "replicate"]
-
-    /// The nodes that are left out, and that gossip does not bring the change to now.
-    private func unreached(_ leftOut: [Membership.LeftOut]) -> [String] {
-        leftOut.filter { !isReplicated || !Self.replicatingModes.contains($0.connectedMode) }.map(\.name)
-    }
-
-    /// What follows `done` if nodes are left out.
-    private var extent: String {
-        let (all, unreached) = (target.leftOut.map(\.name), unreached(target.leftOut))
-        if !unreached.isEmpty { return ", but not sent to \(enumeration(shortened(unreached)))" }
-        return all.isEmpty ? "" : "; gossip brings it to \(enumeration(shortened(all)))"
-    }
 
     /// The result for a node that cannot take the change now.
     private func unable(_ node: NodeAnswer<NodeDrain>, at index: Int, gossipSpreads: Bool) -> Report.Node {
@@ -137,15 +123,20 @@ struct DrainChange {
 
     /// Prints what each node did, and waits for clients if all went well.
     mutating func finish() throws {
+        let sources = readings.indices.filter(replicatesMarks).map { target.nodes[$0] }
+        let unreached = try target.unreached(by: .drains, from: sources)
         for node in report.nodes where !admin.json {
             switch node.result {
-            case "done": say("\(node.node): done\(extent)")
+            case "done": say("\(node.node): done\(target.extent(unreached: unreached))")
             case "byGossip": say("\(node.node): down; it will receive the change from its peers when it is back")
             default: printError(printable("\(node.node): not done: \(node.remark ?? "no reason given")"))
             }
         }
         var isDone = !report.nodes.contains { $0.result == "failed" }
-        if target.options.allNodes, !unreached(target.leftOut).isEmpty { isDone = false }
+        if isDone, !unreached.isEmpty {
+            target.reportUnreached(unreached)
+            isDone = false
+        }
         if let pollPeriod, isDone { isDone = try waitForClients(pollPeriod) }
         if admin.json { printJSON(report) }
         if !isDone { throw ExitCode(1) }
@@ -160,7 +151,7 @@ struct DrainChange {
         let (whole, start) = (try target.widened(), ContinuousClock.now)
         // Without replication, a node that is down would come back with the old routes.
         let down = isReplicated ? [] : whole.nodes.filter { $0.failure != nil }
-        let unreached = unreached(whole.leftOut) + down.map(\.name)
+        let unreached = down.map(\.name)
         guard unreached.isEmpty else { return fail("the change has not reached \(enumeration(shortened(unreached)))") }
         var wait = DrainWait(
             mark: written?.value, isReplicated: isReplicated, pollPeriod: pollPeriod, leftOut: whole.notes)

@@ -13,7 +13,7 @@ struct DrainCommand: ParsableCommand {
             registrations and restarts. Consumers continue to read. Retries and delayed messages still arrive at the \
             broker.
 
-            Exits with 0 if every given node has the change or will receive it by gossip, 1 if not, 2 for a usage error or \
+            Exits with 0 if every node of the cluster has the change or will receive it by gossip, 1 if not, 2 for a usage error or \
             if no node knows the broker.
 
               hearsay drain broker-a --dry-run --config cluster.yaml

@@ -54,6 +54,7 @@ extension AdminCommand.KeyValues {
             }
             for problem in problems { printError(printable(problem)) }
             if !problems.isEmpty { throw ExitCode(1) }
+            try target.checkCoverage()
         }
 
         private func table(in answers: [ClusterTarget.Answer], of namespaces: [String]?) throws -> Table {

@@ -49,7 +49,7 @@ struct DiffCommand: ParsableCommand {
             for line in table.lines(report) { printLine(line) }
         }
         if report.exitStatus != 0 { throw ExitCode(report.exitStatus) }
-        if nodes.allNodes, !target.leftOut.isEmpty { throw ExitCode(1) }
+        try target.checkCoverage()
     }
 
     private func selection() throws -> TopicSelection {

@@ -60,6 +60,7 @@ struct EventsCommand: ParsableCommand {
         }
         output.report(silent: history.silent)
         if !history.silent.isEmpty { throw ExitCode(history.isBlind ? 2 : 1) }
+        try target.checkCoverage()
     }
 
     /// Prints the past events, then new ones until a signal arrives.

@@ -55,6 +55,7 @@ struct ExplainCommand: ParsableCommand {
             }
         }
         if explanation.exitStatus != 0 { throw ExitCode(explanation.exitStatus) }
+        try target.checkCoverage()
     }
 
     private func explainTopic() throws {
@@ -66,5 +67,6 @@ struct ExplainCommand: ParsableCommand {
             printError("hearsay: \(node) does not answer, or cannot explain topics")
         }
         if causes.count(where: { $0.cause == .writable }) < nodes.count { throw ExitCode(causes.isEmpty ? 2 : 1) }
+        try target.checkCoverage()
     }
 }

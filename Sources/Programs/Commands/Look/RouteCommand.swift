@@ -16,7 +16,8 @@ struct RouteCommand: ParsableCommand {
             Hearsay's nodes report why a topic has no route, or a broker takes no sends. Standard error names \
             each NameServer that answers differently; --all-nodes shows all answers in a table.
 
-            Exits with 0 if there is a route. Exits with 1 if there is none, or with --all-nodes if the NameServers disagree. \
+            Exits with 0 if there is a route. Exits with 1 if there is none, or with --all-nodes if the NameServers disagree or \
+            one is left out. \
             Exits with 2 for wrong usage, and with 3 if no NameServer answers. Without --all-nodes, an error such as \
             "not ready" counts as no answer.
 
@@ -51,6 +52,7 @@ struct RouteCommand: ParsableCommand {
             if hasRoute { printLine("at \(line)") } else { printError("hearsay: at \(line)") }
         }
         if status != 0 { throw ExitCode(status) }
+        if nodes.allNodes { try target.checkCoverage() }
     }
 
     /// Asks every node. A view is asked for at the main port, so its gateway need not be reachable. Also returns

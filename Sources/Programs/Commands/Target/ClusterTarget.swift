@@ -67,6 +67,31 @@ struct ClusterTarget {
         return wider
     }
 
+    /// Ends a report with exit status 1 if it was meant to cover all nodes, and has left one out.
+    func checkCoverage() throws {
+        if options.allNodes, !leftOut.isEmpty { throw ExitCode(1) }
+    }
+
+    /// The left-out nodes that gossip will not bring a change to. It asks them only if that can matter.
+    ///
+    /// - Parameter sources: the nodes that have the change, and replicate it.
+    func unreached(by change: ClusterChange, from sources: [Membership.Node]) throws -> [String] {
+        if leftOut.isEmpty || sources.isEmpty { return leftOut.map(\.name) }
+        return change.unreached(leftOut.map(\.name), from: sources, found: try widened().nodes)
+    }
+
+    /// Reports on standard error that these nodes lack a change.
+    func reportUnreached(_ names: [String]) {
+        let advice = options.allNodes ? "run hearsay status" : "repeat the command with --all-nodes"
+        printError("hearsay: the change does not reach \(enumeration(shortened(names))); \(advice)")
+    }
+
+    /// What follows `done` if nodes are left out.
+    func extent(unreached: [String]) -> String {
+        if !unreached.isEmpty { return ", but not sent to \(enumeration(shortened(unreached)))" }
+        return leftOut.isEmpty ? "" : "; gossip brings it to \(enumeration(shortened(leftOut.map(\.name))))"
+    }
+
     private mutating func follow() throws {
         guard !hasFollowed else { return }
         _ = resolve(membership.candidates)

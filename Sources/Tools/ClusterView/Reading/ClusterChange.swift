@@ -1,0 +1,55 @@
+import Basics
+import NodeReport
+import Remoting
+
+/// A kind of administrative change. It decides whether gossip brings the change to the nodes that a command leaves out.
+///
+/// The raw values are those of `Introduction.replicates`.
+package enum ClusterChange: String, Sendable {
+    case drains
+    case keyValues = "kv"
+    case permissions = "perm"
+    /// Gossip never copies it: a setting, or the deletion of a topic.
+    case local
+
+    /// The narrowest kind that covers all of these requests; nil if they only read.
+    package init?(_ requests: [RemotingCommand]) {
+        let kinds = Set(requests.compactMap(Self.kind))
+        guard let any = kinds.first else { return nil }
+        self = kinds.count == 1 ? any : kinds == [.drains, .keyValues] ? .keyValues : .local
+    }
+
+    private static func kind(of request: RemotingCommand) -> ClusterChange? {
+        switch request.code {
+        case RequestCode.getKVConfig, RequestCode.getKVListByNamespace, RequestCode.getNameServerConfig: nil
+        case RequestCode.putKVConfig, RequestCode.deleteKVConfig:
+            request["namespace"] == DrainMark.namespace ? .drains : .keyValues
+        case RequestCode.wipeWritePermOfBroker, RequestCode.addWritePermOfBroker: .permissions
+        default: .local
+        }
+    }
+
+    /// Whether the node reports that it replicates such changes; nil if it does not report that.
+    package func isReplicated(by node: Membership.Node) -> Bool? { node.introduction?.replicates?.contains(rawValue) }
+
+    /// Whether a node in this gossip mode can replicate such changes.
+    package func isReplicated(inMode mode: String?) -> Bool {
+        mode == "replicate" && self != .local || mode == "protect" && self == .drains
+    }
+
+    /// Those of the named nodes that gossip will not bring the change to.
+    ///
+    /// - Parameters:
+    ///   - sources: the nodes that have the change, and replicate it.
+    ///   - found: the nodes that could be asked, or are surely down.
+    package func unreached(_ names: [String], from sources: [Membership.Node], found: [Membership.Node]) -> [String] {
+        names.filter { name in
+            let node = found.first { $0.introduction?.node ?? $0.name == name }
+            let links = sources.compactMap { $0.introduction?.peer(name) }
+            // A node that is down gets the drains from its peers when it starts.
+            if self == .drains, node?.failure != nil, !sources.isEmpty { return false }
+            return !links.contains { $0.connected && isReplicated(inMode: $0.mode) }
+                || node.flatMap(isReplicated(by:)) == false
+        }
+    }
+}
