@@ -32,7 +32,7 @@ import Testing
     /// Runs the script with the command as "$@", and checks that the group's next run gets exactly the other messages.
     @Test(
         arguments: [
-            (#""$@" --count 1"#, 0), (#""$@" --count 33"#, 0), (#""$@" >/dev/full"#, 1), (#""$@" >&-"#, 1),
+            (#""$@" --count 1"#, 0), (#""$@" --count 33"#, 0), (#""$@" >/dev/full"#, 1), (#""$@" >&-"#, 0),
             (#"(ulimit -f 20; exec "$@" >out); status=$?; cat out; echo; exit $status"#, 1),
             // The reader has gone before the first message.
             (#"mkfifo pipe; exec 3<>pipe 4>pipe 3<&-; "$@" >&4"#, 0),

@@ -211,5 +211,5 @@ void lines_write_now(int descriptor, const char *bytes, size_t count) {
             break;
         }
     }
-    if (count > 0 && descriptor == STDOUT_FILENO) output_is_cut = true;
+    if (descriptor == STDOUT_FILENO && (count > 0 || streams_output_was_closed())) output_is_cut = true;
 }

@@ -27,6 +27,8 @@ void lines_write_now(int descriptor, const char *bytes, size_t count);
 int lines_output_error(void);
 /// Whether `lines_write_now` has written all that it was given for standard output.
 bool lines_output_is_whole(void);
+/// Whether the program was started without standard output, so that /dev/null stands in for it (Streams.c).
+bool streams_output_was_closed(void);
 
 /// From now on a crash is told on standard error, in a few lines that begin with "crash: " (Crash.c).
 ///
