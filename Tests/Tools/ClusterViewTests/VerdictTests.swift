@@ -56,11 +56,11 @@ import Testing
         ),
         // Only one node of the cluster is asked.
         (
-            [ours(1, elected, gossip: differing("missingHere", id: 1))], 0,
+            [ours(1, elected, gossip: differing("missingHere", id: 1))], 1,
             "NOT OK: ns-3 has missed a change of roles: a:0 is now h:2"
         ),
         (
-            [ours(1, former, gossip: differing("missingHere"))], 0,
+            [ours(1, former, gossip: differing("missingHere"))], 1,
             "NOT OK: ns-1 has missed a change of roles: a:0 is now h:2"
         ),
         ([ours(1, fine, gossip: differing("missingThere"))], 0, "NOT OK: ns-3 receives no heartbeats from a:0"),

@@ -159,7 +159,8 @@ import Testing
         let report = try site.examine(group, reading: topic)
         #expect(report.failures == test.fails && report.text.contains(test.prints), "\(report.text)")
         #expect(report.clientFails == !test.fails.isEmpty)
-        #expect(report.isComplete || !test.edits.isEmpty, "\(report.text)")
+        let hasOffsets = captures.contains { $0.request == 208 && $0.fields["consumerGroup"] == group }
+        if test.edits.isEmpty { #expect(report.isComplete == hasOffsets, "\(report.text)") }
         #expect(
             Set(ports.flatMap(\.requests).map(\.code)).isSubset(of: [
                 14, 28, 30, 38, 201, 202, 203, 208, 303, 307, 321, 351,
