@@ -29,8 +29,10 @@ package struct ShellCommand: CustomStringConvertible, Hashable, Sendable {
     ) {
         let options = options.map(Word.text) + missing.flatMap { [Word.text($0), .placeholder($1)] }
         let hasDash = arguments.contains { if case .text(let text) = $0 { text.utf8.first == 0x2D } else { false } }
-        let hasPlaceholder = arguments.contains { if case .placeholder = $0 { true } else { false } }
-        let words = hasDash ? options + ["--"] + arguments : hasPlaceholder ? options + arguments : arguments + options
+        let endsWithPlaceholder =
+            missing.isEmpty && arguments.contains { if case .placeholder = $0 { true } else { false } }
+        let words =
+            hasDash ? options + ["--"] + arguments : endsWithPlaceholder ? options + arguments : arguments + options
         (self.program, operands) = ("\(program)", words.map(Self.quoted).joined(separator: " "))
     }
 

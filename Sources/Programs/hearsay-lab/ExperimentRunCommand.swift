@@ -96,7 +96,7 @@ struct ExperimentRunCommand: LongRunningCommand {
             do {
                 worst = max(worst, try run(scenario, parts(of: scenario, installation)))
             } catch let error as ExperimentError {
-                printError("hearsay: \(scenario.name) could not be run: \(error)")
+                lines(of: "hearsay: \(scenario.name) could not be run: \(error)").forEach(printError)
                 worst = 2
             }
         }

@@ -23,7 +23,7 @@ final class Watchdog: Sendable {
     init(
         patience: Int = 30,
         onHang: @escaping @Sendable (String) -> Void = {
-            printError($0)
+            lines(of: $0).forEach(printError)
             exit(1)
         }
     ) {

@@ -154,7 +154,7 @@ import Testing
         #expect(lines.filter { $0.contains(":") && !$0.contains("Fix:") }.joined(separator: "\n") == expected)
         #expect(
             lines.contains {
-                $0.hasSuffix("hearsay admin topic create TOPIC --cluster CLUSTER --dry-run -n 10.0.0.3:9876")
+                $0.hasSuffix("hearsay admin topic create <TOPIC> --dry-run -n 10.0.0.3:9876 --cluster <CLUSTER>")
             })
 
         let text = try site.examine(.producer(of: ["Refunds", "Orders"])).text

@@ -25,7 +25,8 @@ import Testing
     func theRepairFitsTheTopicAndEndsWithACheck(type: String?, spreads: Bool) throws {
         let fix = try #require(try fixes(type: type).first)
         #expect(fix.contains("--spread") == spreads && fix.contains("mqadmin") != spreads && !fix.contains("slave"))
-        #expect(fix.contains(/hearsay doctor Orders --group GROUP[^&]* && hearsay undrain b( -n \S+)?$/), "\(fix)")
+        #expect(
+            fix.contains(/hearsay doctor Orders( -n \S+)? --group <GROUP> && hearsay undrain b( -n \S+)?$/), "\(fix)")
     }
 
     @Test func theAdviceBeginsWithTheSlave() throws {

@@ -14,8 +14,10 @@ import TopicCreation
 /// A master of a random cluster loses its store, and an operator runs the commands that a screen prints.
 @Suite struct RepairStoryTests {
     @Test func theManualHasTheCommandsOfTheScreens() {
-        #expect(StoreRepair(["BROKER"], topics: [], spreads: true).commands == Problem.commandsOfSpread)
-        #expect(StoreRepair(["BROKER"], topics: [], spreads: false).commands == Problem.commandsByHand)
+        for (spreads, expected) in [(true, Problem.commandsOfSpread), (false, Problem.commandsByHand)] {
+            #expect(
+                StoreRepair(["b"], topics: [], spreads: spreads).commands == expected.replacing("<BROKER>", with: "b"))
+        }
     }
 
     /// A slave that acts as master makes the group's queues read-only while the master is away.
@@ -165,7 +167,8 @@ private struct Operator {
                 let body = Array(#"{"groupName":"billing"}"#.utf8)
                 cluster.call(.init(request: RequestCode.updateAndCreateSubscriptionGroup, body: body), at: address)
             case "updateTopic":
-                let topics = words[5] == "TOPIC" ? StoryCluster.topics(of: master).sorted() : [words[5]]
+                let name = try #require(words.drop { $0 != "-t" }.dropFirst().first)
+                let topics = name == "<TOPIC>" ? StoryCluster.topics(of: master).sorted() : [name]
                 for topic in topics {
                     let fields: KeyValuePairs = [
                         "topic": topic, "readQueueNums": "1", "writeQueueNums": "1", "perm": "6",

@@ -21,8 +21,8 @@ import TopicCreation
         if isUsed { a.use() }
         let problems = try site.create(groups: ["billing"]) { ($0.spreads, $0.cluster) = (spreads, "C") }
         let commands =
-            "hearsay drain b --wait \(nameServers) && hearsay admin topic create T --spread --group GROUP --cluster C "
-            + "\(nameServers) && hearsay doctor T --group GROUP \(nameServers) && hearsay undrain b \(nameServers)"
+            "hearsay drain b --wait \(nameServers) && hearsay admin topic create T --spread --cluster C \(nameServers) "
+            + "--group <GROUP> && hearsay doctor T \(nameServers) --group <GROUP> && hearsay undrain b \(nameServers)"
         #expect(problems.hasSuffix(commands) && problems.contains("stop no consumer") && !site.hasWrites, "\(problems)")
     }
 
@@ -40,7 +40,9 @@ import TopicCreation
         a.use()
         b.isDrained = isDrained
         let problems = try site.spread()
-        #expect(problems.contains("mqadmin updateTopic -b") && !problems.contains("add a slave"), "\(problems)")
+        #expect(
+            problems.contains("mqadmin updateTopic \(nameServers) -t T -b") && !problems.contains("add a slave"),
+            "\(problems)")
         #expect(!site.hasWrites)
     }
 
@@ -54,7 +56,8 @@ import TopicCreation
         for cluster in ["C", "D"] {
             let problems = try site.create(groups: ["billing"]) { ($0.spreads, $0.cluster) = (spreads, cluster) }
             #expect(
-                problems.hasSuffix("hearsay doctor T --group GROUP \(nameServers) && hearsay undrain b \(nameServers)"))
+                problems.hasSuffix(
+                    "hearsay doctor T \(nameServers) --group <GROUP> && hearsay undrain b \(nameServers)"))
             #expect(problems.contains("on b (1 queue)") && problems.contains("drain b --force --wait"), "\(problems)")
         }
         #expect(!site.hasWrites)

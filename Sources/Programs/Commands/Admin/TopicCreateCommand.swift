@@ -48,7 +48,7 @@ struct TopicCreateCommand: ParsableCommand {
         } catch let mistake as TopicRequest.Mistake {
             throw failUsage(printable(mistake.description))
         }
-        // As in the other admin commands, a node that was not named counts only with --all-nodes.
+        // Brokers register the topic with every node, so one that could not be checked counts only with --all-nodes.
         let unchecked = (access.target?.notes ?? []).map { "not checked: \($0)" }
         for line in unchecked + outcome.problems { printError("hearsay: \(printable(line))") }
         if admin.nodes.allNodes, !unchecked.isEmpty {

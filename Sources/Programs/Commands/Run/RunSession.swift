@@ -129,7 +129,7 @@ final class RunSession {
         guard !isStopping else { return }
         failed = true
         guard let demo else { return poller.note(text) }
-        printError("hearsay: \(text)")
+        lines(of: "hearsay: \(text)").forEach(printError)
         if demo.story.report.step != .ended { stop() }
     }
 

@@ -62,7 +62,7 @@ package struct RunSummary {
     /// The step with TOPIC in place of the topic. Its subject keeps only the NameServers that it is about, if it names any.
     private static func pattern(of step: Step, topic: String) -> Step {
         func general(_ text: String) -> String {
-            text.split(separator: " ").map { $0 == topic ? "TOPIC" : $0 }.joined(separator: " ")
+            text.split(separator: " ").map { $0 == topic ? "<TOPIC>" : $0 }.joined(separator: " ")
         }
         var pattern = step
         pattern.subject = step.kind == .topic ? String(step.subject.dropFirst(topic.count)) : ""
