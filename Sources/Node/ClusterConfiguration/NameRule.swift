@@ -38,7 +38,6 @@ package struct NameRule {
 extension UInt8 {
     fileprivate var isDigit: Bool { self >= 0x30 && self <= 0x39 }
     fileprivate var isLetterOrDigit: Bool { isDigit || (self | 0x20 >= 0x61 && self | 0x20 <= 0x7A) }
-    fileprivate var isHexDigit: Bool { isDigit || (self | 0x20 >= 0x61 && self | 0x20 <= 0x66) }
 }
 
 extension Address {
@@ -62,14 +61,10 @@ extension Address {
     package var hostWithoutFinalDot: String { host.hasSuffix(".") ? String(host.dropLast()) : host }
 
     private var hasWellFormedHost: Bool {
-        let bytes = Array(host.utf8)
-        if bytes.contains(0x3A) {
-            return bytes.count >= 2 && bytes.allSatisfy { $0.isHexDigit || $0 == 0x3A || $0 == 0x2E }
+        if host.contains(":") || host.utf8.allSatisfy({ $0.isDigit || $0 == 0x2E }) {
+            return IPAddress(host[...]) != nil
         }
         let labels = hostWithoutFinalDot.split(separator: ".", omittingEmptySubsequences: false)
-        if bytes.allSatisfy({ $0.isDigit || $0 == 0x2E }) {
-            return !host.hasSuffix(".") && labels.count == 4 && labels.allSatisfy { UInt8($0) != nil }
-        }
         return hostWithoutFinalDot.utf8.count <= 253
             && labels.allSatisfy { label in
                 (1...63).contains(label.utf8.count) && label.first != "-" && label.last != "-"

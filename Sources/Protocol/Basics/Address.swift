@@ -44,16 +44,11 @@ public struct Address: Hashable, Sendable, CustomStringConvertible {
 
     /// Whether the host is this machine's own loopback: `localhost`, an address in 127.0.0.0/8, or `::1`.
     public var isLoopback: Bool {
-        host == "localhost" || host == "::1" || (host.hasPrefix("127.") && isIPv4)
+        host == "localhost" || host == "::1" || (host.hasPrefix("127.") && IPAddress(host[...]) != nil)
     }
 
     /// Whether the host is an address in digits, not a name that must be looked up.
-    public var isNumeric: Bool { isIPv4 || host.contains(":") }
-
-    private var isIPv4: Bool {
-        let parts = host.split(separator: ".", omittingEmptySubsequences: false)
-        return parts.count == 4 && parts.allSatisfy { UInt8($0) != nil && $0.utf8.allSatisfy { 0x30...0x39 ~= $0 } }
-    }
+    public var isNumeric: Bool { host.contains(":") || IPAddress(host[...]) != nil }
 
     /// As it is read: `127.0.0.1:9876`, `[::1]:9876`.
     public var description: String { host.utf8.contains(UInt8(ascii: ":")) ? "[\(host)]:\(port)" : "\(host):\(port)" }

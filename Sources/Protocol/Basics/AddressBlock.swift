@@ -61,7 +61,8 @@ public struct IPAddress: Hashable, Sendable {
     /// An IPv4 address mapped into IPv6 (`::ffff:10.0.0.1`) is IPv4, and a zone (`%eth0`) does not count.
     public init?(host: String) { self.init(host.prefix { $0 != "%" }) }
 
-    fileprivate init?(_ text: Substring) {
+    /// The same without a zone.
+    package init?(_ text: Substring) {
         // A zero byte would end the C string before the text's end.
         guard !text.utf8.contains(0) else { return nil }
         let text = String(text)

@@ -178,6 +178,10 @@ struct WrongFileTests {
             "c.yaml:1: nodes.listen: '127.0.0.256:9876' has no IPv4 address, [IPv6 address] or DNS name before the port"
         ),
         .init(
+            "too many colons", "nodes: [{name: a, listen: '[1:2:3:::::]:9876'}]\n",
+            "c.yaml:1: nodes.listen: '[1:2:3:::::]:9876' has no IPv4 address, [IPv6 address] or DNS name before the port"
+        ),
+        .init(
             "a URL", "nodes: [{name: a, listen: 'http//x:9876'}]\n",
             "c.yaml:1: nodes.listen: 'http//x:9876' has no IPv4 address, [IPv6 address] or DNS name before the port"),
     ]

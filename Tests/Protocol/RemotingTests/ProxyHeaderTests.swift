@@ -32,7 +32,7 @@ import Testing
     @Test(arguments: [
         "PROXY garbage\r\n", "PROXY \r\n", "PROXY TCP4 1.2.3.4 5.6.7.8 1111\r\n", "PROXY TCP4 1.2.3 5.6.7.8 1 2\r\n",
         "PROXY TCP4 1.2.3.256 5.6.7.8 1 2\r\n", "PROXY TCP4 1.2.3.4 5.6.7.8 65536 2\r\n",
-        "PROXY TCP4 1.2.3.4 5.6.7.8 x 2\r\n",
+        "PROXY TCP4 1.2.3.4 5.6.7.8 x 2\r\n", "PROXY TCP6 1:2:3::::: ::1 1 2\r\n", "PROXY TCP4 ::1 ::1 1 2\r\n",
         "PROXY TCP4 1.2.3.4  5.6.7.8 1 2\r\n", "PROXY TCP4 1.2.3.4 5.6.7.8 1 2 3\r\n", "PROXY TCP6 1.2.3.4 ::1 1 2\r\n",
         "PROXY UDP4 1.2.3.4 5.6.7.8 1 2\r\n", "PROXY TCP4 1.2.3.4 5.6.7.8 1 2\n",
         "PROXY " + String(repeating: "a", count: 101),
@@ -48,7 +48,7 @@ import Testing
             ("2111 0010 c0000201 c6336401 dc04 01bb 04000100", Address(host: "192.0.2.1", port: 56_324)),  // with a TLV
             (
                 "2121 0024 20010db8000000000000000000000001 00000000000000000000000000000001 0001 0002",
-                Address(host: "2001:db8:0:0:0:0:0:1", port: 1)
+                Address(host: "2001:db8::1", port: 1)
             ),
             ("2000 0000", nil), ("2011 000c c0000201 c6336401 dc04 01bb", nil),  // local: the balancer itself
             ("2100 0003 010203", nil),  // family unknown

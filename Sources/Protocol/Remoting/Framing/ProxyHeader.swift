@@ -56,32 +56,18 @@ public enum ProxyHeader {
         let parts = line.split(separator: " ", omittingEmptySubsequences: false).dropFirst()
         if parts.first == "UNKNOWN" { return nil }
         let fields = Array(parts)
-        guard fields.count == 5, let isHost = hostRule(fields[0]), isHost(fields[1]), isHost(fields[2]),
+        guard fields.count == 5, family(of: fields[1]) == fields[0], family(of: fields[2]) == fields[0],
             let port = self.port(fields[3]), self.port(fields[4]) != nil
         else { throw RemotingError(.proxyHeader, line) }
         return Address(host: String(fields[1]), port: port)
     }
 
-    private static func hostRule(_ family: Substring) -> ((Substring) -> Bool)? {
-        switch family {
-        case "TCP4": isIPv4
-        case "TCP6": isIPv6
-        default: nil
-        }
+    private static func family(of host: Substring) -> Substring? {
+        IPAddress(host) == nil ? nil : host.contains(":") ? "TCP6" : "TCP4"
     }
 
     private static func port(_ digits: Substring) -> UInt16? {
         digits.utf8.allSatisfy(\.isDigit) ? UInt16(digits) : nil
-    }
-
-    private static func isIPv4(_ host: Substring) -> Bool {
-        let parts = host.split(separator: ".", omittingEmptySubsequences: false)
-        return parts.count == 4 && parts.allSatisfy { $0.utf8.allSatisfy(\.isDigit) && UInt8($0) != nil }
-    }
-
-    /// Only the letters are checked: the address is shown to people and used for nothing.
-    private static func isIPv6(_ host: Substring) -> Bool {
-        host.contains(":") && host.utf8.allSatisfy { $0.hexadecimalValue != nil || $0 == 0x3A || $0 == 0x2E }
     }
 
     // MARK: Version 2
@@ -112,13 +98,7 @@ public enum ProxyHeader {
     }
 
     private static func source(_ host: UnsafeRawBufferPointer, port: UInt16?) -> Address? {
-        guard let port else { return nil }
-        switch host.count {
-        case 4: return Address(host: host.map { "\($0)" }.joined(separator: "."), port: port)
-        case 16:
-            let groups = stride(from: 0, to: 16, by: 2).map { UInt16(host[$0]) << 8 | UInt16(host[$0 + 1]) }
-            return Address(host: groups.map { String($0, radix: 16) }.joined(separator: ":"), port: port)
-        default: return nil
-        }
+        guard let port, HostBytes.Family(rawValue: host.count) != nil else { return nil }
+        return Address(host: HostBytes.text(host), port: port)
     }
 }
