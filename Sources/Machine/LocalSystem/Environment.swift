@@ -39,12 +39,8 @@ package func makeDirectories(_ path: String, mode: mode_t = 0o755) throws(Platfo
 package func utcTimestamp() -> String {
     var time = timespec()
     clock_gettime(CLOCK_REALTIME, &time)
-    var parts = tm()
-    gmtime_r(&time.tv_sec, &parts)
-    var buffer = [CChar](repeating: 0, count: 32)
-    let length = strftime(&buffer, buffer.count, "%Y-%m-%dT%H:%M:%S", &parts)
     let millis = String(time.tv_nsec / 1_000_000 + 1000).dropFirst()
-    return String(decoding: buffer[..<length].map { UInt8(bitPattern: $0) }, as: UTF8.self) + ".\(millis)Z"
+    return WallTime(milliseconds: Int64(time.tv_sec) * 1_000).utcText("%FT%T") + ".\(millis)Z"
 }
 
 /// All bytes of a file, at most `limit`.

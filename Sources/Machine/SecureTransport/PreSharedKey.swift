@@ -1,4 +1,5 @@
 import Basics
+import COpenSSL
 
 /// A secret that the nodes of a cluster share. Whoever has it is a node: it proves membership, not which node.
 public struct PreSharedKey: Sendable {
@@ -36,20 +37,12 @@ public struct PreSharedKey: Sendable {
         let line = head.prefix(head.count - head.reversed().prefix(while: isBlank).count)
         if line.isEmpty { throw refuse("the file is empty") }
         if line.contains(0x0A) { throw refuse("there is more than one line") }
-        var material: [UInt8] = []
-        var high: UInt8?
-        for byte in line {
-            guard let digit = hexadecimalDigit(byte) else {
-                throw refuse("there are characters other than hexadecimal digits")
-            }
-            if let upper = high {
-                material.append(upper << 4 | digit)
-                high = nil
-            } else {
-                high = digit
-            }
+        guard line.allSatisfy({ OPENSSL_hexchar2int($0) >= 0 }) else {
+            throw refuse("there are characters other than hexadecimal digits")
         }
-        guard high == nil else { throw refuse("the number of digits is odd (\(line.count))") }
+        guard let material = bytes(ofHexadecimal: String(decoding: line, as: UTF8.self)) else {
+            throw refuse("the number of digits is odd (\(line.count))")
+        }
         guard material.count >= PreSharedKey.minimumBytes, material.count <= PreSharedKey.maximumBytes else {
             throw refuse("there are \(line.count) digits")
         }
@@ -112,15 +105,14 @@ public struct Keyring: Sendable, Hashable {
 }
 
 func hexadecimal(_ bytes: [UInt8]) -> String {
-    let digits = [UInt8]("0123456789abcdef".utf8)
-    return String(decoding: bytes.flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] }, as: UTF8.self)
+    var digits = [CChar](repeating: 0, count: 2 * bytes.count + 1)
+    OPENSSL_buf2hexstr_ex(&digits, digits.count, nil, bytes, bytes.count, 0)
+    return String(decoding: digits.dropLast().map(UInt8.init), as: UTF8.self).lowercased()
 }
 
-func hexadecimalDigit(_ byte: UInt8) -> UInt8? {
-    switch byte {
-    case 0x30...0x39: byte - 0x30
-    case 0x41...0x46: byte - 0x41 + 10
-    case 0x61...0x66: byte - 0x61 + 10
-    default: nil
-    }
+/// Nil unless the text consists of pairs of hexadecimal digits.
+func bytes(ofHexadecimal digits: String) -> [UInt8]? {
+    var bytes = [UInt8](repeating: 0, count: digits.utf8.count / 2)
+    defer { ERR_clear_error() }
+    return OPENSSL_hexstr2buf_ex(&bytes, bytes.count, nil, digits, 0) == 1 ? bytes : nil
 }

@@ -24,7 +24,7 @@ struct Transit {
     /// Remembers an identity for the log, if it looks like one of ours.
     mutating func noteUnknown(_ identity: UnsafeBufferPointer<UInt8>) {
         guard unknownKeys.count < Transit.unknownKeyLimit else { return }
-        let isID = identity.count == 16 && identity.allSatisfy { hexadecimalDigit($0) != nil }
+        let isID = identity.count == 16 && identity.allSatisfy { OPENSSL_hexchar2int($0) >= 0 }
         unknownKeys.append(isID ? String(decoding: identity, as: UTF8.self) : "of another program")
     }
 

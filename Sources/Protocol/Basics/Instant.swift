@@ -1,5 +1,7 @@
 // Time as a value. Nothing in this module reads a clock: the Platform does, and hands the reading down.
 
+import Glibc
+
 /// A reading of a monotonic clock that also counts suspend (`CLOCK_BOOTTIME`), in nanoseconds.
 ///
 /// Two instants of different processes or machines cannot be compared.
@@ -48,6 +50,15 @@ public struct WallTime: Hashable, Comparable, Sendable {
 
     /// Whether the first reading is the smaller one.
     @inlinable public static func < (left: WallTime, right: WallTime) -> Bool { left.milliseconds < right.milliseconds }
+
+    /// The time in UTC, in a format of `strftime` that gives at most 63 bytes.
+    package func utcText(_ format: String) -> String {
+        var (seconds, parts) = (time_t(milliseconds / 1_000), tm())
+        gmtime_r(&seconds, &parts)
+        return String(unsafeUninitializedCapacity: 64) { text in
+            text.withMemoryRebound(to: CChar.self) { strftime($0.baseAddress!, $0.count, format, &parts) }
+        }
+    }
 }
 
 extension Duration {

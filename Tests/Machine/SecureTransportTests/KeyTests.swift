@@ -6,10 +6,7 @@ import Testing
 
 @testable import SecureTransport
 
-private func bytes(_ digits: String) -> [UInt8] {
-    let values = digits.utf8.map { hexadecimalDigit($0)! }
-    return stride(from: 0, to: values.count, by: 2).map { values[$0] << 4 | values[$0 + 1] }
-}
+private func bytes(_ digits: String) -> [UInt8] { bytes(ofHexadecimal: digits)! }
 
 @Suite struct KeyTests {
     /// RFC 5869, test cases 1 to 3.

@@ -251,11 +251,7 @@ public struct ClusterModel: Sendable {
 }
 
 /// `14:03:22`, in UTC.
-func timeOfDay(_ milliseconds: Int64) -> String {
-    let seconds = milliseconds / 1000 % 86400
-    func two(_ value: Int64) -> String { value < 10 ? "0\(value)" : "\(value)" }
-    return "\(two(seconds / 3600)):\(two(seconds / 60 % 60)):\(two(seconds % 60))"
-}
+func timeOfDay(_ milliseconds: Int64) -> String { WallTime(milliseconds: milliseconds).utcText("%T") }
 
 /// Two nodes, whichever is named first.
 public struct NodePair: Hashable, Sendable {
