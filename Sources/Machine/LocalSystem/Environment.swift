@@ -68,12 +68,6 @@ package func readFile(_ path: String, limit: Int) throws(PlatformError) -> [UInt
     return content
 }
 
-/// The first line of a short file, which is a secret as a rule: as it was saved, with a mark in front or without.
-package func readFirstLine(_ path: String) throws(PlatformError) -> String {
-    let text = String(decoding: try readFile(path, limit: 4_096).withoutTextMark, as: UTF8.self)
-    return String(text.prefix { !$0.isNewline })
-}
-
 extension PlatformError {
     /// Whether `readFile` found no such file.
     package var isMissingFile: Bool { name == "errno \(ENOENT)" || name == "errno \(ENOTDIR)" }

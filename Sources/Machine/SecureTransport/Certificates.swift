@@ -74,11 +74,16 @@ private func refusal(_ file: CredentialFile, _ reason: String) -> SecureTranspor
     SecureTransportError(subject: file.name, reason: reason)
 }
 
+extension CredentialFile {
+    /// PEM is ASCII (RFC 7468), so other bytes, such as those that an editor adds for Unicode, are left out.
+    fileprivate var pem: [UInt8] { bytes.filter { (0x01...0x7F).contains($0) } }
+}
+
 /// The certificates of a PEM file, at least one; the caller frees them.
 func readCertificates(_ file: CredentialFile) throws(SecureTransportError) -> [OpaquePointer] {
     ERR_clear_error()
     var certificates: [OpaquePointer] = []
-    file.bytes.withoutTextMark.withUnsafeBytes { bytes in
+    file.pem.withUnsafeBytes { bytes in
         let source = BIO_new_mem_buf(bytes.baseAddress, Int32(bytes.count))
         while let certificate = PEM_read_bio_X509(source, nil, { _, _, _, _ in 0 }, nil) {
             certificates.append(certificate)
@@ -102,7 +107,7 @@ private func readPrivateKey(
     _ file: CredentialFile, password: String?
 ) throws(SecureTransportError) -> OpaquePointer {
     ERR_clear_error()
-    let key = file.bytes.withoutTextMark.withUnsafeBytes { bytes in
+    let key = file.pem.withUnsafeBytes { bytes in
         let source = BIO_new_mem_buf(bytes.baseAddress, Int32(bytes.count))
         defer { BIO_free(source) }
         guard var password = password.map({ Array($0.utf8CString) }) else {

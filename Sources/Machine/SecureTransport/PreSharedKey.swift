@@ -33,7 +33,7 @@ public struct PreSharedKey: Sendable {
                     + "as `openssl rand -hex 32` prints")
         }
         let isBlank = { (byte: UInt8) in byte == 0x20 || (0x09...0x0D).contains(byte) }
-        let head = file.bytes.withoutTextMark.drop(while: isBlank)
+        let head = file.bytes.drop(while: isBlank)
         let line = head.prefix(head.count - head.reversed().prefix(while: isBlank).count)
         if line.isEmpty { throw refuse("the file is empty") }
         if line.contains(0x0A) { throw refuse("there is more than one line") }
@@ -87,7 +87,7 @@ public struct Keyring: Sendable, Hashable {
     public init(files: [CredentialFile]) throws(SecureTransportError) {
         var keys: [PreSharedKey] = []
         for file in files {
-            let lines = file.bytes.withoutTextMark.split { $0 == 0x0A || $0 == 0x0D }.filter {
+            let lines = file.bytes.split { $0 == 0x0A || $0 == 0x0D }.filter {
                 $0.contains { $0 > 0x20 }
             }
             let parts = lines.enumerated().map { CredentialFile(name: "\(file.name), key \($0 + 1)", bytes: Array($1)) }

@@ -1,24 +1,19 @@
 import Basics
 import Glibc
+import LocalSystem
+import Platform
 
-/// A file of ours, read with plain system calls: a node loads no Foundation for it.
+/// A YAML file of ours.
 package enum ConfigurationFile {
-    /// All bytes of a file of at most 1 MiB.
+    /// The text of a file of at most 1 MiB, in UTF-8.
     package static func read(_ path: String) throws(ConfigurationErrors) -> [UInt8] {
-        let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-        guard descriptor >= 0 else { throw fault(path, errno) }
-        defer { close(descriptor) }
-        var bytes: [UInt8] = []
-        let chunk = UnsafeMutableBufferPointer<UInt8>.allocate(capacity: 64 << 10)
-        defer { chunk.deallocate() }
-        while true {
-            let count = Glibc.read(descriptor, chunk.baseAddress, chunk.count)
-            let error = errno
-            bytes += UnsafeBufferPointer(start: chunk.baseAddress, count: max(count, 0))
-            if count == 0 { return bytes }
-            if count < 0, error != EINTR { throw fault(path, error) }
-            // One byte more is enough for the parser to refuse it; a pipe without end is not read to its end.
-            if bytes.count > YAMLLimits.fileBytes { return bytes }
+        do {
+            return Array(try readText(path, limit: YAMLLimits.fileBytes).utf8)
+        } catch {
+            let words = error.name == "EFBIG" ? "larger than 1 MiB" : error.message
+            throw ConfigurationErrors(errors: [
+                ConfigurationError(file: path, line: nil, message: words.prefix(1).lowercased() + words.dropFirst())
+            ])
         }
     }
 
@@ -49,8 +44,7 @@ package enum ConfigurationFile {
     /// What text from web pages and chats brings along and nobody sees, for a file that has faults; nil when there is none of it.
     private static func strayCharacter(in bytes: [UInt8], prose: [String]) -> (line: Int, message: String)? {
         var isProse = false
-        for (index, line) in bytes.withoutTextMark.split(separator: 0x0A, omittingEmptySubsequences: false).enumerated()
-        {
+        for (index, line) in bytes.split(separator: 0x0A, omittingEmptySubsequences: false).enumerated() {
             let content = line.drop { $0 == 0x20 }
             if let first = line.first, first > 0x20 {
                 let key = line.prefix { $0 > 0x20 }
@@ -77,7 +71,7 @@ package enum ConfigurationFile {
 
     /// Whether a text is in the form of RocketMQ's namesrv.properties: what comes first in it, remarks left out, is `key=value`.
     package static func isProperties(_ bytes: [UInt8]) -> Bool {
-        let lines = bytes.withoutTextMark.split { $0 == 0x0A || $0 == 0x0D }.map {
+        let lines = bytes.split { $0 == 0x0A || $0 == 0x0D }.map {
             $0.drop { $0 == 0x20 || $0 == 0x09 }
         }
         guard let first = lines.first(where: { $0.first != nil && $0.first != 0x23 && $0.first != 0x21 }) else {
@@ -112,13 +106,6 @@ package enum ConfigurationFile {
         case "..": return folder(of: parent).count > 1 ? String(folder(of: parent).dropLast()) : "/"
         default: return parent == "/" ? "/\(last)" : "\(parent)/\(last)"
         }
-    }
-
-    private static func fault(_ path: String, _ error: Int32) -> ConfigurationErrors {
-        let words = String(cString: strerror(error))
-        return ConfigurationErrors(errors: [
-            ConfigurationError(file: path, line: nil, message: words.prefix(1).lowercased() + words.dropFirst())
-        ])
     }
 }
 

@@ -51,8 +51,7 @@ struct YAMLParser: ~Copyable {
         guard bytes.count <= YAMLLimits.fileBytes else {
             throw YAMLSyntaxError(line: nil, message: "larger than 1 MiB")
         }
-        // libyaml would count a byte order mark as a column.
-        return try bytes.withoutTextMark.withUnsafeBufferPointer { (input) throws(YAMLSyntaxError) in
+        return try bytes.withUnsafeBufferPointer { (input) throws(YAMLSyntaxError) in
             var parser = YAMLParser(input)
             return try parser.document()
         }
@@ -63,7 +62,6 @@ struct YAMLParser: ~Copyable {
         self.input = input
         parser = .allocate(capacity: 1)
         precondition(yaml_parser_initialize(parser) == 1, "no memory for a YAML parser")
-        yaml_parser_set_encoding(parser, YAML_UTF8_ENCODING)
         yaml_parser_set_input_string(parser, input.baseAddress, input.count)
     }
 

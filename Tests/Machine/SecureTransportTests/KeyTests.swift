@@ -79,8 +79,7 @@ private func bytes(_ digits: String) -> [UInt8] { bytes(ofHexadecimal: digits)! 
         }
     }
 
-    @Test(arguments: ["%\n#\n", "%\r\n#", "\u{FEFF}\n % \n\n#\n\n"]) func readsOneKeyFromEachLine(layout: String) throws
-    {
+    @Test(arguments: ["%\n#\n", "%\r\n#", "\n % \n\n#\n\n"]) func readsOneKeyFromEachLine(layout: String) throws {
         let digits = ["1", "2"].map { String(repeating: $0, count: 64) }
         func keyring(_ texts: [String]) throws -> Keyring {
             try Keyring(files: texts.map { CredentialFile(name: "a.key", bytes: Array($0.utf8)) })

@@ -134,7 +134,7 @@ import Testing
             $0.brokerDatas[0].brokerAddrs[0] = "10.0.0.3:9876"
             $0.brokerDatas[0].cluster = "another"
         }
-        let checks = try CheckList(Array("Refunds\nRefunds g\nRefunds h\nStock\nUsers\nOrders".utf8))
+        let checks = try CheckList("Refunds\nRefunds g\nRefunds h\nStock\nUsers\nOrders")
         let lines = RunSummary(try site.examine(checks.questions)).lines(colour: false)
         let expected = """
             ok           list '10.0.0.3:9876': it is well formed
@@ -178,7 +178,7 @@ import Testing
     }
 
     @Test(arguments: [
-        ("\u{FEFF}A\r\n# B\n\n A\tg # x\nA g\n", "A -, A g"), ("A\r\n\r\nA g h", "line 3: write TOPIC, or TOPIC GROUP"),
+        ("A\r\n# B\n\n A\tg # x\nA g\n", "A -, A g"), ("A\r\n\r\nA g h", "line 3: write TOPIC, or TOPIC GROUP"),
         (
             "A,g",
             "line 1: write TOPIC, or TOPIC GROUP; in a name, use 1 to 127 of the characters a-z, A-Z, 0-9, %, |, - and _"
@@ -189,7 +189,7 @@ import Testing
     ])
     func listsOfChecks(file: String, meaning: String) {
         do {
-            let checks = try CheckList(Array(file.utf8)).questions.map { "\($0.topics[0]) \($0.group ?? "-")" }
+            let checks = try CheckList(file).questions.map { "\($0.topics[0]) \($0.group ?? "-")" }
             #expect(checks.joined(separator: ", ") == meaning)
         } catch {
             #expect("\(error)" == meaning)

@@ -38,7 +38,7 @@ extension GossipOptions {
         switch security {
         case .plaintext: return nil
         case .preSharedKeys(let paths):
-            let files = try paths.map { try credential($0) }
+            let files = try paths.map { try credential($0, isKey: true) }
             return .preSharedKeys(try usable { () throws(SecureTransportError) in try Keyring(files: files) })
         case .certificates(let paths):
             return .certificates(
@@ -48,7 +48,7 @@ extension GossipOptions {
         }
     }
 
-    private static func credential(_ path: String) throws -> CredentialFile {
+    private static func credential(_ path: String, isKey: Bool = false) throws -> CredentialFile {
         if path == GossipConfiguration.keyVariable {
             let name = String(path.dropFirst())
             let keys = namesListed(in: unquoted(environment(name) ?? ""))
@@ -58,7 +58,9 @@ extension GossipOptions {
             return CredentialFile(name: name, bytes: Array(keys.joined(separator: "\n").utf8))
         }
         do {
-            return CredentialFile(name: path, bytes: try readFile(path, limit: CredentialFile.byteLimit))
+            let limit = CredentialFile.byteLimit
+            let bytes = try isKey ? Array(readText(path, limit: limit).utf8) : readFile(path, limit: limit)
+            return CredentialFile(name: path, bytes: bytes)
         } catch {
             throw ConfigurationFailure(error)
         }

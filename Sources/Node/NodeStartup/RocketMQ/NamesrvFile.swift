@@ -22,8 +22,8 @@ extension PropertiesFile {
     /// Whether a file is meant for `serve -c`, and is no cluster.yaml. Nil if it cannot be read.
     package static func isOne(_ path: String) -> Bool? {
         if path.hasSuffix(".properties") { return true }
-        guard let bytes = try? readFile(path, limit: 1 << 20) else { return nil }
-        if ConfigurationFile.isProperties(bytes) { return true }
+        guard let file = try? TextFile(path, limit: 1 << 20) else { return nil }
+        if ConfigurationFile.isProperties(file.text.map { Array($0.utf8) } ?? file.bytes) { return true }
         // Java also takes `key: value` and `key value`, and the XML comment of Apache's examples is a list of unknown keys.
         guard !path.hasSuffix(".yaml"), !path.hasSuffix(".yml"),
             let keys = (try? Self(reading: path))?.lines.map(\.key),

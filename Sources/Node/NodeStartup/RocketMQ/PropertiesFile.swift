@@ -39,15 +39,13 @@ package struct PropertiesFile {
 
     /// - Throws: `PlatformError` when it cannot be read, else `ConfigurationFailure`.
     init(reading path: String) throws {
-        try self.init(path: path, bytes: try readFile(path, limit: Self.byteLimit))
-    }
-
-    private init(path: String, bytes: [UInt8]) throws {
+        let file = try TextFile(path, limit: Self.byteLimit)
         self.path = path
-        isMarked = TextMark(of: bytes) != nil
-        let content = isMarked ? Self.escaped(bytes.withoutTextMark) : bytes
+        let marked = file.text.flatMap { $0.utf8.elementsEqual(file.bytes) ? nil : $0 }
+        isMarked = marked != nil
+        let content = marked.map(Self.escaped) ?? file.bytes
         self.content = content
-        isUnicode = String(validating: content, as: UTF8.self) != nil
+        isUnicode = file.text != nil
         // One character a byte, so that every line is found again.
         rows = String(decoding: content.map { $0 < 0x80 ? $0 : 0x3F }, as: UTF8.self)
             .split(omittingEmptySubsequences: false) { $0.isNewline }.map(\.utf8)
@@ -78,8 +76,8 @@ package struct PropertiesFile {
     }
 
     /// A mark says how letters are encoded; Java knows but one way to write them all.
-    private static func escaped(_ text: [UInt8]) -> [UInt8] {
-        String(decoding: text, as: UTF8.self).utf16.reduce(into: []) { bytes, unit in
+    private static func escaped(_ text: String) -> [UInt8] {
+        text.utf16.reduce(into: []) { bytes, unit in
             let digits = String(unit, radix: 16)
             bytes +=
                 unit < 0x80

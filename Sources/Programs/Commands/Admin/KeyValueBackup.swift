@@ -124,12 +124,9 @@ extension AdminCommand.KeyValues {
         private func read() throws -> [String: [String: String]] {
             let bytes: [UInt8]
             do {
-                bytes = try readFile(file == "-" ? "/dev/stdin" : file, limit: Self.byteLimit).withoutTextMark
+                bytes = Array(try readText(file == "-" ? "/dev/stdin" : file, limit: Self.byteLimit).utf8)
             } catch {
                 throw failUsage(error)
-            }
-            if let offset = KVConfigFile.firstInvalidByte(in: bytes) {
-                throw failUsage("\(file): byte \(offset) is not UTF-8; save the file as UTF-8. Nothing was imported")
             }
             do {
                 return try KVConfigFile(decoding: bytes).configTable

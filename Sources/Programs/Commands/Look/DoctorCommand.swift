@@ -110,7 +110,7 @@ struct DoctorCommand: ParsableCommand {
                 throw failUsage("--checks cannot be used with a topic or --group")
             }
             do {
-                return try CheckList(readFile(checks, limit: CheckList.byteLimit)).questions
+                return try CheckList(readText(checks, limit: CheckList.byteLimit)).questions
             } catch {
                 throw failUsage(error is CheckList.Fault ? "\(checks): \(error)" : "--checks: \(error)")
             }

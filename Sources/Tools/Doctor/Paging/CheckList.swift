@@ -10,9 +10,8 @@ package struct CheckList {
     /// In the order of the file, without duplicates. Never empty.
     package private(set) var questions: [Question] = []
 
-    package init(_ bytes: [UInt8]) throws(Fault) {
-        guard let text = String(validating: bytes, as: UTF8.self) else { throw Fault(description: "it is not UTF-8") }
-        let lines = text.trimmingPrefix("\u{FEFF}").split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+    package init(_ text: String) throws(Fault) {
+        let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
         var seen: Set<[String]> = []
         for (number, line) in zip(1..., lines) {
             let words = line.prefix { $0 != "#" }.split(whereSeparator: \.isWhitespace).map(String.init)
