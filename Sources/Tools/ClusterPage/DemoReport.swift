@@ -1,4 +1,4 @@
-import Remoting
+import FoundationEssentials
 
 /// The state of `hearsay demo`, for the console and the terminal.
 package struct DemoReport: Hashable, Sendable, Encodable {
@@ -25,9 +25,8 @@ package struct DemoReport: Hashable, Sendable, Encodable {
     /// The three members, in the order of their numbers. They are listed before they start, so that the picture has room for them.
     package var members = [Member(), Member(), Member()]
 
-    private static let texts = PageAssets.texts["en", default: []].withUnsafeBytes {
-        (try? JSONReader.decode([String: String].self, from: $0)) ?? [:]
-    }
+    private static let texts =
+        (try? JSONDecoder().decode([String: String].self, from: Data(PageAssets.texts["en", default: []]))) ?? [:]
 
     package init() {}
 

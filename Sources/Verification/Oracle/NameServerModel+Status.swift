@@ -1,4 +1,5 @@
 import Basics
+import FoundationEssentials
 import Remoting
 
 // GET_NODE_STATUS, Hearsay's own: it shows the live entries, of which other answers show only the effects.
@@ -27,7 +28,7 @@ extension NameServerModel {
     mutating func checkStatus(_ request: RemotingCommand, _ answer: RemotingCommand) throws(Complaint) {
         if answer.code == ResponseCode.requestCodeNotSupported { return }
         try expect(answer, to: request)
-        guard let status = answer.body.withUnsafeBytes({ try? JSONReader.decode(Status.self, from: $0) }) else {
+        guard let status = try? JSONDecoder().decode(Status.self, from: Data(answer.body)) else {
             throw Complaint("status: a body that cannot be read")
         }
         let (said, now) = (Dictionary(grouping: status.brokers, by: \.name), now)

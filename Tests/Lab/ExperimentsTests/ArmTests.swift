@@ -30,7 +30,7 @@ import Testing
         let written = ExperimentResult(runs, [sample, sample], seed: 1)
         try ResultFiles.write(written, into: directory.path)
         let json = try #require(text(of: directory.file("results.json")))
-        try directory.write(json.replacing(#""format": 2"#, with: #""format": 1"#), to: "results.json")
+        try directory.write(json.replacing(#""format" : 2"#, with: #""format" : 1"#), to: "results.json")
         let read = try ResultFiles.read(directory.path)
         #expect(read.arms.map(\.arm) == [.stock, .observe, .protect, .replicate])
         #expect(read.scenario.arms == read.arms.map(\.arm) && read.arms[0].history == written.arms[0].history)

@@ -93,7 +93,7 @@ import Testing
             let event = HistoryEvent(time: Double(index) / 3 - 1, kind)
             let text = HistoryLine(event, names).written
             #expect(!text.contains("\n"))
-            let read = try Array(text.utf8).withUnsafeBytes { try JSONReader.decode(HistoryLine.self, from: $0) }
+            let read = try text.utf8.decoded(HistoryLine.self)
             #expect(try read.told(names) == event)
         }
     }
@@ -145,29 +145,6 @@ import Testing
         #expect(try ResultFiles.read(directory.path) == result)
     }
 
-    /// 110 bytes go on one line with their indentation, and not one more.
-    @Test func linesBreakWhereTheyAreFull() {
-        func lines(_ text: String) -> String { String(decoding: ReadableJSON.lines(Array(text.utf8)), as: UTF8.self) }
-        let full = String(repeating: "x", count: 99)
-        #expect(lines("{\"a\": [\"\(full)\"]}") == "{\"a\": [\"\(full)\"]}\n")
-        #expect(lines("{\"aa\": [\"\(full)\"]}") == "{\n  \"aa\": [\"\(full)\"]\n}\n")
-        #expect(
-            lines("{\"a, {\": [\"\(full)\"], \"b\": {\"c\": [1, \"\(full)\\\"\", []], \"d\": null}}") == """
-                {
-                  "a, {": ["\(full)"],
-                  "b": {
-                    "c": [
-                      1,
-                      "\(full)\\"",
-                      []
-                    ],
-                    "d": null
-                  }
-                }
-
-                """)
-    }
-
     @Test(.slow) func anEarlierResultLeavesNothingBehind() throws {
         try ResultFiles.write(ReportSample.standard, into: directory.path)
         var second = ReportSample.standard
@@ -178,8 +155,6 @@ import Testing
     }
 
     // MARK: Wrong input
-
-    private static let tooDeep = "\"environment\": \(String(repeating: "[", count: 65))"
 
     /// What reading says after `old` became `new` in the first place where a file has it, and the line of that place.
     private func complaint(_ file: String, _ old: String, _ new: String) throws -> (text: String, line: Int) {
@@ -206,31 +181,23 @@ import Testing
     @Test(
         .slow,
         arguments: [
-            (#""format": 2"#, #""format": 3"#, "format 3; this program reads formats 1 to 2"),
-            (#""held": false"#, #""held": false false"#, "expected a comma"),
-            (#""driver": "live""#, #""driver": "dead""#, "\"dead\" is not a valid driver"),
-            (#""seed": 7"#, #""seed": -7"#, "expected an integer from 0 to 18446744073709551615"),
-            (#""seed": 7"#, #""seed": 7h"#, "expected a comma"),
-            (#""falseEvictions": 182.25"#, #""falseEviction": 182.25"#, "unknown figure \"falseEviction\""),
-            (#""falseEvictions": 182.25"#, #""falseEvictions": 1e999"#, "expected a number"),
-            (#""falseEvictions": 182.25"#, #""falseEvictions": "much""#, "expected a number"),
-            (#"{"from": "broker-a:0""#, #"{"from": "broker-x:0""#, "unknown name \"broker-x:0\""),
-            (#""kind": "cut""#, #""kind": "cot""#, "unknown fault \"cot\""),
-            ("\"arm\": \"observe\",\n", "\"arm\": \"off\",\n", "the arm off appears twice"),
-            (#""timeScale": 10"#, #""timeScale": 0"#, "expected an integer from 1 to 9223372036854775807"),
-            (#""startedAt""#, #""startedAtt""#, "\"startedAt\" is missing"),
-            (#""startedAt""#, #""seed""#, "duplicate key \"seed\""),
-            (#"hearsay 0.3.0"#, #"hearsay \q"#, "invalid escape sequence"),
-            (#"hearsay 0.3.0"#, "hearsay\n0.3.0", "a string contains an unescaped control character"),
-            (#""environment": ["#, ReportFilesTests.tooDeep, "nested too deeply"),
+            (#""format" : 2"#, #""format" : 3"#, "format 3; this program reads formats 1 to 2"),
+            (#""held" : false"#, #""held" : false false"#, "not valid JSON"),
+            (#""driver" : "live""#, #""driver" : "dead""#, "\"dead\" is not a valid driver"),
+            (#""seed" : 7"#, #""seed" : -7"#, "not valid JSON"),
+            (#""falseEvictions" : 182.25"#, #""falseEviction" : 182.25"#, "unknown figure \"falseEviction\""),
+            (#""falseEvictions" : 182.25"#, #""falseEvictions" : 1e999"#, "not valid JSON"),
+            (#""falseEvictions" : 182.25"#, #""falseEvictions" : "much""#, "arms[0].figures.falseEvictions"),
+            (#""from" : "broker-a:0""#, #""from" : "broker-x:0""#, "unknown name \"broker-x:0\""),
+            (#""kind" : "cut""#, #""kind" : "cot""#, "unknown fault \"cot\""),
+            (#""arm" : "observe""#, #""arm" : "off""#, "the arm off appears twice"),
+            (#""timeScale" : 10"#, #""timeScale" : 0"#, "timeScale: expected an integer from 1 to \(Int.max)"),
+            (#""heartbeat" : 30"#, #""heartbeat" : 1e20"#, "heartbeat: more than a hundred years"),
+            (#""startedAt""#, #""startedAtt""#, "'startedAt' not found"),
         ])
-    func resultsThatAreWrongNameFileAndLine(old: String, new: String, reason: String) throws {
-        let (text, line) = try complaint("results.json", old, new)
-        let expected = "\(directory.path)/results.json:"
-        #expect(text.hasPrefix(expected) && text.contains(": \(reason)"), "\(text)")
-        let told = text.dropFirst(expected.count).prefix { $0 != ":" }
-        // A missing key is told at its object, which begins before.
-        if reason.hasSuffix("is missing") { #expect(told == "1") } else { #expect(Int(told) == line) }
+    func resultsThatAreWrongNameFileAndCause(old: String, new: String, reason: String) throws {
+        let text = try complaint("results.json", old, new).text
+        #expect(text.hasPrefix("\(directory.path)/results.json: ") && text.contains(reason), "\(text)")
     }
 
     @Test(arguments: [
@@ -241,14 +208,13 @@ import Testing
         (#""event": "route""#, #""event": "root""#, "unknown event \"root\""),
         (#""answer": "unanswered""#, #""answer": "none""#, "\"none\" is not a valid route answer"),
         (#""attempts": 2"#, #""attempts": -2"#, "expected an integer from 0 to 9223372036854775807"),
-        (#""attempts": 2"#, #""attempts": 2.5"#, "expected an integer from \(Int.min) to \(Int.max)"),
-        (#"{"time": 60, "#, #"{"time": 60, "time": 61, "#, "duplicate key \"time\""),
-        (#"{"time": 60, "#, "\n{\"time\": 60, ", "the text ends too early at byte 0"),
-        (#"{"time": 60, "#, #""time": 60, "#, "text after the end at byte 6"),
+        (#""attempts": 2"#, #""attempts": 2.5"#, "not valid JSON."),
+        (#"{"time": 60, "#, "\n{\"time\": 60, ", "not valid JSON."),
+        (#"{"time": 60, "#, #""time": 60, "#, "not valid JSON."),
     ])
     func historiesThatAreWrongNameFileAndLine(old: String, new: String, reason: String) throws {
         let (text, line) = try complaint("history-off.jsonl", old, new)
-        #expect(text == "\(directory.path)/history-off.jsonl:\(line): \(reason)")
+        #expect(text.hasPrefix("\(directory.path)/history-off.jsonl:\(line): ") && text.hasSuffix(reason), "\(text)")
     }
 
     @Test(.slow) func aHistoryThatWasCutShortIsNotTakenForAWholeOne() throws {

@@ -1,4 +1,5 @@
 import Basics
+import FoundationEssentials
 import Remoting
 import TestTraits
 import Testing
@@ -96,7 +97,7 @@ import Testing
         var (listed, unasked, next, pages): (Set<String>, [String], String?, Int) = ([], [], "0", 0)
         while let page = next {
             let text = node.call(RequestCode.getCallers, ["page": page, topic == nil ? "none" : "topic": "both"]).text
-            let answer = try Array(text.utf8).withUnsafeBytes { try JSONReader.decode(Page.self, from: $0) }
+            let answer = try JSONDecoder().decode(Page.self, from: Data(text.utf8))
             for connection in answer.connections {
                 listed.formUnion(connection.topics.map { "\(connection.address.dropLast(2)) \($0.name)" })
             }

@@ -1,4 +1,5 @@
 import Basics
+import FoundationEssentials
 import Remoting
 
 extension ServerUnderTest {
@@ -53,7 +54,7 @@ extension ServerUnderTest {
         else { return nil }
         return answer.withUnsafeBytes { bytes in
             guard case .frame(let frame)? = try? Frame.first(in: bytes) else { return nil }
-            return try? JSONReader.decode(type, from: frame.body)
+            return try? JSONDecoder().decode(type, from: Data(frame.body))
         }
     }
 

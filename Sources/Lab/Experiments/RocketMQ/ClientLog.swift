@@ -1,5 +1,4 @@
 import Glibc
-import Remoting
 
 /// Follows the file to which a `LabClient` appends lines of the history.
 final class ClientLog {
@@ -37,9 +36,10 @@ final class ClientLog {
 
     private func event(in line: ArraySlice<UInt8>) throws(ExperimentError) -> HistoryEvent {
         lineNumber += 1
-        let result = line.withUnsafeBytes { bytes in
-            Result { () throws(JSONFault) in try JSONReader.decode(HistoryLine.self, from: bytes).told(names) }
+        do {
+            return try line.decoded(HistoryLine.self).told(names)
+        } catch {
+            throw ExperimentError("\(path):\(lineNumber): \(error)")
         }
-        return try result.mapError { ExperimentError("\(path):\(lineNumber): \($0.reason)") }.get()
     }
 }

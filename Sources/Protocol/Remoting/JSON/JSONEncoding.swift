@@ -1,9 +1,9 @@
-// Codable values as JSON, for files and reports; JSONDecoding.swift reads them. No request of a broker or client comes here.
+// Codable values as JSON, for files and reports. No request of a broker or client comes here.
 
 import Basics
 
 extension JSONWriter {
-    /// Adds a value, its members in the order in which it encodes them. Durations are seconds.
+    /// Adds a value, its members in the order in which it encodes them.
     ///
     /// Traps when the value throws. Each value must encode itself into one container, and others into it as values.
     public mutating func add(encoding value: some Encodable) {
@@ -48,7 +48,6 @@ private final class ValueEncoder: Encoder, SingleValueEncodingContainer, Unkeyed
         case let number as Double: json.add(number)
         case let value as Bool: json.add(value)
         case let number as any BinaryInteger: json.add { $0.append(utf8: "\(number)") }
-        case let duration as Duration: json.add { $0.append(seconds: duration) }
         case let table as [String: String] where type(of: value) == [String: String].self:
             json.object { json in
                 for (name, text) in table.sorted(by: { $0.key < $1.key }) {
@@ -112,20 +111,4 @@ private final class ValueEncoder: Encoder, SingleValueEncodingContainer, Unkeyed
     func superEncoder() -> any Encoder { ValueEncoder.refuse() }
 
     private static func refuse() -> Never { preconditionFailure("a container in a container that is no value") }
-}
-
-extension ByteWriter {
-    /// Appends a duration as seconds, exact to the nanosecond.
-    fileprivate mutating func append(seconds duration: Duration) {
-        let nanoseconds = Int64(duration / .nanoseconds(1))
-        let (whole, rest) = nanoseconds.magnitude.quotientAndRemainder(dividingBy: 1_000_000_000)
-        if nanoseconds < 0 { append(UInt8(ascii: "-")) }
-        append(decimal: whole)
-        guard rest > 0 else { return }
-        // A one in front keeps the zeros.
-        var digits = String(1_000_000_000 + rest).dropFirst()
-        while digits.last == "0" { digits.removeLast() }
-        append(UInt8(ascii: "."))
-        append(utf8: digits)
-    }
 }

@@ -2,6 +2,7 @@ import AccessControl
 import Basics
 import ClusterSettings
 import FailureDetector
+import FoundationEssentials
 import GossipCore
 import NameServerCore
 import NameServerNode
@@ -119,12 +120,12 @@ public final class SimulatedNode: SimulatedMachine {
 
     private func readBrokerFiles() {
         struct List: Decodable { var brokers: [String] }
-        let list = host.files["kvConfig.json.brokers"]?.withUnsafeBytes { try? JSONReader.decode(List.self, from: $0) }
+        let list = host.files["kvConfig.json.brokers"].flatMap { try? JSONDecoder().decode(List.self, from: Data($0)) }
         struct Waits: Decodable {
             var withoutMaster: [String]
             var waitedMillis: [String: Int64]
         }
-        let waits = host.files["kvConfig.json.waits"]?.withUnsafeBytes { try? JSONReader.decode(Waits.self, from: $0) }
+        let waits = host.files["kvConfig.json.waits"].flatMap { try? JSONDecoder().decode(Waits.self, from: Data($0)) }
         earlierWaits = waits?.waitedMillis ?? [:]
         rememberedBrokers = (list?.brokers ?? []).filter { waits?.withoutMaster.contains($0) != true }
     }

@@ -83,16 +83,15 @@ struct HistoryLine: Codable {
     }
 
     /// The event that the line tells. A fault has no place: it is in this line.
-    func told(_ names: PartyNames) throws(JSONFault) -> HistoryEvent {
+    func told(_ names: PartyNames) throws(ExperimentError) -> HistoryEvent {
         HistoryEvent(time: time, try content(names))
     }
 
-    private func content(_ names: PartyNames) throws(JSONFault) -> HistoryEvent.Kind {
-        let word = Word(event)
-        func text(_ member: String?, _ name: String) throws(JSONFault) -> Word { Word(try word.needs(member, name)) }
-        func number(_ member: Int?, _ name: String) throws(JSONFault) -> Int {
-            let number = try word.needs(member, name)
-            guard number >= 0 else { throw word.fault("expected an integer from 0 to \(Int.max)") }
+    private func content(_ names: PartyNames) throws(ExperimentError) -> HistoryEvent.Kind {
+        func text(_ member: String?, _ name: String) throws(ExperimentError) -> String { try required(member, name) }
+        func number(_ member: Int?, _ name: String) throws(ExperimentError) -> Int {
+            let number = try required(member, name)
+            guard number >= 0 else { throw ExperimentError("expected an integer from 0 to \(Int.max)") }
             return number
         }
         switch event {
@@ -110,48 +109,48 @@ struct HistoryLine: Codable {
         case "topics": return .topics(node: try names.node(text(node, "node")), count: try number(count, "count"))
         case "holds":
             return .holds(
-                node: try names.node(text(node, "node")), item: try text(item, "item").value,
+                node: try names.node(text(node, "node")), item: try text(item, "item"),
                 value: value.flatMap { $0 })
         case "divergences":
             return .divergences(node: try names.node(text(node, "node")), count: try number(count, "count"))
         case "divergence":
             return .divergence(
-                node: try names.node(text(node, "node")), kind: try text(kind, "kind").value,
-                text: try text(self.text, "text").value)
-        case "alarm": return .alarm(node: try names.node(text(node, "node")), text: try text(self.text, "text").value)
+                node: try names.node(text(node, "node")), kind: try text(kind, "kind"),
+                text: try text(self.text, "text"))
+        case "alarm": return .alarm(node: try names.node(text(node, "node")), text: try text(self.text, "text"))
         case "gossipBytes":
             return .gossipBytes(node: try names.node(text(node, "node")), total: try number(total, "total"))
         case "route":
             let outcome: HistoryEvent.RouteOutcome
-            switch try text(answer, "answer").value {
+            switch try text(answer, "answer") {
             case "route":
-                let brokers = try word.needs(brokers, "brokers")
+                let brokers = try required(brokers, "brokers")
                 outcome = .brokers(
-                    try brokers.converted { (name: String) throws(JSONFault) in try names.broker(Word(name)) })
+                    try brokers.converted { (name: String) throws(ExperimentError) in try names.broker(name) })
             case "noRoute": outcome = .noRoute
             case "notReady": outcome = .notReady
             case "unanswered": outcome = .unanswered
-            case let other: throw word.fault("\"\(other)\" is not a valid route answer")
+            case let other: throw ExperimentError("\"\(other)\" is not a valid route answer")
             }
             return .route(client: try names.client(text(client, "client")), outcome)
         case "asks":
             return .asks(client: try names.client(text(client, "client")), node: try names.node(text(node, "node")))
         case "send":
-            let taker: Int? = if let name = broker.flatMap({ $0 }) { try names.broker(Word(name)) } else { nil }
+            let taker: Int? = if let name = broker.flatMap({ $0 }) { try names.broker(name) } else { nil }
             var outcome = HistoryEvent.SendOutcome(
                 broker: taker, attempts: try number(attempts, "attempts"),
-                latencyMillis: try word.needs(latencyMillis, "latencyMillis"), failure: failure.flatMap { $0 })
+                latencyMillis: try required(latencyMillis, "latencyMillis"), failure: failure.flatMap { $0 })
             (outcome.message, outcome.queue) = (message, queue)
             return .send(client: try names.client(text(client, "client")), outcome)
-        case "owns": return .owns(client: try names.client(text(client, "client")), try word.needs(queues, "queues"))
+        case "owns": return .owns(client: try names.client(text(client, "client")), try required(queues, "queues"))
         case "consumed":
             return .consumed(
                 client: try names.client(text(client, "client")),
                 producer: try names.client(text(producer, "producer")), message: try number(message, "message"))
         case "received":
             return .received(client: try names.client(text(client, "client")), total: try number(total, "total"))
-        case "note": return .note(try text(self.text, "text").value)
-        default: throw word.fault("unknown event \"\(event)\"")
+        case "note": return .note(try text(self.text, "text"))
+        default: throw ExperimentError("unknown event \"\(event)\"")
         }
     }
 }

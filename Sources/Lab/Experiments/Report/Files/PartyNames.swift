@@ -1,8 +1,3 @@
-import Remoting
-
-/// A word of a file that may be wrong in it.
-typealias Word = Placed<String>
-
 /// What the files call parties and faults: names, which stay when the scenario's lists change.
 struct PartyNames {
     private let scenario: Scenario
@@ -30,49 +25,49 @@ struct PartyNames {
     func broker(_ index: Int) -> String { scenario.replicas[index].name }
     func client(_ index: Int) -> String { scenario.clients[index].name }
 
-    func party(_ name: Word) throws(JSONFault) -> Party {
-        guard let party = parties[name.value] else { throw name.fault("unknown name \"\(name.value)\"") }
+    func party(_ name: String) throws(ExperimentError) -> Party {
+        guard let party = parties[name] else { throw ExperimentError("unknown name \"\(name)\"") }
         return party
     }
 
-    func node(_ name: Word) throws(JSONFault) -> Int {
-        guard case .node(let index) = try party(name) else { throw name.fault("\"\(name.value)\" is not a node") }
+    func node(_ name: String) throws(ExperimentError) -> Int {
+        guard case .node(let index) = try party(name) else { throw ExperimentError("\"\(name)\" is not a node") }
         return index
     }
 
-    func broker(_ name: Word) throws(JSONFault) -> Int {
-        guard case .broker(let index) = try party(name) else { throw name.fault("\"\(name.value)\" is not a broker") }
+    func broker(_ name: String) throws(ExperimentError) -> Int {
+        guard case .broker(let index) = try party(name) else { throw ExperimentError("\"\(name)\" is not a broker") }
         return index
     }
 
-    func client(_ name: Word) throws(JSONFault) -> Int {
-        guard case .client(let index) = try party(name) else { throw name.fault("\"\(name.value)\" is not a client") }
+    func client(_ name: String) throws(ExperimentError) -> Int {
+        guard case .client(let index) = try party(name) else { throw ExperimentError("\"\(name)\" is not a client") }
         return index
     }
 
-    func fault(_ name: Word) throws(JSONFault) -> Int {
-        guard let index = faults[name.value] else { throw name.fault("unknown fault \"\(name.value)\"") }
+    func fault(_ name: String) throws(ExperimentError) -> Int {
+        guard let index = faults[name] else { throw ExperimentError("unknown fault \"\(name)\"") }
         return index
     }
 }
 
-extension Placed<String> {
+extension String {
     /// One of an enumeration's words.
-    func word<Choice: RawRepresentable<String>>(_ what: String) throws(JSONFault) -> Choice {
-        guard let choice = Choice(rawValue: value) else { throw fault("\"\(value)\" is not a valid \(what)") }
+    func word<Choice: RawRepresentable<String>>(_ what: String) throws(ExperimentError) -> Choice {
+        guard let choice = Choice(rawValue: self) else { throw ExperimentError("\"\(self)\" is not a valid \(what)") }
         return choice
     }
+}
 
-    /// A member that must stand beside this word.
-    func needs<Member>(_ member: Member?, _ name: String) throws(JSONFault) -> Member {
-        guard let member else { throw fault("\"\(name)\" is missing") }
-        return member
-    }
+/// A member that this kind of record must have.
+func required<Member>(_ member: Member?, _ name: String) throws(ExperimentError) -> Member {
+    guard let member else { throw ExperimentError("\"\(name)\" is missing") }
+    return member
 }
 
 extension Array {
     /// `map` that says what it throws.
-    func converted<Other>(_ convert: (Element) throws(JSONFault) -> Other) throws(JSONFault) -> [Other] {
+    func converted<Other>(_ convert: (Element) throws(ExperimentError) -> Other) throws(ExperimentError) -> [Other] {
         var others: [Other] = []
         others.reserveCapacity(count)
         for element in self { others.append(try convert(element)) }

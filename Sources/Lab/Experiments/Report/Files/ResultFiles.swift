@@ -92,7 +92,7 @@ public enum ResultFiles {
     /// Reads what `write` wrote.
     ///
     /// - Parameter directory: the directory, or the path of the results.json in it.
-    /// - Throws: with file, line and reason when something is missing, too large, or not as `write` writes it.
+    /// - Throws: with file and reason, and in a history the line, when something is missing, too large, or not as `write` writes it.
     public static func read(_ directory: String) throws(ExperimentError) -> ExperimentResult {
         var directory = directory
         if directory.hasSuffix("/" + resultName) { directory.removeLast(resultName.utf8.count + 1) }
@@ -105,7 +105,7 @@ public enum ResultFiles {
             record = try ResultRecord(bytes)
             result = try record.result()
         } catch {
-            throw ExperimentError("\(path):\(line(of: error.offset, in: bytes)): \(error.reason)")
+            throw ExperimentError("\(path): \(error)")
         }
         let names = PartyNames(result.scenario)
         for index in result.arms.indices {
@@ -131,15 +131,10 @@ public enum ResultFiles {
         var start = 0
         while start < bytes.count {
             let end = bytes[start...].firstIndex(of: UInt8(ascii: "\n")) ?? bytes.count
-            let event = bytes.withUnsafeBytes { bytes in
-                Result { () throws(JSONFault) in
-                    let line = UnsafeRawBufferPointer(rebasing: bytes[start..<end])
-                    return try JSONReader.decode(HistoryLine.self, from: line).told(names)
-                }
-            }
-            switch event {
-            case .success(let event): events.append(event)
-            case .failure(let fault): throw ExperimentError("\(path):\(events.count + 1): \(fault.reason)")
+            do {
+                events.append(try bytes[start..<end].decoded(HistoryLine.self).told(names))
+            } catch {
+                throw ExperimentError("\(path):\(events.count + 1): \(error)")
             }
             start = end + 1
         }

@@ -1,10 +1,8 @@
-import Remoting
-
 /// A scenario as JSON. Durations are seconds of scenario time; parties stand by name.
 struct ScenarioRecord: Codable {
     struct ClientRecord: Codable {
         var name: String
-        var role: Word
+        var role: String
         var topic: String
         /// Of a producer.
         var rate: Double?
@@ -13,7 +11,7 @@ struct ScenarioRecord: Codable {
         /// Of a consumer.
         var readsFromSlaves: Bool?
         /// The nodes in its NameServer list, unless it has all.
-        var asks: [Word]?
+        var asks: [String]?
         /// Only if true.
         var isProxy: Bool?
         /// Only if true.
@@ -37,13 +35,13 @@ struct ScenarioRecord: Codable {
         struct Bound: Codable {
             var atMost: Double?
             var atLeast: Double?
-            var atMostOf: Word?
+            var atMostOf: String?
             var factor: Double?
         }
 
         var text: String
-        var figure: Word
-        var arms: [Word]
+        var figure: String
+        var arms: [String]
         var bound: Bound
         /// Only where one is named.
         var quantile: Double?
@@ -52,7 +50,7 @@ struct ScenarioRecord: Codable {
     var name: String
     var title: String
     var question: String
-    var timeScale: Placed<Int>
+    var timeScale: Int
     var duration: Duration
     var seed: UInt64
     var nodes: [String]
@@ -62,13 +60,13 @@ struct ScenarioRecord: Codable {
     var timings: Scenario.Timings
     var gossipSettings: [Scenario.Setting]
     var nodeProperties: [Scenario.Setting]
-    var arms: [Word]
+    var arms: [String]
     var faults: [PlannedFaultRecord]
     var checks: [CheckRecord]
     /// Only if the file names figures that answer its question.
-    var answer: [Word]?
+    var answer: [String]?
     /// Only if the figures cover some nodes and clients and not all.
-    var measured: [Word]?
+    var measured: [String]?
     /// Only if nodes drain silent brokers.
     var drainAfter: Duration?
     /// Only if true.
@@ -86,37 +84,38 @@ extension ScenarioRecord {
         let names = PartyNames(scenario)
         self.init(
             name: scenario.name, title: scenario.title, question: scenario.question,
-            timeScale: Placed(scenario.timeScale), duration: scenario.duration, seed: scenario.seed,
+            timeScale: scenario.timeScale, duration: scenario.duration, seed: scenario.seed,
             nodes: scenario.nodes.map(\.name), replicas: scenario.replicas, topics: scenario.topics,
             clients: scenario.clients.map { ClientRecord($0, names) }, timings: scenario.timings,
             gossipSettings: scenario.gossipSettings, nodeProperties: scenario.nodeProperties,
-            arms: scenario.arms.map { Word($0.rawValue) },
+            arms: scenario.arms.map { $0.rawValue },
             faults: scenario.faults.map {
                 PlannedFaultRecord(
                     number: $0.number, text: $0.text, start: $0.start, end: .some($0.end),
                     fault: FaultRecord($0.fault, names))
             }, checks: scenario.checks.map(CheckRecord.init),
-            answer: scenario.answer.isEmpty ? nil : scenario.answer.map { Word($0.rawValue) },
-            measured: scenario.measured?.map { Word(names.name($0)) }, drainAfter: scenario.drainAfter,
+            answer: scenario.answer.isEmpty ? nil : scenario.answer.map { $0.rawValue },
+            measured: scenario.measured?.map { names.name($0) }, drainAfter: scenario.drainAfter,
             spreadsClients: scenario.spreadsClients ? true : nil,
             realPrograms: scenario.realPrograms, warnings: scenario.warnings.isEmpty ? nil : scenario.warnings,
             yaml: scenario.yaml)
     }
 
-    func scenario() throws(JSONFault) -> Scenario {
-        guard timeScale.value > 0 else {
-            throw timeScale.fault("expected an integer from 1 to \(Int.max)")
+    func scenario() throws(ExperimentError) -> Scenario {
+        guard timeScale > 0 else {
+            throw ExperimentError("timeScale: expected an integer from 1 to \(Int.max)")
         }
         var scenario = Scenario(
-            name: name, title: title, question: question, timeScale: timeScale.value, duration: duration, seed: seed,
+            name: name, title: title, question: question, timeScale: timeScale, duration: duration, seed: seed,
             nodes: nodes.map(Scenario.Node.init), replicas: replicas, topics: topics,
-            clients: try clients.converted { (client: ClientRecord) throws(JSONFault) in try client.client() },
+            clients: try clients.converted { (client: ClientRecord) throws(ExperimentError) in try client.client() },
             timings: timings, gossipSettings: gossipSettings, nodeProperties: nodeProperties,
-            arms: try arms.converted { (arm: Word) throws(JSONFault) in try arm.word("arm") }, faults: [],
-            checks: try checks.converted { (check: CheckRecord) throws(JSONFault) in try check.check() }, yaml: yaml)
+            arms: try arms.converted { (arm: String) throws(ExperimentError) in try arm.word("arm") }, faults: [],
+            checks: try checks.converted { (check: CheckRecord) throws(ExperimentError) in try check.check() },
+            yaml: yaml)
         // Faults name parties, and so need everything else.
         let names = PartyNames(scenario)
-        scenario.faults = try faults.converted { (planned: PlannedFaultRecord) throws(JSONFault) in
+        scenario.faults = try faults.converted { (planned: PlannedFaultRecord) throws(ExperimentError) in
             PlannedFault(
                 number: planned.number, start: planned.start, end: planned.end.flatMap { $0 },
                 fault: try planned.fault.fault(names), text: planned.text)
@@ -125,7 +124,9 @@ extension ScenarioRecord {
         (scenario.drainAfter, scenario.warnings) = (drainAfter, warnings ?? [])
         (scenario.realPrograms, scenario.spreadsClients) = (realPrograms, spreadsClients ?? false)
         scenario.measured = try measured?.converted(names.party)
-        scenario.answer = try (answer ?? []).converted { (name: Word) throws(JSONFault) in try name.word("figure") }
+        scenario.answer = try (answer ?? []).converted { (name: String) throws(ExperimentError) in
+            try name.word("figure")
+        }
         return scenario
     }
 }
@@ -135,27 +136,27 @@ extension ScenarioRecord.ClientRecord {
         switch client.role {
         case .producer(let rate, let avoidsFaults):
             self.init(
-                name: client.name, role: Word("producer"), topic: client.topic, rate: rate, avoidsFaults: avoidsFaults)
+                name: client.name, role: "producer", topic: client.topic, rate: rate, avoidsFaults: avoidsFaults)
         case .consumer(let readsFromSlaves):
             self.init(
-                name: client.name, role: Word("consumer"), topic: client.topic, readsFromSlaves: readsFromSlaves)
+                name: client.name, role: "consumer", topic: client.topic, readsFromSlaves: readsFromSlaves)
         }
-        asks = client.nodes?.map { Word(names.node($0)) }
+        asks = client.nodes?.map { names.node($0) }
         isProxy = client.isProxy ? true : nil
         isJava = client.isJava ? true : nil
         (isKeyed, group) = (client.isKeyed ? true : nil, client.group)
     }
 
-    func client() throws(JSONFault) -> Scenario.Client {
+    func client() throws(ExperimentError) -> Scenario.Client {
         let role: Scenario.Client.Role
-        switch self.role.value {
+        switch self.role {
         case "producer":
             role = .producer(
-                rate: try self.role.needs(rate, "rate"),
-                avoidsFaults: try self.role.needs(avoidsFaults, "avoidsFaults"))
+                rate: try required(rate, "rate"),
+                avoidsFaults: try required(avoidsFaults, "avoidsFaults"))
         case "consumer":
-            role = .consumer(readsFromSlaves: try self.role.needs(readsFromSlaves, "readsFromSlaves"))
-        case let other: throw self.role.fault("\"\(other)\" is not a valid role")
+            role = .consumer(readsFromSlaves: try required(readsFromSlaves, "readsFromSlaves"))
+        case let other: throw ExperimentError("\"\(other)\" is not a valid role")
         }
         return Scenario.Client(
             name: name, role: role, topic: topic, isProxy: isProxy == true, isJava: isJava == true,
@@ -169,14 +170,14 @@ extension ScenarioRecord.CheckRecord {
             switch check.bound {
             case .atMost(let value): Bound(atMost: value)
             case .atLeast(let value): Bound(atLeast: value)
-            case .atMostOf(let arm, let factor): Bound(atMostOf: Word(arm.rawValue), factor: factor)
+            case .atMostOf(let arm, let factor): Bound(atMostOf: arm.rawValue, factor: factor)
             }
         self.init(
-            text: check.text, figure: Word(check.figure.rawValue), arms: check.arms.map { Word($0.rawValue) },
+            text: check.text, figure: check.figure.rawValue, arms: check.arms.map { $0.rawValue },
             bound: bound, quantile: check.quantile)
     }
 
-    func check() throws(JSONFault) -> Check {
+    func check() throws(ExperimentError) -> Check {
         let bound: Check.Bound =
             if let most = self.bound.atMost {
                 .atMost(most)
@@ -184,12 +185,13 @@ extension ScenarioRecord.CheckRecord {
                 .atLeast(least)
             } else {
                 .atMostOf(
-                    try figure.needs(self.bound.atMostOf, "atMostOf").word("arm"),
-                    factor: try figure.needs(self.bound.factor, "factor"))
+                    try required(self.bound.atMostOf, "atMostOf").word("arm"),
+                    factor: try required(self.bound.factor, "factor"))
             }
         return Check(
             figure: try figure.word("figure"),
-            arms: try arms.converted { (arm: Word) throws(JSONFault) in try arm.word("arm") }, bound: bound, text: text,
+            arms: try arms.converted { (arm: String) throws(ExperimentError) in try arm.word("arm") }, bound: bound,
+            text: text,
             quantile: quantile)
     }
 }

@@ -1,4 +1,5 @@
 import Basics
+import FoundationEssentials
 import NameServerCore
 import NameServerNode
 import Remoting
@@ -58,6 +59,6 @@ final class EventsTellAll: Invariant {
     private func events(since sequence: UInt64, _ tables: borrowing NameServer, _ now: Instant) -> [Page.Event]? {
         if tables.figures(now: now).lastEvent == sequence { return [] }
         let page = JSONWriter.object(.standard) { tables.encodeEvents(since: sequence, to: &$0) }
-        return page.withUnsafeBytes { try? JSONReader.decode(Page.self, from: $0) }?.events
+        return try? JSONDecoder().decode(Page.self, from: Data(page)).events
     }
 }

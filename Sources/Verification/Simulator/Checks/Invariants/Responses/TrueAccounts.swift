@@ -1,5 +1,6 @@
 import Basics
 import FailureDetector
+import FoundationEssentials
 import GossipCore
 import NameServerCore
 import NameServerNode
@@ -30,7 +31,7 @@ final class TrueAccounts: Invariant {
     }
 
     private func read<Page: Decodable>(_ type: Page.Type, _ bytes: [UInt8]) -> Page? {
-        bytes.withUnsafeBytes { try? JSONReader.decode(type, from: $0) }
+        try? JSONDecoder().decode(type, from: Data(bytes))
     }
 
     /// One request counts once, by its code and its end.
