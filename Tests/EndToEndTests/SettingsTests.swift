@@ -245,6 +245,11 @@ import struct Foundation.URL
         #expect(outcome.lines.contains("productEnvName=\\u96C6"), "\(outcome)")
     }
 
+    @Test func aMarkedFileThatIsNotUTF8IsRefused() throws {
+        let outcome = try printed(Array("\u{FEFF}listenPort=9877\n# ".utf8) + [0xB6, 0xCB])
+        #expect(outcome.status == .exit(2) && outcome.errors.contains("save it as UTF-8"), "\(outcome)")
+    }
+
     @Test func aFileWithoutFaultsIsReadWithoutAWord() throws {
         #expect(try printed(Array("listenPort = 9877\nbindAddress=127.0.0.1 \n".utf8)).errors == "")
     }

@@ -41,6 +41,10 @@ package struct PropertiesFile {
     init(reading path: String) throws {
         let file = try TextFile(path, limit: Self.byteLimit)
         self.path = path
+        if file.text == nil, file.bytes.starts(with: "\u{FEFF}".utf8) {
+            // Read as ISO 8859-1, the mark would hide the first key.
+            throw ConfigurationFailure("\(path): the file has a byte order mark, but is not UTF-8: save it as UTF-8")
+        }
         let marked = file.text.flatMap { $0.utf8.elementsEqual(file.bytes) ? nil : $0 }
         isMarked = marked != nil
         let content = marked.map(Self.escaped) ?? file.bytes
