@@ -33,7 +33,6 @@ import Testing
         arguments: [
             (["off", "off"], "", [1, 1, 1, 1]), (["protect", "protect"], "", [0, 1, 1, 1]),
             (["protect", "observe"], "", [1, 1, 1, 1]), (["replicate", "replicate"], "kv", [0, 0, 1, 1]),
-            (["replicate", "replicate"], "kv, perm", [0, 0, 0, 1]),
         ] as [([String], String, [Int32])])
     func aChangeAtOneNodeSucceedsOnlyIfGossipCopiesIt(modes: [String], copied: String, statuses: [Int32]) throws {
         var plan = GossipCluster.Plan(modes: modes)

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 @Suite(.ownThread) struct ReplicatedWriteTests {
-    /// Three nodes that replicate key-values and permissions.
+    /// Three nodes that replicate key-values.
     private final class Cluster {
         let directory = TemporaryDirectory()
         let nodes: [ClusterMember]
@@ -27,7 +27,7 @@ import Testing
                     "    dataDirectory: data/\(node.name)",
                 ]
             }
-            lines += ["gossip:", "  mode: replicate", "  period: 100ms", "  replicate: [kv, perm]"]
+            lines += ["gossip:", "  mode: replicate", "  period: 100ms", "  replicate: [kv]"]
             try directory.write(lines.joined(separator: "\n") + "\n", to: "cluster.yaml")
             try start()
         }
@@ -83,31 +83,5 @@ import Testing
         try put("again", at: "k", third)
         try cluster.expect("again", at: "k")
         try cluster.expect("x", at: "l")
-    }
-
-    @Test("a wipe at one node is at all three, and a node that restarts hears of it") func permissions() throws {
-        let cluster = try Cluster()
-        var brokers = try cluster.nodes.map { try $0.connect() }
-        for broker in brokers { try broker.register() }
-        func expectPermission(_ expected: Int64) throws {
-            for node in cluster.nodes {
-                var found: Int64?
-                let isRight = try poll(within: .seconds(30)) {
-                    found = try node.connect().queues("A")?["broker-a"]?.perm
-                    return found == expected
-                }
-                #expect(isRight, "\(node.name): \(String(describing: found))")
-            }
-        }
-        try expectPermission(6)
-        #expect(try cluster.nodes[1].connect().call(205, ["brokerName": "broker-a"]).code == 0)
-        try expectPermission(4)
-        try cluster.nodes[2].kill()
-        try cluster.nodes[2].start()
-        brokers[2] = try cluster.nodes[2].connect()
-        try brokers[2].register()
-        try expectPermission(4)
-        #expect(try cluster.nodes[2].connect().call(327, ["brokerName": "broker-a"]).code == 0)
-        try expectPermission(6)
     }
 }

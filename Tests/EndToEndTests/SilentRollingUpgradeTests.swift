@@ -14,20 +14,14 @@ import Testing
     ]
     /// broker-b is excluded, and stays as the last writable broker of its own topic.
     private static let excluded: Routes = ["orders": .brokers(["broker-a"]), "payments": .brokers(["broker-b"])]
-    private static let missing: Routes = ["orders": .brokers(["broker-a"]), "payments": .unknownTopic]
 
     private let built = ProductsDirectory.executable("hearsay")
     private let released: String
-    private let version: [Int]
     private let cluster: GossipCluster
-
-    /// The routes of a node of this build whose handover came from nodes of the release. Up to 0.9.0 that omits the silent master,
-    /// so the node denies its topic, as Apache's NameServer does after a restart.
-    private var besideReleased: Routes { version.lexicographicallyPrecedes([0, 10, 0]) ? Self.missing : Self.excluded }
 
     init() throws {
         let release = try #require(try Release.newest(of: Release.all))
-        (released, version) = (try release.executable(), try release.version())
+        released = try release.executable()
         // No silence here lasts until the timeout. So whatever a node lacks, it has lost by its restart.
         cluster = try GossipCluster(
             GossipCluster.Plan(
@@ -41,11 +35,11 @@ import Testing
 
     @Test func allNodesAreUpgradedAndThenRestarted() throws {
         try silenceMaster()
-        try restartInTurn(expecting: besideReleased)
+        try restartInTurn()
         try wakeMaster()
 
         try silenceMaster()
-        try restartInTurn(expecting: Self.excluded)
+        try restartInTurn()
         try wakeMaster()
     }
 
@@ -59,13 +53,13 @@ import Testing
         }
         let rolledBack = try ownTopicAfterRestart(with: released)
 
-        #expect(upgraded == besideReleased["payments"])
+        #expect(upgraded == Self.excluded["payments"])
         #expect(try worth(rolledBack) >= worth(restarted), "\(rolledBack) instead of \(restarted)")
     }
 
-    /// Restarts all nodes with this build. Each must give `routes` from when it is ready, and keep its routes while the others
+    /// Restarts all nodes with this build. Each must give `excluded` from when it is ready, and keep its routes while the others
     /// restart.
-    private func restartInTurn(expecting routes: Routes) throws {
+    private func restartInTurn() throws {
         var watches = try cluster.nodes.map(watch)
         for (index, node) in cluster.nodes.enumerated() {
             expect(Self.excluded, of: watches[index], at: node)
@@ -73,25 +67,16 @@ import Testing
             let starting = try watch(node)
             #expect(try isReadyAtOnce(node))
             watches[index] = try watch(node)
-            expect(routes, of: starting, at: node, mayRefuse: true)
+            expect(Self.excluded, of: starting, at: node, mayRefuse: true)
             // The next node follows when this one no longer depends on its handover for the healthy master.
             try cluster.wait("broker-a registers at \(node.name)") { try node.view().brokers["broker-a:0"] != nil }
-            // When the last node has restarted, all nodes give the same routes again.
-            let differs = routes != Self.excluded && index < cluster.nodes.count - 1
-            try expectDiff(toMissTheMasterAt: differs ? cluster.nodes[...index].map(\.name) : [])
+            let diff = try cluster.command("diff", "--settle", "10ms", "--all").text
+            let rows = diff.split(separator: "\n").map { $0.split(separator: " ") }
+            #expect(!rows.contains { $0.starts(with: ["missing", "broker-b:0"]) }, "\(diff)")
         }
         let status = try cluster.command("status").text
         #expect(status.contains("1 topic cannot be written (payments)"), "\(status)")
-        for (node, watch) in zip(cluster.nodes, watches) { expect(routes, of: watch, at: node) }
-    }
-
-    /// Checks the row of `hearsay diff` about the silent master. Without `nodes`, there must be none.
-    private func expectDiff(toMissTheMasterAt nodes: [String]) throws {
-        let diff = try cluster.command("diff", "--settle", "10ms", "--all")
-        let rows = diff.text.split(separator: "\n").map { $0.split(separator: " ") }
-        let there = rows.first { $0.starts(with: ["missing", "broker-b:0"]) }?[3].split(separator: ",") ?? []
-        #expect(there.map(String.init) == nodes, "\(diff.text)")
-        if !nodes.isEmpty { #expect(diff.status == .exit(1)) }
+        for (node, watch) in zip(cluster.nodes, watches) { expect(Self.excluded, of: watch, at: node) }
     }
 
     /// Waits for a node that has just started. Returns false if it waits only for the silent master.

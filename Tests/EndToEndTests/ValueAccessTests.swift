@@ -48,11 +48,8 @@ import Testing
         let event = #"{"wallMillis":1,"kind":"diverged","text":"\#(text)"}"#
         let answer = RemotingCommand(request: 0, body: Array(#"{"events":[\#(event)],"traffic":[]}"#.utf8))
         let history = try #require(CallResult.success(answer).document(NodeHistory.self))
-        let divergence = try JSONDecoder().decode(
-            GossipReport.Divergence.self, from: Data(#"{"kind":"keyValue","peer":"b","text":"\#(text)"}"#.utf8))
-        for shown in [ClusterHistory([("a", history.events)]).events[0].text, divergence.safeText] {
-            #expect(shown.hasSuffix("N/k: the nodes differ, and hearsay diff shows the values"))
-        }
+        let shown = ClusterHistory([("a", history.events)]).events[0].text
+        #expect(shown.hasSuffix("N/k: the nodes differ, and hearsay diff shows the values"))
     }
 
     @Test func aViewForClientsRefusesEveryOtherCode() throws {

@@ -140,10 +140,8 @@ final class BenchCluster {
 
     /// From nothing to a cluster in which everybody is ready.
     func start() {
-        for node in nodes { wake(node) }
-        // A cluster that starts waits for the slowest brokers: 65 s at RocketMQ's timings.
+        for node in nodes { input(node, "start") { core, _ in core.announce(.ready) } }
         run(interval * 5 / 2)
-        for node in nodes { precondition(node.core.state == .ready, "\(node.name) is \(node.core.state)") }
         resetCounts()
     }
 
@@ -207,10 +205,7 @@ final class BenchCluster {
         case .close(let link): close(link, node)
         case .event(let event): node.onEvent?(event)
         case .learn(let batch, _): for replica in batch { node.learned[replica.summary.identity.name] = now }
-        case .evidence, .learnedEvidence, .extend, .forget, .state, .unregister,
-            .applyKeyValues, .applyPermissions,
-            .forgotDeletions, .ask, .bringBack, .giveUp, .hold, .putAside, .release:
-            break
+        case .evidence, .learnedEvidence, .extend, .forget, .state, .applyKeyValues, .forgotDeletions: break
         }
     }
 

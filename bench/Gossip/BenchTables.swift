@@ -55,10 +55,8 @@ struct BenchTables: FirstHandTables, HandoverTables {
     }
 
     func summary(of replica: ReplicaToken) -> RegistrationSummary? { self[Int(replica.number)]?.summary }
-    func permissionBasis(ofGroup name: String) -> UInt64? { nil }
     func keyValueDigest(hash: KeyedHash) -> UInt64 { 0 }
     func administrationDigest(hash: KeyedHash) -> UInt64 { 0 }
-    func imageSize(of replica: ReplicaToken) -> Int { 8 }
     func encodeImages(of replicas: [ReplicaToken], into output: inout ByteWriter) {
         for replica in replicas { output.append(bigEndian: summary(of: replica)?.registrationHash ?? 0) }
     }

@@ -286,26 +286,6 @@ tests:
         eval_time: 500s
         exp_samples:
           - {labels: '{alertname="HearsayBrokerLost", severity="warning"}', value: 1}
-  - name: older nodes do not name the broker
-    interval: 10s
-    input_series:
-      - series: hearsay_masterless_groups{job="hearsay",instance="ns-1:9878"}
-        values: 1x60
-      - series: hearsay_lost_brokers{job="hearsay",instance="ns-1:9878"}
-        values: 1x60
-      - series: hearsay_aside_brokers{job="hearsay",instance="ns-1:9878"}
-        values: 0x90
-      - series: hearsay_masterless_groups{job="hearsay",instance="ns-2:9878"}
-        values: 1x60
-      - series: hearsay_lost_brokers{job="hearsay",instance="ns-2:9878"}
-        values: 1x60
-      - series: hearsay_aside_brokers{job="hearsay",instance="ns-2:9878"}
-        values: 0x90
-    promql_expr_test:
-      - expr: count without (alertstate, job) (ALERTS{alertstate="firing"})
-        eval_time: 300s
-        exp_samples:
-          - {labels: '{alertname="HearsayGroupWithoutMaster", severity="warning"}', value: 1}
   - name: two brokers use the same name and id
     interval: 10s
     input_series:

@@ -83,6 +83,7 @@ public struct ClusterConfiguration: Hashable, Sendable {
         var document = try ConfigurationFile.document(in: bytes, name: fileName)
         document?.nestDottedKeys(deepSection: AccessConfiguration.Key.section, log)
         edit(&document, log)
+        document?.removeRetiredSettings()
         let files = RelativePaths(folder: ConfigurationFile.folder(of: fileName), log: log)
         var reader = ClusterReader(log: log, files: files)
         let configuration = reader.read(document)

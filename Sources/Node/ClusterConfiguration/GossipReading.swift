@@ -6,7 +6,7 @@ extension GossipConfiguration {
         case mode, portOffset, period, label
         case preSharedKeys, certificate, privateKey, authority, insecure, allow
         case discovery
-        case replicate, applyUnregister, witnesses, closeGrace, unreachableAfter, outageShare, gateUnknownTopics
+        case replicate, witnesses, closeGrace, unreachableAfter, outageShare, gateUnknownTopics
         static let section = "gossip"
     }
 
@@ -16,6 +16,8 @@ extension GossipConfiguration {
         static let keys = 8
         /// Looked through for each connection.
         static let blocks = 64
+        /// More than there are, so that a wrong word is reported as such.
+        static let operations = 8
     }
 
     private typealias Reader = MappingReader<Key>
@@ -36,8 +38,7 @@ extension GossipConfiguration {
         // Released example files have `allow: []` for "from everywhere", so only this spelling keeps that meaning.
         allowsNobody = reader.keys.contains(.allow) && reader.node(.allow) == nil
         discovery = reader.optionalAddress(.discovery, dialledBy: "the nodes")?.value
-        replicate = Set(reader.choices(.replicate, limit: Operation.allCases.count))
-        applyUnregister = reader.boolean(.applyUnregister, default: applyUnregister)
+        replicate = Set(reader.choices(.replicate, limit: Counts.operations))
         witnesses = reader.integer(.witnesses, in: 1...16, default: witnesses)
         closeGrace = reader.duration(.closeGrace, in: .zero ... .seconds(30), default: closeGrace)
         if reader.isGiven(.unreachableAfter) {

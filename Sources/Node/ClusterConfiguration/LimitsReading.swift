@@ -2,7 +2,7 @@ import Basics
 
 extension Limits {
     enum Key: String, SectionKey {
-        case connections, idleConnection, frameBytes, unsentBytes, topics, brokers, routeCacheBytes, clientLookups
+        case connections, idleConnection, frameBytes, unsentBytes, topics, brokers, clientLookups
         static let section = "limits"
     }
 
@@ -32,7 +32,6 @@ extension Limits {
         unsentBytes = reader.byteSize(.unsentBytes, in: 1 << 20...1 << 30, default: unsentBytes)
         topics = reader.integer(.topics, in: 1...10_000_000, default: topics)
         brokers = reader.integer(.brokers, in: 1...1_000_000, default: brokers)
-        routeCacheBytes = reader.byteSize(.routeCacheBytes, in: 0...4 << 30, default: routeCacheBytes)
         clientLookups = reader.integer(.clientLookups, in: 64...16_000_000, default: clientLookups)
         if unsentBytes < frameBytes {
             let (unsent, frame) = (ByteSize.text(unsentBytes), ByteSize.text(frameBytes))

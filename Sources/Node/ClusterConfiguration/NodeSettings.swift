@@ -105,6 +105,10 @@ extension YAMLNode {
         }
         var account = SettingAccount()
         for (line, key) in found.sorted(by: <) { account.add(key, at: log.source(of: line)) }
+        var rest = self
+        for (retired, line) in rest.removeRetiredSettings() {
+            account.add(retired.name, at: log.source(of: line), .withoutEffect(retired.reason))
+        }
         return account
     }
 

@@ -68,7 +68,6 @@ package struct Setting: Sendable {
         Setting("limits.unsentBytes", .afterRestart) { cluster, _ in ByteSize.text(cluster.limits.unsentBytes) },
         Setting("limits.topics", .atOnce) { cluster, _ in "\(cluster.limits.topics)" },
         Setting("limits.brokers", .atOnce) { cluster, _ in "\(cluster.limits.brokers)" },
-        Setting("limits.routeCacheBytes", .atOnce) { cluster, _ in ByteSize.text(cluster.limits.routeCacheBytes) },
         Setting("limits.clientLookups", .atOnce) { cluster, _ in "\(cluster.limits.clientLookups)" },
     ]
 
@@ -95,7 +94,6 @@ package struct Setting: Sendable {
         Setting("gossip.replicate", .afterRestart, .list) { cluster, _ in
             list(cluster.gossip.replicate.map(\.rawValue).sorted()) { $0 }
         },
-        Setting("gossip.applyUnregister", .afterRestart) { cluster, _ in "\(cluster.gossip.applyUnregister)" },
         Setting("gossip.witnesses", .afterRestart) { cluster, _ in "\(cluster.gossip.witnesses)" },
         Setting("gossip.closeGrace", .afterRestart) { cluster, _ in cluster.gossip.closeGrace.text },
         Setting("gossip.unreachableAfter", .afterRestart) { cluster, _ in text(cluster.gossip.unreachableAfter?.text) },

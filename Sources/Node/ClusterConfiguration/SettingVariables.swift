@@ -22,7 +22,8 @@ extension SettingOverrides {
         var own = SettingOverrides()
         for (variable, text) in environment.sorted(by: { $0.key < $1.key })
         where variable.uppercased().drop(while: { !$0.isLetter }).hasPrefix("HEARSAY") {
-            if let name = Self.variables[variable] {
+            let retired = RetiredSetting.all.first { Self.variable(of: $0.key) == variable }
+            if let name = Self.variables[variable] ?? retired?.key {
                 let isGiven = !unquoted(text).isEmpty
                 if isGiven, let other = own[Self.aliases[name] ?? name] {
                     throw ConfigurationErrors(variable, "\(other.source) is also set and means the same; set only one")

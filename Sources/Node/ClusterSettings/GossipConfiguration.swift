@@ -19,8 +19,6 @@ public struct GossipConfiguration: Hashable, Sendable {
     public enum Operation: String, CaseIterable, Hashable, Sendable {
         /// Writes to the KV store.
         case kv
-        /// Write permissions taken from and given back to brokers.
-        case perm
     }
 
     /// How peers know each other, and who else can read what they say (gossip.md 2.11).
@@ -70,8 +68,6 @@ public struct GossipConfiguration: Hashable, Sendable {
     public var discovery: Address?
     /// What is replicated besides registrations. Default nothing; if any node gossips, one is in mode `replicate`.
     public var replicate: Set<Operation> = []
-    /// Whether mode `replicate` ends a broker's own registration when a peer heard it unregister. Default false.
-    public var applyUnregister = false
     /// Peers that must have heard a broker for it to stay beyond its time. 1 to 16, default 1.
     ///
     /// Above 1 it is not more than the other nodes that gossip, unless `discovery` may find more.

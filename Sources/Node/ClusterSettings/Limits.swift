@@ -14,8 +14,6 @@ public struct Limits: Hashable, Sendable {
     public var topics = 1_000_000
     /// Brokers (group and id) in the tables. 1 to 1,000,000, default 10,000.
     public var brokers = 10_000
-    /// Without effect: whole routes are no longer cached. 0 to 4 GiB, default 64 MiB.
-    public var routeCacheBytes = 64 << 20
     /// Pairs of connection and topic that are remembered for `hearsay clients` and `drain --wait`.
     package var clientLookups = 262_144
 

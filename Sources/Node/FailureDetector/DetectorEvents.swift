@@ -85,8 +85,6 @@ public enum BrokerEvent: Sendable {
     case addressReused
     /// The connection of its last registration closed.
     case disconnected
-    @available(*, deprecated, message: "has no effect; a node sends no request on a registration connection")
-    case registrationAnswered
     /// A probe connection opened, and the first probe was sent on it.
     case probeOpened(serial: UInt32)
     /// A response arrived on a probe connection.
@@ -111,8 +109,6 @@ public enum ProbeEnd: Hashable, Sendable {
 public enum DetectorEffect: Hashable, Sendable {
     /// Work for the probe connections.
     case probe(ProbeCommand)
-    @available(*, deprecated, message: "never sent; a node sends no request on a registration connection")
-    case askOverRegistration(BrokerID)
     /// Ask the peers when the broker last answered them, and pass the doubt on if there is one.
     case consultPeers(BrokerID, Doubt?)
     /// Its state has changed. After `dead` and `expired` the detector has forgotten it, and the tables must too.

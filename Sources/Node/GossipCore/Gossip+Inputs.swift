@@ -11,17 +11,14 @@ extension Gossip {
     ) {
         switch change {
         case .registered(let replica): registered(replica, tables, now: now)
-        case .removed(let replica, let identity, let cause):
+        case .removed(let replica, _, let cause):
             if let old = own[replica] { removed(old, cause, now: now) }
-            writes.replicaLeft(broker: identity.name, tables: tables)
         case .saidGoodbye(let identity):
             saidGoodbye(identity, now: now)
-            writes.replicaLeft(broker: identity.name, tables: tables)
         case .administered: own.readDigests(tables)
         case .wrote(let write):
             transfer.wrote(write)
             writes.wrote(write, wallTime: wallTime)
-        case .closed: break
         }
     }
 
@@ -68,16 +65,10 @@ extension Gossip {
         witnesses.unregistered(replica, timeout: learned.remove(replica)?.timeout ?? settings.expiry, now: now)
     }
 
-    /// The registration connection of a replica has closed, and the replica stays in the tables.
-    package mutating func survivedClose(_ identity: ReplicaIdentity) {
-        if identity.id == 0 { writes.masterDisconnected(broker: identity.name) }
-    }
-
     // MARK: Learned brokers
 
     /// The tables rejected or removed a learned registration. It is fetched again after a delay, because its id may become free.
     public mutating func refusedToLearn(_ identity: ReplicaIdentity, now: Instant) {
-        writes.reapplyPermission(of: identity.name)
         guard let item = learned.remove(settings.hash.replica(identity))?.item else { return }
         for peer in peers { reconciler.postpone(item, at: peer, until: now + settings.refusalMemory) }
     }
@@ -87,11 +78,6 @@ extension Gossip {
         let replica = settings.hash.replica(identity)
         witnesses.setFloor(of: replica, at: now, timeout: learned[replica]?.timeout ?? settings.expiry, now: now)
         refusedToLearn(identity, now: now)
-    }
-
-    /// A learned broker has left the tables. A replicated permission must not return with its next start.
-    package mutating func learnedLeft(_ identity: ReplicaIdentity, tables: borrowing some FirstHandTables & ~Copyable) {
-        writes.replicaLeft(broker: identity.name, tables: tables)
     }
 
     /// This node received a light heartbeat (322, 904) from a learned broker. The lease then lasts at least the broker's timeout,
@@ -110,8 +96,7 @@ extension Gossip {
 
     // MARK: The failure detector and the clock
 
-    /// How many connected peers report their doubts.
-    public var doubtingPeers: Int { peers.count { $0.link != nil && $0.reportsDoubts } }
+    package var connectedPeers: Int { peers.count { $0.link != nil } }
 
     /// Whether this node and its connected peers are more than half of the cluster.
     ///
@@ -279,7 +264,6 @@ extension Gossip {
             if let summary = tables.summary(of: entry.token) { identities.append(summary.identity) }
         }
         for peer in peers { identities += reconciler[peer].remote.values.map(\.summary.identity) }
-        let brokers = writes.brokersWithPermission(tables)
         learned.readServedItems(hash: old, tables)
 
         links.perform(next, now: now)
@@ -288,7 +272,6 @@ extension Gossip {
         witnesses.rename(Dictionary(identities.map { (old.replica($0), new.replica($0)) }) { first, _ in first })
         learned.rehash(with: new, tables)
         consultations.removeAll()
-        writes.rebasePermissions(of: brokers, tables)
         if let (hello, link) = next.handshake { _ = sender(of: .hello(hello), on: link, now: now) }
     }
 }

@@ -37,7 +37,7 @@ public struct Gossip: ~Copyable {
     public var state: NodeState { context.state }
     /// Identifies this run of the process.
     public let incarnation: UInt64
-    public var counters: GossipCounters { context.detectorView?.completed(context.counters) ?? context.counters }
+    public var counters: GossipCounters { context.counters }
 
     let context: GossipContext
     let links: PeerLinks
@@ -56,8 +56,6 @@ public struct Gossip: ~Copyable {
 
     /// As found in the last period.
     private(set) var contact = PeerProgress.Contact.present
-    /// Nil in a node, which has the `ServingState`.
-    var standalone: StandaloneReadiness? = StandaloneReadiness()
     private(set) var periods = 0
     private var nextPeriod: Instant
     private let inPlace = InPlace()
@@ -113,7 +111,6 @@ public struct Gossip: ~Copyable {
             learned.prune(witnesses.reports(at: now))
             contact = findContact(tables, now: now)
             advanceWarmUp(now: now)
-            decideOwnState(now: now)
             periods += 1
             if periods.isMultiple(of: Self.prunePeriods) { prune(now: now) }
         }
@@ -241,7 +238,6 @@ public struct Gossip: ~Copyable {
 
     /// Turns the peer's ages into evidence, leases and divergences.
     private func adopt(_ reports: [AgeReport], in response: Response, _ tables: borrowing some Tables) {
-        witnesses.applyUnregistrations(after: response, tables)
         let (peer, now, asked) = (response.peer, response.receivedAt, Set(response.round.asked))
         for report in reports {
             let replica = report.replica
@@ -255,7 +251,6 @@ public struct Gossip: ~Copyable {
                 witnesses.denied(replica, by: peer, mayHaveSuccessor: learner.mayReplace(replica, from: peer), now: now)
             }
             witnesses.reviewLease(ofLearned: replica, now: now)
-            witnesses.passHeartbeat(ofLearned: replica, from: peer)
             guard let entry = own.replica(hash: replica), let hearing = tables.hearing(of: entry.token) else {
                 continue
             }
@@ -274,7 +269,7 @@ public struct Gossip: ~Copyable {
         reconciler.compare(digest, with: peer, now: now)
         advanceWarmUp(now: now)
         divergences.compare(digest, with: peer, now: now)
-        writes.compare(digest, with: peer, tables, now: now)
+        writes.compare(digest, with: peer, now: now)
         divergences.compareAsks(of: peer, reconciler[peer], tables, now: now)
         divergences.compareRegistrations(with: peer, reconciler[peer], tables, now: now)
         learner.examine(peer, tables, now: now)
@@ -305,15 +300,10 @@ public struct Gossip: ~Copyable {
             }
             wanted.append((max(hearing.lastHeard + hearing.timeout, hearing.heldUntil ?? .zero), entry.hash))
         }
-        // A peer that cannot report answers to probes is asked for heartbeats instead, before the broker is late.
-        let consulted = peer.reportsAnswers ? [:] : consultations.askedAt
-        for (hash, askedAt) in consulted where own.replica(hash: hash).map(own.isLate) == false {
-            wanted.append((askedAt, hash))
-        }
         for (hash, replica) in learned.all {
             // A learned broker that no peer lists has probably left.
             let isListed = peers.contains { reconciler[$0].remote[replica.item] != nil }
-            if !isListed || consulted[hash] != nil || replica.wantsEvidence(at: now) {
+            if !isListed || replica.wantsEvidence(at: now) {
                 wanted.append((replica.usableUntil, hash))
             }
         }
@@ -401,13 +391,11 @@ public struct Gossip: ~Copyable {
         case .doubts(let doubts): consultations.received(doubts)
 
         case .handoverRequest(let request): transfer.answer(request, from: peer, tables, now: now)
-        case .snapshotRequest(let request): transfer.answer(request, from: peer, tables, now: now)
         case .keyValuesRequest(let request): transfer.answer(request, from: peer, tables, now: now)
         case .operationsRequest(let request): writes.answer(request, from: peer, now: now)
         case .handover(let part): if transfer.received(part, from: peer, now: now) { advanceWarmUp(now: now) }
-        case .snapshotChunk(let part): if transfer.received(part, from: peer, now: now) { advanceWarmUp(now: now) }
         case .keyValues(let part): if try transfer.received(part, from: peer, now: now) { advanceWarmUp(now: now) }
-        case .operations(let part): if writes.received(part, from: peer, tables, now: now) { advanceWarmUp(now: now) }
+        case .operations(let part): if writes.received(part, from: peer, now: now) { advanceWarmUp(now: now) }
         }
     }
 

@@ -14,8 +14,6 @@ final class GossipContext {
     var counters = GossipCounters()
     /// What the shell has yet to do, in order.
     var outbox: [GossipDirective] = []
-    /// Nil outside `Gossip.inspect`.
-    var detectorView: (any DetectorView)?
     private var random: SeededGenerator
 
     init(_ settings: GossipSettings, seed: UInt64, now: Instant) {

@@ -30,32 +30,15 @@ public enum GossipDirective: Sendable {
     case extend(ReplicaIdentity, usableUntil: Instant, isProvisional: Bool)
     /// Serve it no longer.
     case forget(ReplicaIdentity, cause: String)
-    /// End a first-hand entry: the replica surely said goodbye to this peer after its last sign of life here.
-    case unregister(ReplicaToken, peer: String)
     /// Write these key-values, or delete those without a value, and keep their stamps with them; where they are so already
     /// only the stamps are new.
     case applyKeyValues([KVOperation])
-    /// Change these write permissions; the brokers' registrations are those they are meant for.
-    case applyPermissions([PermissionOperation])
     /// Remember durably that deletions with this stamp or an older one are forgotten: `KeyValueStamps.forget`.
     case forgotDeletions(UInt64)
     /// The node's own state changed.
     case state(NodeState)
     /// One line of log.
     case event(GossipEvent)
-
-    @available(*, deprecated, message: "never sent; pass GossipDirective.evidence to NameServer.detect")
-    case ask(ReplicaToken)
-    @available(*, deprecated, message: "never sent; pass GossipDirective.evidence to NameServer.detect")
-    case bringBack(ReplicaToken, cause: String)
-    @available(*, deprecated, message: "never sent; pass GossipDirective.evidence to NameServer.detect")
-    case giveUp(ReplicaToken)
-    @available(*, deprecated, message: "never sent; pass GossipDirective.evidence to NameServer.detect")
-    case hold(ReplicaToken, until: Instant, witness: String)
-    @available(*, deprecated, message: "never sent; pass GossipDirective.evidence to NameServer.detect")
-    case putAside(ReplicaToken, AsideReason, evidence: String)
-    @available(*, deprecated, message: "never sent; pass GossipDirective.evidence to NameServer.detect")
-    case release(ReplicaToken)
 }
 
 /// Something an operator may want to know.

@@ -32,16 +32,14 @@ public enum GossipLimits {
     public static let missedExchanges = 3
     /// Between two dials of one contact, however slow the cluster's rhythm: what an operator is ready to wait for.
     public static let longestBackoff: Duration = .seconds(30)
-    /// Snapshots pulled at one time.
-    public static let snapshotSources = 2
+    /// Handovers fetched at one time.
+    public static let handoverSources = 2
     /// Keys known, deleted ones included: many times the largest configuration known.
     public static let operationKeys = 65_536
     /// Bytes of their names and values: twice what a NameServer accepts.
     public static let operationBytes = 16 << 20
     /// Deleted keys remembered; above it the older half is forgotten early.
     public static let tombstonesOfKeys = 16_384
-    /// Brokers whose write permission was changed.
-    public static let operationBrokers = 16_384
     /// Stalls remembered for each peer that saw them.
     public static let stalls = 16
     /// The longest timeout of a broker. A longer one that a peer reports is cut to this.

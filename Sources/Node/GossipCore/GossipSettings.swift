@@ -37,12 +37,8 @@ public struct GossipSettings: Sendable {
     /// How long no node may have an answer from a broker before it is unreachable. At least 5 s. By default 34 s, and less in
     /// proportion where `heartbeat` is below 30 s.
     public var unreachableAfter: Duration?
-    /// Whether mode replicate ends a first-hand entry when the replica said goodbye to a peer. Default false.
-    public var appliesUnregister = false
     /// Whether mode replicate carries writes of key-values from node to node. Default false.
     public var replicatesKeyValues = false
-    /// Whether mode replicate carries changes of write permissions from node to node. Default false.
-    public var replicatesPermissions = false
 
     /// Settings with the defaults above.
     public init(node: String, label: String, mode: GossipMode, hash: KeyedHash, salt: UInt64) {

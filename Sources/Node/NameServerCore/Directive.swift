@@ -20,8 +20,6 @@ public enum Directive: Sendable {
     case masterUnregistered(String)
     /// Work for the connections to brokers' listen ports.
     case probePort(ProbeCommand)
-    @available(*, deprecated, message: "never sent; a node sends no request on a registration connection")
-    case probe(UInt64)
     /// Ask the peers about a broker, and pass the doubt on if there is one.
     case consultPeers(ReplicaIdentity, Doubt?)
     /// Mode observe has found a broker unreachable, for this reason; nil when it can be reached again.
@@ -42,9 +40,6 @@ public enum Directive: Sendable {
     case learnedChanged(ReplicaIdentity, UInt64)
     /// A state change, for one line of log.
     case event(TableEvent)
-
-    @available(*, deprecated, message: "never sent; use Directive.connected")
-    case watch(UInt64)
 }
 
 /// How `NameServer.handle` left a request.

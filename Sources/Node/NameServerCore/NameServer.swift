@@ -42,7 +42,6 @@ public struct NameServer: ~Copyable {
     var responder = RouteResponder()
     /// Decides whether the node is ready. The shell starts it and hands it the events; until then nothing is refused.
     package var serving: ServingState
-    var manualReadiness = ManualReadiness()
 
     /// The address views; `change(views:)` sets them.
     public var views: [AddressView] { responder.views }

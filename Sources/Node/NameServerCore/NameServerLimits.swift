@@ -19,8 +19,6 @@ public struct NameServerLimits: Hashable, Sendable {
     /// Bytes of all key-value configuration, keys and values together. Default 8 MiB: the file is written whole on each
     /// change, and one namespace goes back to each broker with each registration.
     public var keyValueBytes = 8 << 20
-    /// Without effect: whole routes are no longer cached.
-    public var routeCacheBytes = 64 << 20
     /// Pairs of connection and topic that are remembered for `hearsay clients` and `drain --wait`.
     package var clientLookups = 262_144
     /// Registration bodies of at most this many bytes are decoded at once, larger ones on a worker thread; compressed

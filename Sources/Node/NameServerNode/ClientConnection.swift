@@ -302,9 +302,7 @@ final class ClientConnection: StreamHandler {
             awaitsFirstLookup = false
             if node.refusesWithoutStore(&output) { return true }
             if !node.header.isResponse, !node.header.isOneway, node.answerStatus(&output) { return true }
-        } else if code <= RequestCode.deleteKVConfig || code == RequestCode.getKVListByNamespace
-            || node.replicatesPermissions
-        {
+        } else if code <= RequestCode.deleteKVConfig || code == RequestCode.getKVListByNamespace {
             if node.refusesWithoutStore(&output) || node.refusesUnorderedWrite(of: self, &output) { return true }
         }
         let answerStart = output.count

@@ -52,10 +52,8 @@ extension NameServerNode {
             gossip?.hand { $0.changed(change, tables: $1, now: $2, wallTime: platform.wallTime) }
         case .learnedDropped(let replica, let drop): gossip?.learnedDropped(replica, drop)
         case .learnedChanged(let replica, let hash): gossip?.core.learnedChanged(replica, registration: hash)
-        case .watch, .probe: break  // Deprecated, and never sent.
         case .event(let event):
             if event.kind == .propertiesChanged { settingsChanged() }
-            if event.kind == .closing, let broker = event.broker { gossip?.core.survivedClose(broker) }
             log.event(event, now: platform.now)
             history?.add(event)
             findings.take(event)

@@ -6,8 +6,7 @@ import Remoting
 
 extension NameServerNode {
     /// Adds the short answer to GET_GOSSIP_STATUS with the field `introduce`, by which commands find the cluster. A node without
-    /// gossip gives it too. Earlier releases ignore the field, and their full answer has the same members except `nodeNames`
-    /// and `replicates`.
+    /// gossip gives it too.
     func encodeIntroduction(to json: inout JSONWriter) {
         let listed = serving.listed.nodes + (listedAddress.map { [(name: name, address: $0)] } ?? [])
         json.member("node", name)
@@ -16,10 +15,7 @@ extension NameServerNode {
         guard let gossip else { return json.member("incarnation", "\(core.startedAt.nanoseconds)") }
         gossip.encodeMembership(to: &json)
         let settings = gossip.core.settings
-        let kinds = [
-            ("drains", settings.mode >= .protect), ("kv", settings.replicatesKeyValues),
-            ("perm", settings.replicatesPermissions),
-        ]
+        let kinds = [("drains", settings.mode >= .protect), ("kv", settings.replicatesKeyValues)]
         json.member("replicates", kinds.filter(\.1).map(\.0))
     }
 }

@@ -39,7 +39,6 @@ public final class NameServerNode {
     let underWay: UnsafeMutablePointer<RequestUnderWay>
     let classes = RequestClassTable()
     var latency = RequestLatency()
-    private(set) var replicatesPermissions = false
     /// What the core has asked for, until `advance` carries it out.
     var directives: [Directive] = []
     /// The directives that `advance` has taken from there, the next one last.
@@ -130,7 +129,6 @@ public final class NameServerNode {
         guard settings.mode != .off else { return }
         core.trackFirstHand(hash: settings.hash)
         gossip = GossipShell(node: self, platform: platform, options: options, log: log)
-        replicatesPermissions = settings.replicatesPermissions
         if settings.mode >= .protect, let gossip { files?.restoreStamps(to: gossip, on: platform, log) }
         if files?.isAbsent ?? true { gossip?.core.copyKeyValuesAtStart() }
         advance { directives.append(.firstHand(.administered)) }
@@ -347,7 +345,7 @@ public final class NameServerNode {
     /// Looks at the gossip core, for checks; nil in mode off.
     public func inspectGossip<Result>(_ body: (borrowing Gossip) -> Result) -> Result? {
         guard let gossip else { return nil }
-        return gossip.core.inspect(with: self, body)
+        return body(gossip.core)
     }
 
     func connectionClosed(_ connection: ClientConnection) {

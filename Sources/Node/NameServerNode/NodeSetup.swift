@@ -58,7 +58,6 @@ package struct NodeSetup: Sendable {
         options.limits.topics = limits.topics
         options.limits.clientLookups = limits.clientLookups
         options.limits.brokers = limits.brokers
-        options.limits.routeCacheBytes = limits.routeCacheBytes
         options.stream.connectionLimit = limits.connections
         options.stream.unsentLimit = limits.unsentBytes
         options.history = .besideKeyValues
@@ -93,9 +92,7 @@ package struct NodeSetup: Sendable {
         settings.unreachableAfter = gossip.unreachableAfter
         settings.witnesses = gossip.witnesses
         settings.massShare = gossip.outageShare
-        settings.appliesUnregister = mode == .replicate && gossip.applyUnregister
         settings.replicatesKeyValues = mode == .replicate && gossip.replicate.contains(.kv)
-        settings.replicatesPermissions = mode == .replicate && gossip.replicate.contains(.perm)
         var options = GossipOptions(settings: settings, listen: listen, peers: peers.map(\.address), seed: seed)
         options.discovery = gossip.discovery
         options.gatesUnknownTopics = gossip.gateUnknownTopics

@@ -85,17 +85,11 @@ extension NameServerNode {
 
     /// Refuses the request in `header` if it is a replicated write that cannot be ordered, and says whether it did.
     func refusesUnorderedWrite(of connection: ClientConnection, _ output: inout ByteWriter) -> Bool {
-        switch header.code {
-        case RequestCode.putKVConfig, RequestCode.deleteKVConfig:
-            // An invalid request gets its own error, because a retry would not help.
-            guard let namespace = header.string("namespace"), header.field("key") != nil,
-                gossip?.core.replicates(namespace) == true
-            else { return false }
-        case RequestCode.wipeWritePermOfBroker, RequestCode.addWritePermOfBroker:
-            guard options.gossip?.settings.replicatesPermissions == true else { return false }
-        default: return false
-        }
-        guard !header.isResponse else { return false }
+        // An invalid request gets its own error, because a retry would not help.
+        guard header.code == RequestCode.putKVConfig || header.code == RequestCode.deleteKVConfig, !header.isResponse,
+            let namespace = header.string("namespace"), header.field("key") != nil,
+            gossip?.core.replicates(namespace) == true
+        else { return false }
         advance()
         guard gossip?.core.canOrderWrites(at: platform.now) == false else { return false }
         let text =

@@ -13,7 +13,7 @@ package enum EventFacts: Hashable, Sendable {
     case idReturned(taker: String)
     case contested(addresses: String, isDecided: Bool)
     case uncontested(place: String, holder: String?, afterMillis: Int64)
-    case unregistered(origin: String?)
+    case unregistered
     case lateUnregister
 
     // Failure detection.
@@ -51,8 +51,8 @@ package enum EventFacts: Hashable, Sendable {
     // Administration. `origin` is the node from which a change was replicated.
     case drained(group: String, isForced: Bool, origin: String?)
     case undrained(group: String, origin: String?)
-    case permissionWiped(group: String, topics: Int, origin: String?)
-    case permissionAdded(group: String, topics: Int, origin: String?)
+    case permissionWiped(group: String, topics: Int)
+    case permissionAdded(group: String, topics: Int)
     case topicDeleted(topic: String, groups: Int, isLearned: Bool)
     case topicAdded(topic: String, groups: Int)
     case keySet(key: String, origin: String?)

@@ -12,8 +12,6 @@ public enum FirstHandChange: Sendable, Hashable {
     /// A request wrote something that other nodes may want too; `administered` follows if anything has changed by it. What
     /// was replicated from them is not told so.
     case wrote(AdministratorWrite)
-    @available(*, deprecated, message: "never sent; pass Directive.consultPeers to Gossip.consult(about:doubt:now:)")
-    case closed(ReplicaToken)
 }
 
 /// Why a replica's first-hand entry ended.
@@ -24,7 +22,7 @@ public enum FirstHandRemoval: UInt8, Hashable, Sendable, CaseIterable {
     case expired
     /// A connection to it closed or its port refused, and it answered no node.
     case connectionClosed
-    /// Others know better: another address holds its id with a newer state, or it said goodbye to another node, which tells so itself.
+    /// Others know better: another address holds its id with a newer state.
     case conflict
     /// It was late, and a later registration that peers received has replaced it.
     case replaced
@@ -35,6 +33,4 @@ public enum AdministratorWrite: Sendable, Hashable {
     /// 100, or 102 (`value` nil). A 100 without a value hides the key, and is told as its deletion. The stamp is the one that was made
     /// for it; 0 for none.
     case keyValue(namespace: String, key: String, value: String?, stamp: UInt64 = 0)
-    /// 327 (`grants`) or 205; `basis` is a hash of the registration that the broker's topics come from.
-    case writePermission(broker: String, grants: Bool, basis: UInt64)
 }

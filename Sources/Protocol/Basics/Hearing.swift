@@ -27,8 +27,6 @@ public struct Hearing: Hashable, Sendable {
     package var isSuspect = false
     /// Whether another broker has taken its id in the group, so that no route names it.
     package var isDisplaced = false
-    @available(*, deprecated, message: "NameServer leaves it nil, and Gossip ignores it; use lastSign and portAnswer")
-    public var signs: SignsOfLife?
 
     /// Puts the parts together.
     public init(

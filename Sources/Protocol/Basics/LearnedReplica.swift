@@ -10,7 +10,7 @@ public struct LearnedReplica: Hashable, Sendable {
     public var isProvisional: Bool
     /// The last instant at which it may be served without further evidence.
     public var usableUntil: Instant
-    /// Where the witness probes it; nil if the witness has no target or is of an earlier release.
+    /// Where the witness probes it; nil if the witness has no target.
     package var probeTarget: ProbeEndpoint?
     /// The first-hand and learned entries that the tables remove in the step that adds this one. It may name the same identity.
     package var replaces: [ReplicaIdentity] = []

@@ -14,8 +14,6 @@ public struct ServedRegistration: Hashable, Sendable {
     package var silentSince: Instant?
     /// Nil if they are not known, or too many.
     package var orderedTopics: OrderedTopics?
-    /// Whether a peer before protocol version 7 does not get it, because that peer would serve it as healthy.
-    package var isWithheldFromOlderPeers = false
     /// Whether an operator's wipe of the write permission is in force.
     package var isWiped = false
 

@@ -49,8 +49,6 @@ package struct GossipReport: Decodable, Hashable, Sendable {
         package init() {}
 
         package var isReported: Bool { reported != false }
-        /// `text` without the values of keys, which earlier releases quote.
-        package var safeText: String { withoutQuotedValues(text) }
     }
 
     /// What a peer has said about a broker.

@@ -3,10 +3,10 @@ package struct Introduction: Decodable, Sendable {
     package var node: String
     package var incarnation: String?
     package var nodeList: [String]?
-    /// In the order of `nodeList`; nil from earlier releases.
-    package var nodeNames: [String]?
+    /// In the order of `nodeList`.
+    package var nodeNames: [String]
     /// Nil without gossip.
     package var peers: [GossipReport.Peer]?
-    /// Those of `drains`, `kv` and `perm` that it copies by gossip; nil without gossip, and from earlier releases.
+    /// Those of `drains` and `kv` that it copies by gossip; nil without gossip.
     package var replicates: [String]?
 }

@@ -30,7 +30,7 @@ package struct NodeDrain: Decodable, Sendable {
     package var ordered: [String]
     package var staticTopics: [String]
 
-    // Nodes of earlier releases lack the following. See `StaleRoutes` in NameServerCore.
+    // For the following, see `StaleRoutes` in NameServerCore.
     package var node: String?
     package var fifo: [String]?
     package var keptByProxy: [String]?

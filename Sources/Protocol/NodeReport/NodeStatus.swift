@@ -146,9 +146,9 @@ package struct NodeStatus: Codable, Hashable, Sendable {
         package var clashes: [String]
         /// The groups that the view maps by broker id, and in which an address has changed its id.
         package var changedIDs: [String]?
-        /// Whether applications use it; nil unless it leads to a wrong broker, and from earlier releases.
+        /// Whether applications use it; nil unless it leads to a wrong broker.
         package var isAsked: Bool?
-        /// Nil if there is none, and from earlier releases.
+        /// Nil if there is none.
         package var outage: ViewOutage?
 
         package init(
@@ -230,8 +230,8 @@ package struct NodeStatus: Codable, Hashable, Sendable {
     package var autoDrained: [String]?
     /// The groups whose write permission is wiped.
     package var wiped: [String]?
-    /// The groups that take no sends, except where they are a topic's last writable broker; nil only from earlier releases.
-    package var obstacles: [GroupObstacle]?
+    /// The groups that take no sends, except where they are a topic's last writable broker.
+    package var obstacles: [GroupObstacle] = []
     package var views: [View]?
     package var missingTopics: [MissingTopic]?
     package var brokenOrders: [BrokenOrder]?

@@ -62,7 +62,7 @@ package struct TopicReport: Codable, Hashable, Sendable {
     package var partialOutages: [Outage]?
     /// Some topics that cannot be written for the same reasons, and that no client asks this node for.
     package var idleOutages: [String]?
-    /// The topics that were deleted last and have not returned, each with the milliseconds since; nil only from earlier releases.
+    /// The topics that were deleted last and have not returned, each with the milliseconds since.
     package var deleted: [String: Int64]?
     package var digests: [Digest]
     package var groups: [Group]?

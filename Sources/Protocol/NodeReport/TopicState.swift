@@ -12,7 +12,7 @@ package struct TopicState: Codable, Sendable {
     }
 
     package var uptimeMillis: Int64
-    /// The clients that the answer is about. A node of an earlier release ignores the request's, and answers for its main port.
+    /// The clients that the answer is about.
     package var view: String?
     package var zone: String?
     package var state = TopicCondition.unknown
@@ -25,7 +25,7 @@ package struct TopicState: Codable, Sendable {
     package var isRemembered: Bool?
     /// One sentence for each group that takes no sends; nil without a route.
     package var obstacles: [String]?
-    /// The same for programs; nil from older nodes.
+    /// The same for programs; nil unless the request has the field `kinds`.
     package var obstacleKinds: [GroupObstacle]?
     package var notWritableIn: [Scope]?
     /// True if some groups take sends, but its `orderTopicConf` also needs one that does not.

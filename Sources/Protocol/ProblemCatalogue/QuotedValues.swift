@@ -1,7 +1,7 @@
 /// The text of a divergence without key-values.
 ///
-/// Earlier releases quoted the values of a conflicting key. Their texts remain in stored histories, and come from nodes that are
-/// not upgraded yet. Everything from the first value on is replaced, because a value may contain anything.
+/// Stored histories of earlier releases quote the values of a conflicting key. Everything from the first value on is replaced,
+/// because a value may contain anything.
 package func withoutQuotedValues(_ text: String) -> String {
     let bytes = Array(text.utf8)
     guard bytes.contains(UInt8(ascii: "'")) else { return text }

@@ -2,7 +2,7 @@
 package enum WarningReason: String, Sendable {
     case storage, shutOut, noBrokers, notReady
 
-    /// The problem, as far as the reason alone shows it. Earlier releases report no more.
+    /// The problem, as far as the reason alone shows it.
     package var problem: Problem {
         switch self {
         case .storage: .storage

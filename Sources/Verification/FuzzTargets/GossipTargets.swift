@@ -49,9 +49,9 @@ extension FuzzTarget {
                 .init(
                     echo: 3, clock: clock, entries: [ItemEntry(item: 10, record: record)],
                     image: ImageChunk(offset: 0, total: 2, bytes: [0, 0]))),
-            .snapshotChunk(
+            .handover(
                 .init(
-                    echo: 4, clock: clock, nextCursor: 0, entries: [SnapshotEntry(item: 10, record: record)],
+                    echo: 4, clock: clock, nextCursor: 0, entries: [HandoverEntry(item: 10, record: record)],
                     images: SampleImages.bytes())),
             .bye(.init(reason: "this node stops")),
         ]

@@ -28,8 +28,6 @@ public final class Hearsay {
     var administered: Set<String> = []
     /// Groups that an operator has drained at some node. Gossip copies the marks.
     var drained: Set<String> = []
-    /// When a broker last said goodbye to some node.
-    var goodbyes: [String: [BrokerPlace: Instant]] = [:]
     /// What the replicas of each group ever said of it.
     private var zones: [String: Set<String?>] = [:]
     private var acting: [String: Set<Bool>] = [:]
@@ -122,11 +120,6 @@ public final class Hearsay {
         } ?? false
     }
 
-    /// Whether a broker said goodbye somewhere after it was heard here, give or take what clocks differ by.
-    func hasLeft(_ place: BrokerPlace, of name: String, within silence: Duration) -> Bool {
-        goodbyes[name]?[place].map { time - $0 <= silence + .seconds(1) } ?? false
-    }
-
     func isCluster(_ cluster: String, of name: String) -> Bool {
         claims[name]?.contains { $0.cluster == cluster } ?? false
     }
@@ -183,12 +176,8 @@ public struct HearsayRules {
     public var mayBeWarming = false
     /// `gateUnknownTopics`, at a node that says that it is not ready: it refuses what it would deny.
     public var mayGate = false
-    /// `replicate: [perm]`.
-    public var copiesPermissions = false
     /// The brokers whose permissions an operator had set somewhere while this node could learn them. It may have inherited those.
     public var inherited: Set<String> = []
-    /// `applyUnregister`: a goodbye that one node heard may end a broker at all.
-    public var appliesUnregister = false
     /// `NameServerModel.pauses`: a heartbeat that waited in a socket is as old as the pause.
     public var pauses: [ClosedRange<Instant>] = []
 
@@ -209,7 +198,7 @@ public struct HearsayRules {
     func mayChange(_ group: BrokerGroup, named name: String, at now: Instant) -> Bool {
         group.live.values.contains { isQuiet($0, at: now) }
             || mayLearn && hearsay.hasOthers(than: group, named: name, at: now)
-            || copiesPermissions && hearsay.administered.contains(name) || inherited.contains(name)
+            || inherited.contains(name)
     }
 
     /// Whether the group's master may be excluded, without a connection, or learned.

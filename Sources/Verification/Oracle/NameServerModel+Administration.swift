@@ -11,8 +11,6 @@ extension NameServerModel {
         let isWipe = request.code == RequestCode.wipeWritePermOfBroker
         let field = isWipe ? "wipeTopicCount" : "addTopicCount"
         let said = answer?[field].flatMap { Int($0) }
-        // A node that was just paused refuses replicated writes.
-        if rules?.copiesPermissions == true, answer?.code == ResponseCode.systemError { return }
         if let answer {
             try expect(answer, to: request)
             try expectFields([field: said.map { "\($0)" } ?? "a number"], answer, to: request)

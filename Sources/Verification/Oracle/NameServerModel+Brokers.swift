@@ -142,10 +142,7 @@ extension NameServerModel {
                 return next
             }
         }
-        if isApplied {
-            overtake(by: request)
-            if let hearsay = rules?.hearsay { hearsay.goodbyes[name, default: [:]][place] = hearsay.time }
-        }
+        if isApplied { overtake(by: request) }
         if answer != nil, settings.notifyMinBrokerIdChanged { try expectNotice(owed, after: request) }
     }
 

@@ -240,10 +240,9 @@ public struct NameServerModel {
 
     /// What may be held of a broker name at the moment.
     mutating func withGroup<Result>(_ name: String, _ body: (inout PossibleGroups) -> Result) -> Result {
-        let (now, pauses, patience, rules) = (now, pauses, patience, rules)
+        let (now, pauses, patience) = (now, pauses, patience)
         func visit(_ groups: inout PossibleGroups) -> Result {
             groups.settle(at: now, pauses, patience)
-            if let rules, rules.appliesUnregister { groups.mayHaveLeft(by: rules.hearsay, at: now) }
             return body(&groups)
         }
         return visit(&groups[name, default: PossibleGroups(name)])

@@ -12,8 +12,8 @@ import Testing
           - {name: b, listen: '127.0.0.1:4', gossip: '127.0.0.1:5', gossipMode: replicate}
           - {name: c, listen: '127.0.0.1:7', gossip: '127.0.0.1:8', gossipMode: replicate}
         timings: {heartbeat: 30s, scan: 10s, expiry: 2m, routePoll: 30s}
-        limits: {connections: 10, idleConnection: 2m, frameBytes: 16MiB, unsentBytes: 64MiB, topics: 10, brokers: 11, routeCacheBytes: 1MiB}
-        gossip: {mode: observe, period: 1s, label: l, insecure: false, allow: [], replicate: [kv], applyUnregister: false, witnesses: 1, closeGrace: 1s, outageShare: 50, gateUnknownTopics: false}
+        limits: {connections: 10, idleConnection: 2m, frameBytes: 16MiB, unsentBytes: 64MiB, topics: 10, brokers: 11}
+        gossip: {mode: observe, period: 1s, label: l, insecure: false, allow: [], replicate: [kv], witnesses: 1, closeGrace: 1s, outageShare: 50, gateUnknownTopics: false}
         probes: {enabled: true, advertisedNetworks: [13.0.0.0/8]}
         http: {connections: 256, eventStreams: 64, requestsPerSecond: 50, brokerMetrics: false}
         tls: {mode: permissive, certificate: t.pem, privateKey: t.key, testMode: true, clientCertificates: optional}
@@ -41,8 +41,7 @@ import Testing
         "limits.unsentBytes": ("unsentBytes: 64MiB", "unsentBytes: 65MiB"),
         "limits.topics": ("topics: 10", "topics: 9"),
         "limits.brokers": ("brokers: 11", "brokers: 9"),
-        "limits.routeCacheBytes": ("routeCacheBytes: 1MiB", "routeCacheBytes: 0B"),
-        "limits.clientLookups": ("routeCacheBytes: 1MiB", "routeCacheBytes: 1MiB, clientLookups: 64"),
+        "limits.clientLookups": ("brokers: 11", "brokers: 11, clientLookups: 64"),
         "gossip.mode": ("http: '127.0.0.1:3', gossipMode: replicate", "http: '127.0.0.1:3', gossipMode: protect"),
         "gossip.period": ("period: 1s", "period: 2s"), "gossip.label": ("label: l", "label: m"),
         "gossip.preSharedKeys": ("insecure: false", "preSharedKeys: [k]"),
@@ -51,8 +50,7 @@ import Testing
         "gossip.authority": ("insecure: false", "certificate: c, privateKey: k, authority: a"),
         "gossip.insecure": ("insecure: false", "insecure: true"), "gossip.allow": ("allow: []", "allow: [10.0.0.0/8]"),
         "gossip.discovery": ("insecure: false", "discovery: 'localhost:1'"),
-        "gossip.replicate": ("[kv]", "[kv, perm]"),
-        "gossip.applyUnregister": ("applyUnregister: false", "applyUnregister: true"),
+        "gossip.replicate": ("[kv]", "[]"),
         "gossip.witnesses": ("witnesses: 1", "witnesses: 2"), "gossip.closeGrace": ("closeGrace: 1s", "closeGrace: 2s"),
         "gossip.outageShare": ("outageShare: 50", "outageShare: 30"),
         "gossip.gateUnknownTopics": ("gateUnknownTopics: false", "gateUnknownTopics: true"),
@@ -142,7 +140,7 @@ import Testing
         #expect(
             atOnce.filter { !$0.hasPrefix("nameserver.") && !$0.hasPrefix("access.") && !$0.hasPrefix("tls.") } == [
                 "peers", "views", "log.level", "limits.idleConnection", "limits.topics", "limits.brokers",
-                "limits.routeCacheBytes", "limits.clientLookups",
+                "limits.clientLookups",
                 "gossip.preSharedKeys", "gossip.allow", "http.brokerMetrics", "http.hosts",
             ])
         for section in ["nameserver.", "access.", "tls."] {

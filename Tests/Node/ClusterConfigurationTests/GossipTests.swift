@@ -38,8 +38,7 @@ struct GossipTests {
         expected.security = .preSharedKeys(["etc/new.key", "/etc/old.key"])
         expected.allow = try ["10.0.0.0/8", "fd00::/8"].map { try #require(AddressBlock($0)) }
         expected.discovery = Address(host: "hearsay.example", port: 9877)
-        expected.replicate = [.kv, .perm]
-        expected.applyUnregister = true
+        expected.replicate = [.kv]
         expected.witnesses = 16
         expected.closeGrace = .zero
         expected.outageShare = 70

@@ -63,7 +63,6 @@ struct ValueTests {
         #expect(configuration.limits.idleConnection == .seconds(86_400))
         #expect(configuration.limits.frameBytes == 65_536)
         #expect(configuration.limits.unsentBytes == 1 << 20)
-        #expect(configuration.limits.routeCacheBytes == 0)
         #expect(
             configuration.nameServerProperties == [
                 .init(name: "needWaitForService", value: "true"), .init(name: "waitSecondsForService", value: "7"),

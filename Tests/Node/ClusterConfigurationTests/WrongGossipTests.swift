@@ -53,10 +53,9 @@ struct WrongGossipTests {
         .init("no witness", pair + "  witnesses: 0\n", "c.yaml:6: gossip.witnesses: 0 is out of range; 1 to 16"),
         .init("17 witnesses", pair + "  witnesses: 17\n", "c.yaml:6: gossip.witnesses: 17 is out of range; 1 to 16"),
         .init(
-            "words for booleans", pair + "  insecure: n\n  applyUnregister: 1\n  gateUnknownTopics: yes!\n",
+            "words for booleans", pair + "  insecure: n\n  gateUnknownTopics: yes!\n",
             "c.yaml:6: gossip.insecure: 'n' is not a valid boolean; write true or false",
-            "c.yaml:7: gossip.applyUnregister: '1' is not a valid boolean; write true or false",
-            "c.yaml:8: gossip.gateUnknownTopics: 'yes!' is not a valid boolean; write true or false"),
+            "c.yaml:7: gossip.gateUnknownTopics: 'yes!' is not a valid boolean; write true or false"),
         .init(
             "no value where one is due", pair + "  period: ~\n",
             "c.yaml:6: gossip.period: must be a single value, not nothing; text that begins with # needs quotes"),
@@ -93,9 +92,8 @@ struct WrongGossipTests {
             "words that cannot be replicated",
             "nodes: [{name: a, listen: '127.0.0.1:1'}]\n"
                 + "gossip:\n  mode: replicate\n  replicate: [perms, topics, kv]\n",
-            "c.yaml:4: gossip.replicate: 'perms' is not one of kv, perm; did you mean 'perm'?",
-            "c.yaml:4: gossip.replicate: 'topics' is not one of kv, perm",
-            "c.yaml:4: gossip.replicate: has 3 entries; at most 2 are allowed"),
+            "c.yaml:4: gossip.replicate: 'perms' is not one of kv",
+            "c.yaml:4: gossip.replicate: 'topics' is not one of kv"),
         .init(
             "one word twice",
             "nodes: [{name: a, listen: '127.0.0.1:1'}]\n"

@@ -17,10 +17,8 @@ final class CoreCluster {
     var unreachable: Set<String> = []
     /// Senders and kinds of frames, "a 7", that never arrive.
     var dropped: [String] = []
-    /// Names of nodes that speak version 1 of the protocol only.
+    /// Names of nodes that speak versions 1 to 6 of the protocol. They are only heard so; they run this code.
     var old: Set<String> = []
-    /// Names of nodes that speak versions 1 and 2.
-    var withoutSigns: Set<String> = []
     /// Of 1,000 frames so many are lost, repeated, or held back for up to 3 s.
     var lossPerMille = 0
     var repeatPerMille = 0
@@ -113,12 +111,9 @@ final class CoreCluster {
         tell(.administered, node)
     }
 
-    /// Wipes or grants a broker's write permission at a node.
-    func setPermission(grants: Bool, of broker: Int, _ node: CoreNode) {
-        let name = Self.identity(broker).name
-        guard let basis = node.tables.permissionBasis(ofGroup: name) else { return }
-        node.tables.wiped[name] = grants ? nil : true
-        tell(.wrote(.writePermission(broker: name, grants: grants, basis: basis)), node)
+    /// Wipes a broker's write permission at a node.
+    func wipe(_ broker: Int, at node: CoreNode) {
+        node.tables.wiped[Self.identity(broker).name] = true
         tell(.administered, node)
     }
 
@@ -196,6 +191,7 @@ final class CoreCluster {
     func input(_ node: CoreNode, _ body: (inout Gossip) -> Void) {
         body(&node.core)
         node.core.switchKey(tables: &node.tables, now: clock(node))
+        node.decideState(now: clock(node))
         for directive in node.core.takeOutbox() { carryOut(directive, node) }
     }
 
@@ -226,17 +222,13 @@ final class CoreCluster {
             node.learned[identity]?.usableUntil = until
             node.learned[identity]?.isProvisional = isProvisional
         case .forget(let identity, _): node.learned[identity] = nil
-        case .unregister(let replica, _): leave(Int(replica.number), at: node, .conflict)
         case .applyKeyValues(let operations):
             node.applied += operations
             for operation in operations {
                 node.tables.keyValues["\(operation.namespace)/\(operation.key)"] = operation.value
             }
             tell(.administered, node)
-        case .applyPermissions(let operations):
-            for operation in operations { node.tables.wiped[operation.brokerName] = operation.grants ? nil : true }
-            tell(.administered, node)
-        case .forgotDeletions, .ask, .bringBack, .giveUp, .hold, .putAside, .release: break
+        case .forgotDeletions: break
         case .state(let state): node.states.append(state)
         case .event(let event): node.events.append(event)
         }
@@ -278,29 +270,16 @@ final class CoreCluster {
         }
     }
 
-    /// The newest version that the node speaks.
-    private func newestVersion(of node: CoreNode) -> UInt8 {
-        old.contains(node.name) ? 1 : withoutSigns.contains(node.name) ? 2 : GossipFrame.newestVersion
-    }
-
-    /// An older node says so in its handshake, and neither sends nor is sent anything newer.
-    private func aged(_ frame: [UInt8], from node: CoreNode, to other: CoreNode) -> [UInt8]? {
-        let newest = newestVersion(of: node)
-        if frame[4] > newest { return nil }
-        if frame[4] > newestVersion(of: other) {
-            Issue.record("\(node.name) sent a frame of version \(frame[4]) to \(other.name), which does not speak it")
-            return nil
-        }
-        // The older node runs this code too, so it must take its peer for equally old.
-        let common = min(newest, newestVersion(of: other))
-        guard common < GossipFrame.newestVersion else { return frame }
+    /// The frame with the versions that its sender names in a handshake.
+    private func aged(_ frame: [UInt8], from node: CoreNode) -> [UInt8] {
+        guard old.contains(node.name) else { return frame }
         var output = ByteWriter()
         switch try? GossipMessage.decode(frame) {
         case .hello(var hello):
-            hello.protocols = 1...common
+            hello.protocols = 1...6
             GossipMessage.hello(hello).encode(into: &output)
         case .helloAck(var answer):
-            answer.hello.protocols = 1...common
+            answer.hello.protocols = 1...6
             GossipMessage.helloAck(answer).encode(into: &output)
         default: return frame
         }
@@ -308,7 +287,8 @@ final class CoreCluster {
     }
 
     private func send(_ frame: [UInt8], on link: LinkID, _ node: CoreNode) {
-        guard let (other, theirs) = node.links[link], let frame = aged(frame, from: node, to: other) else { return }
+        guard let (other, theirs) = node.links[link] else { return }
+        let frame = aged(frame, from: node)
         frames += 1
         bytes += frame.count
         framesByKind[frame[5], default: 0] += 1

@@ -37,6 +37,7 @@ final class CoreNode {
     var applied: [KVOperation] = []
     /// How far its wall clock is ahead.
     var wallError: Duration = .zero
+    private var serving: (state: ServingState, incarnation: UInt64)?
 
     init(_ settings: GossipSettings, incarnation: UInt64, offset: Duration, now: Instant) {
         name = settings.node
@@ -44,12 +45,31 @@ final class CoreNode {
         self.offset = offset
         core = Gossip(settings, incarnation: incarnation, seed: incarnation, now: now + offset)
     }
+
+    /// Decides whether the core is ready, as `NameServerNode` does.
+    func decideState(now: Instant) {
+        guard core.state != .draining else { return }
+        var (facts, rules) = (core.progress(now: now), ServingSettings())
+        (facts.withBrokers, rules.timeouts) = ([], core.settings.servingTimeouts)
+        let (startedAt, incarnation) = (core.context.startedAt, core.incarnation)
+        var state =
+            if let serving, serving.incarnation == incarnation, NodeState(serving.state) == core.state {
+                serving.state
+            } else if core.state == .ready {
+                ServingState(.serving, now: startedAt)
+            } else {
+                ServingState(rules, known: KnownGroups(), peers: facts, now: startedAt)
+            }
+        let effects = state.handle(.gossip(facts), now: now)
+        serving = (state, incarnation)
+        core.announce(NodeState(state))
+        for case .changed(let text, let facts, let isWarning) in effects {
+            core.context.log(.state, isWarning ? .warning : .info, facts: facts, text)
+        }
+    }
 }
 
 extension Gossip {
     /// Skips the start, or begins it again.
-    mutating func assume(_ new: NodeState) {
-        context.state = new
-        standalone?.state = new == .ready ? ServingState(.serving, now: context.startedAt) : nil
-    }
+    mutating func assume(_ new: NodeState) { context.state = new }
 }

@@ -46,31 +46,6 @@ import Testing
         #expect(allowed.contains(answeredAt - sign) && allowed.contains(answeredAt - port - .seconds(2)))
     }
 
-    /// A peer of protocol 2 gets no new kind of frame, and is asked for its last heartbeat before the broker is late.
-    @Test func anOlderPeerIsAskedForHeartbeats() {
-        let cluster = cluster { $0.withoutSigns = ["b"] }
-        cluster.register(1, at: cluster["b"])
-        consult(cluster, .closed)
-        cluster.run(.seconds(3))
-        #expect(cluster["a"].held[1] != nil && cluster["a"].core.doubtingPeers == 0)
-    }
-
-    /// Otherwise a node that cannot reach a learned broker excludes it while that peer gets its heartbeats.
-    @Test func anOlderPeersHeartbeatIsASignOfALearnedBroker() {
-        let cluster = CoreCluster(["a", "b"], mode: .replicate)
-        cluster.withoutSigns = ["b"]
-        cluster.register(1, at: cluster["b"])
-        cluster.run(.seconds(20))
-        cluster.register(1, at: cluster["b"])
-        let heardAt = cluster.clock(cluster["a"])
-        consult(cluster, nil)
-        cluster.run(.seconds(3))
-        guard case .sign(let sign, nil)? = cluster["a"].evidence.last?.evidence else {
-            return #expect(Bool(false), "\(cluster["a"].evidence)")
-        }
-        #expect((Duration.zero ... .milliseconds(20)).contains(heardAt - sign))
-    }
-
     @Test func moreBrokersThanFitAFrameAreAllAskedAbout() {
         let cluster = cluster()
         let a = cluster["a"]

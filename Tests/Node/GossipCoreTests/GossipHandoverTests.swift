@@ -99,9 +99,8 @@ struct GossipHandoverTests {
     }
 
     /// Restarts node a while its peers suspect broker 1, which has been silent for 12 s.
-    private func restartDuringSilence(olderNodes: Set<String> = [], imageBytes: Int = 8) -> CoreCluster {
+    private func restartDuringSilence(imageBytes: Int = 8) -> CoreCluster {
         let cluster = settled(brokers: 2)
-        cluster.withoutSigns = olderNodes
         for node in cluster.nodes {
             (node.tables.imageBytes, node.tables.rows[1]!.hearing.isSuspect) = (imageBytes, true)
         }
@@ -117,13 +116,6 @@ struct GossipHandoverTests {
         let since = try #require(a.learned[CoreCluster.identity(1)]?.silentSince)
         #expect((Duration.seconds(12)...Duration.seconds(15)).contains(cluster.clock(a) - since))
         #expect(try #require(a.learned[CoreCluster.identity(2)]).silentSince == nil)
-    }
-
-    @Test(
-        "an older node gets no silent broker, and nobody waits for one",
-        arguments: [["a"], ["b", "c"]] as [Set<String>])
-    func silentBrokerBesideOlderNodes(older: Set<String>) {
-        #expect(Array(restartDuringSilence(olderNodes: older)["a"].learned.keys) == [CoreCluster.identity(2)])
     }
 
     @Test("a goodbye ends what was handed on")
@@ -147,34 +139,5 @@ struct GossipHandoverTests {
         restart("b", in: cluster)
         restart("c", in: cluster)
         #expect(cluster["c"].learned.count == 3)
-    }
-
-    @Test("peers of the former protocol: their own are taken over; one that may only have learned is no measure")
-    func formerVersion() {
-        let cluster = settled()
-        cluster.old = ["b", "c"]
-        for name in ["b", "c"] {
-            for link in cluster[name].links.keys.sorted() { cluster.close(link, cluster[name]) }
-        }
-        restart("a", in: cluster)
-        #expect(cluster["a"].learned.count == 50)
-        // Both restart, and know nothing yet: the node waits for its brokers as if nobody was there.
-        for name in ["b", "c"] { cluster.restart(cluster[name], incarnation: 91, ready: true) }
-        let wait = restart("a", in: cluster, within: .seconds(70))
-        #expect(wait >= .seconds(65))
-    }
-
-    @Test("a long image of a peer of the former protocol: not ready until its broker has come")
-    func formerVersionLongImage() {
-        let cluster = settled(["a", "b"], brokers: 2)
-        cluster.old = ["b"]
-        cluster["b"].tables.imageBytes = 50_000
-        let a = cluster["a"]
-        cluster.restart(a, incarnation: 92)
-        cluster.run(.seconds(10))
-        #expect(a.core.state == .warming)
-        for broker in 1...2 { cluster.register(broker, at: a) }
-        cluster.run(.seconds(2))
-        #expect(a.core.state == .ready)
     }
 }

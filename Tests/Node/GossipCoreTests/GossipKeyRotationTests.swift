@@ -9,9 +9,7 @@ import Testing
     private static let new = GossipKey(hash: KeyedHash(low: 3, high: 4), salt: 8)
 
     private func cluster(_ names: [String], mode: GossipMode, seed: UInt64 = 1) -> CoreCluster {
-        CoreCluster(names, mode: mode, seed: seed) {
-            ($0.keys, $0.replicatesPermissions) = ([Self.old], mode == .replicate)
-        }
+        CoreCluster(names, mode: mode, seed: seed) { $0.keys = [Self.old] }
     }
 
     private func give(_ keys: [GossipKey], to node: CoreNode, in cluster: CoreCluster) {

@@ -50,22 +50,4 @@ extension GossipOperationsTests {
         cluster.run(.seconds(10))
         #expect(cluster.nodes.allSatisfy { $0.tables.keyValues["n/k"] == "new" })
     }
-
-    @Test(arguments: [false, true], [false, true]) func aLaterPermissionWins(grants: Bool, afterRestarts: Bool) {
-        let cluster = cluster()
-        cluster["c"].wallError = .seconds(3_600)
-        for node in cluster.nodes { cluster.register(1, at: node) }
-        cluster.run(.seconds(3))
-        for node in cluster.nodes { cluster.setPermission(grants: !grants, of: 1, node) }
-        cluster.run(.seconds(1))
-        if afterRestarts {
-            for node in cluster.nodes { cluster.leave(1, at: node, .unregistered) }
-            cluster.restart(cluster["a"], incarnation: 99, ready: true)
-            for node in cluster.nodes { cluster.register(1, at: node, content: 2) }
-            cluster.run(.seconds(5))
-        }
-        cluster.setPermission(grants: grants, of: 1, cluster["a"])
-        cluster.run(.seconds(5))
-        #expect(cluster.nodes.allSatisfy { $0.tables.wiped.isEmpty == grants })
-    }
 }

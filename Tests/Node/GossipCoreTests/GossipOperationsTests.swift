@@ -4,14 +4,13 @@ import Testing
 
 @testable import GossipCore
 
-@Suite("Gossip, replicate: [kv, perm]: operators' writes reach every node")
+@Suite("Gossip, replicate: [kv]: operators' writes reach every node")
 struct GossipOperationsTests {
     func cluster(
         _ names: [String] = ["a", "b", "c"], seed: UInt64 = 1, _ configure: (inout GossipSettings) -> Void = { _ in }
     ) -> CoreCluster {
         let cluster = CoreCluster(names, mode: .replicate, seed: seed) {
             $0.replicatesKeyValues = true
-            $0.replicatesPermissions = true
             configure(&$0)
         }
         cluster.run(.seconds(3))
@@ -303,12 +302,11 @@ struct GossipOperationsTests {
         let cluster = CoreCluster(["a", "b"], mode: mode) {
             // The flags count in mode replicate only.
             $0.replicatesKeyValues = mode != .replicate
-            $0.replicatesPermissions = mode != .replicate
         }
         for node in cluster.nodes { cluster.register(1, at: node) }
         cluster.run(.seconds(3))
         cluster.put("v", at: "k", cluster["a"])
-        cluster.setPermission(grants: false, of: 1, cluster["a"])
+        cluster.wipe(1, at: cluster["a"])
         cluster.run(.seconds(20))
         #expect(cluster["b"].tables.keyValues.isEmpty && cluster["b"].tables.wiped.isEmpty)
         #expect(
@@ -328,5 +326,19 @@ struct GossipOperationsTests {
         cluster.put("w", at: "l", cluster["b"])
         cluster.run(.seconds(20))
         #expect(values(cluster) == [["n/k": "v"], ["n/l": "w"]])
+    }
+
+    @Test("a peer's permissions are not applied, and do not keep its later key-values away")
+    func permissionsOfAPeer() throws {
+        let cluster = cluster(["a", "b"])
+        let a = cluster["a"]
+        let link = try #require(a.core.peers[0].link)
+        cluster.dropped = ["a \(GossipMessage.Kind.operationsRequest.rawValue)"]
+        let wipe = PermissionOperation(brokerName: "broker-1", grants: false, hlc: 1, node: "b", registrationHash: 1)
+        let put = KVOperation(namespace: "n", key: "k", value: "v", hlc: 2, node: "b")
+        cluster.hand(.hint(.init()), to: a, on: link)
+        cluster.hand(.operations(.init(nextCursor: 1, keyValues: [], permissions: [wipe])), to: a, on: link)
+        cluster.hand(.operations(.init(nextCursor: 2, keyValues: [put], permissions: [])), to: a, on: link)
+        #expect(a.tables.keyValues == ["n/k": "v"] && a.tables.wiped.isEmpty)
     }
 }

@@ -153,20 +153,18 @@ struct GossipReplacementTests {
 
 @Suite("Gossip: probes and heartbeats of learned brokers")
 struct GossipLearnedLivenessTests {
-    @Test(
-        "a numeric probe target is fetched and handed on, but not to an earlier release",
-        arguments: ["10.1.1.1", "broker.example"], [false, true])
-    func target(host: String, isOld: Bool) throws {
+    @Test("a numeric probe target is fetched and handed on", arguments: ["10.1.1.1", "broker.example"])
+    func target(host: String) throws {
         let (cluster, a, b, c) = start(.replicate, at: "b")
         let target = ProbeEndpoint(Address(host: host, port: 10911), isSecure: true)
         let expected = target.address.isNumeric ? target : nil
         b.tables.rows[1]?.hearing.probeTarget = target
         cluster.run(.seconds(6))
         #expect(try #require(a.learned[master]).probeTarget == expected)
-        if isOld { cluster.withoutSigns = ["c"] } else { b.isDown = true }
+        b.isDown = true
         cluster.restart(c, incarnation: 10)
         cluster.run(.seconds(4))
-        #expect(try #require(c.learned[master]).probeTarget == (isOld ? nil : expected))
+        #expect(try #require(c.learned[master]).probeTarget == expected)
     }
 
     @Test(

@@ -1,4 +1,5 @@
 import Basics
+import Serving
 import TestTraits
 import Testing
 
@@ -111,26 +112,27 @@ struct GossipReplicateTests {
         #expect(a.core.learned.isEmpty)
     }
 
-    @available(*, deprecated)
     @Test("a restarted node gives no routes until its peers have handed over theirs, or none can")
     func refusesWhileFilling() {
         let cluster = CoreCluster(["a", "b", "c"], mode: .protect)
         for name in ["b", "c"] { for broker in 1...300 { cluster.register(broker, at: cluster[name]) } }
         cluster.run(.seconds(3))
         let a = cluster["a"]
-        func isFilling() -> Bool { a.core.isFilling(now: cluster.clock(a)) }
-        #expect(!isFilling())
+        func isFilling(_ cluster: CoreCluster) -> Bool {
+            let handover = cluster["a"].core.progress(now: cluster.clock(cluster["a"])).handover
+            return if case .running = handover { true } else { false }
+        }
+        #expect(!isFilling(cluster))
         cluster.restart(a, incarnation: 77)
-        #expect(isFilling())
-        while a.core.state == .warming, isFilling() { cluster.run(.milliseconds(10)) }
-        #expect(a.core.state == .ready && !isFilling() && a.learned.count == 300)
+        #expect(isFilling(cluster))
+        while a.core.state == .warming, isFilling(cluster) { cluster.run(.milliseconds(10)) }
+        #expect(a.core.state == .ready && !isFilling(cluster) && a.learned.count == 300)
         // Alone, or beside nodes that know as little, it soon says what it hears itself.
         for (up, limit) in [([String](), 1_600), (["b", "c"], 2_600)] {
             let cluster = CoreCluster(["a", "b", "c"], mode: .protect, ready: false)
             for node in cluster.nodes where node.name != "a" && !up.contains(node.name) { node.isDown = true }
             cluster.run(.milliseconds(limit))
-            let isFilling = cluster["a"].core.isFilling(now: cluster.clock(cluster["a"]))
-            #expect(!isFilling, "\(up)")
+            #expect(!isFilling(cluster), "\(up)")
         }
     }
 

@@ -161,7 +161,7 @@ struct GossipReviewTests {
         let b = cluster["b"]
         let link = b.core.peers[0].link!
         b.core.assume(.warming)
-        let request = GossipMessage.snapshotRequest(.init(nonce: 1, clock: .zero))
+        let request = GossipMessage.handoverRequest(.init(nonce: 1, clock: .zero))
         cluster.hand(request, to: b, on: link)
         #expect(cluster.framesByKind[GossipMessage.Kind.busy.rawValue] == 1)
     }

@@ -28,7 +28,6 @@ struct HandTables: RehashableTables {
     var imageBytes = 8
     var learned: [ReplicaIdentity: LearnedReplica] = [:]
 
-    func imageSize(of replica: ReplicaToken) -> Int { imageBytes }
     func encodeImages(of replicas: [ReplicaToken], into output: inout ByteWriter) {
         for replica in replicas { encodeImage(of: rows[replica.number]?.summary, into: &output) }
     }
@@ -47,7 +46,6 @@ struct HandTables: RehashableTables {
             var served = ServedRegistration(
                 number: UInt64(number), token: ReplicaToken(number: number), summary: row.summary,
                 imageBytes: imageBytes)
-            served.isWithheldFromOlderPeers = row.hearing.isSuspect
             served.silentSince = row.hearing.isSuspect ? row.hearing.lastSign : nil
             return served
         }
@@ -65,9 +63,6 @@ struct HandTables: RehashableTables {
     }
     /// Its registration hashes are set by hand, and depend on no key.
     mutating func rehash(with hash: KeyedHash) {}
-    func permissionBasis(ofGroup name: String) -> UInt64? {
-        rows.values.first { $0.summary.identity.name == name }?.summary.registrationHash
-    }
     var keyValueTable: [String: [String: String]] {
         ["n": Dictionary(uniqueKeysWithValues: keyValues.map { (String($0.key.dropFirst(2)), $0.value) })]
     }

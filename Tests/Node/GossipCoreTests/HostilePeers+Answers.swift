@@ -45,7 +45,7 @@ extension HostilePeers {
                 tally.decoded += 1
             }
         case .item: tally.named += max(0, after.named - before.named)
-        case .snapshotChunk, .handover:
+        case .handover:
             if before.pull != nil, after.pull != before.pull { tally.chunks += 1 }
         default: break
         }
@@ -114,8 +114,7 @@ extension HostilePeers {
                 .init(nonce: random.next(), replicas: core.own.all.prefix(below(20)).map(\.hash) + [random.next()]))
         }
         return switch below(5) {
-        case 0: .snapshotRequest(.init(nonce: random.next(), clock: now, cursor: UInt64(below(100))))
-        case 4:
+        case 0, 4:
             .handoverRequest(
                 .init(nonce: random.next(), clock: now, cursor: UInt64(below(100)), imageOffset: below(12)))
         case 1: .sketchRequest(.init(epoch: core.own.epoch, first: below(4_096), count: 1))
@@ -166,10 +165,6 @@ extension HostilePeers {
         let some = liar.records.shuffled(using: &random).prefix(below(8))
         let next = below(12) == 0 ? 0 : pull.cursor &+ UInt64(below(3))
         let (echo, clock) = (pull.round.nonce, clock(of: liar.name))
-        if below(2) == 0 {
-            let entries = some.map { SnapshotEntry(item: HostilePeer.item($0), record: $0) }
-            return .snapshotChunk(.init(echo: echo, clock: clock, nextCursor: next, entries: entries, images: []))
-        }
         let entries = some.map {
             HandoverEntry(item: HostilePeer.item($0), record: $0, origin: below(2) == 0 ? nil : "x")
         }

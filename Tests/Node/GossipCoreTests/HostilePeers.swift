@@ -85,9 +85,8 @@ final class HostilePeers {
             tally.signs += 1
         case .learn(let batch, _): for learned in batch where learned.usableUntil > now { learn(learned) }
         case .extend(_, let until, _): #expect(until <= now + GossipLimits.longestTimeout)
-        case .unregister, .applyKeyValues, .applyPermissions, .forgotDeletions:
+        case .applyKeyValues, .forgotDeletions:
             Issue.record("nothing of what operators do is replicated here: \(directive)")
-        case .ask, .bringBack, .giveUp, .hold, .putAside, .release: Issue.record("a deprecated directive was sent")
         case .evidence, .learnedEvidence, .forget, .state, .event: break
         }
     }

@@ -5,13 +5,12 @@ import Testing
 
 /// Node a starts without a store, beside b and c.
 @Suite struct KeyValueCopyTests {
-    private func cluster(b: [String: String], c: [String: String], old: Set<String> = [], replicates: Bool = false)
+    private func cluster(b: [String: String], c: [String: String], replicates: Bool = false)
         -> CoreCluster
     {
         let cluster = CoreCluster(["a", "b", "c"], mode: replicates ? .replicate : .protect) {
             $0.replicatesKeyValues = replicates
         }
-        cluster.withoutSigns = old
         for (name, values) in [("b", b), ("c", c)] {
             for (key, value) in values.sorted(by: <) { cluster.put(value, at: key, cluster[name]) }
         }
@@ -55,15 +54,15 @@ import Testing
         #expect(keyValuesWhenReady(cluster) == ["k": "v"])
     }
 
-    @Test(arguments: [["b"], ["b", "c"]]) func reportsIfAllPeersAreOfAnEarlierRelease(old: [String]) {
-        let cluster = cluster(b: ["k": "v"], c: ["k": "v"], old: Set(old))
-        #expect(keyValuesWhenReady(cluster) == (old.count == 2 ? [:] : ["k": "v"]))
-        #expect(
-            cluster["a"].events.contains { $0.level == .warning && $0.text.contains("kv import") } == (old.count == 2))
+    @Test func reportsIfNoPeerSendsThem() {
+        let cluster = cluster(b: ["k": "v"], c: ["k": "v"])
+        cluster.dropped = ["b", "c"].map { "\($0) \(GossipMessage.Kind.keyValues.rawValue)" }
+        #expect(cluster.run(until: { cluster["a"].core.state == .ready }, limit: .seconds(70)))
+        #expect(cluster["a"].events.contains { $0.level == .warning && $0.text.contains("kv import") })
     }
 
     @Test func advisesNoCopyIfThePeersHaveNone() {
-        let cluster = cluster(b: [:], c: [:], old: ["b", "c"])
+        let cluster = cluster(b: [:], c: [:])
         #expect(keyValuesWhenReady(cluster) == [:])
         #expect(!cluster["a"].events.contains { $0.text.contains("kv import") })
     }

@@ -80,7 +80,7 @@ struct OperationLogTests {
         for operation in operations(&random) { _ = from.join(operation, at: Self.wall) }
         var (cursor, frames) = (UInt64(0), 0)
         while true {
-            let part = from.operations(after: cursor, keyValues: true, permissions: true)
+            let part = from.operations(after: cursor)
             if part.keyValues.isEmpty { break }
             #expect(frame(.operations(part)).count <= WireLimits.frameBytes)
             for operation in part.keyValues { _ = to.join(operation, at: Self.wall) }
@@ -90,9 +90,9 @@ struct OperationLogTests {
         for key in from.sortedKeys {
             #expect(joined(to[key]!, from[key]!) == to[key], "seed \(seed): \(key)")
         }
-        #expect(from.operations(after: cursor, keyValues: true, permissions: true).keyValues.isEmpty)
+        #expect(from.operations(after: cursor).keyValues.isEmpty)
         _ = from.join(put("new", Self.now + 1_000, key: "k1"), at: Self.wall)
-        #expect(from.operations(after: cursor, keyValues: true, permissions: true).keyValues.count == 1)
+        #expect(from.operations(after: cursor).keyValues.count == 1)
     }
 
     @Test("two values from before replication are contested, in either order, until a write decides")
@@ -104,7 +104,7 @@ struct OperationLogTests {
         #expect(log[key]?.winner?.value == "x" && log.contested.isEmpty)
         #expect(log.join(put("y", 0, "c"), at: Self.wall) == .adopted)
         #expect(log[key]?.winner == nil && log.contested == [key])
-        #expect(log.operations(after: 0, keyValues: true, permissions: false).keyValues.map(\.value) == ["x", "y"])
+        #expect(log.operations(after: 0).keyValues.map(\.value) == ["x", "y"])
         #expect(log.join(put("x", 1), at: Self.wall) == .adopted)
         #expect(log[key]?.winner?.value == "x" && log.contested.isEmpty)
     }
@@ -248,26 +248,6 @@ struct OperationLogTests {
 
     private func expectRefused(_ file: [UInt8]) {
         #expect(throws: GossipFormatError.self) { try KeyValueStamps(decoding: file) }
-    }
-
-    @Test("a permission's stamp decides, then its node; the journal tells only what is in force")
-    func permissions() {
-        var log = OperationLog()
-        func wipe(_ stamp: UInt64, _ node: String, grants: Bool = false) -> PermissionOperation {
-            PermissionOperation(
-                brokerName: "broker-a", grants: grants, hlc: stamp, node: node, registrationHash: 1)
-        }
-        #expect(log.join(wipe(5, "a")) == .adopted)
-        #expect(log.join(wipe(5, "a")) == .known)
-        #expect(log.join(wipe(4, "b", grants: true)) == .known)
-        #expect(log.operations(after: 0, keyValues: true, permissions: true).permissions.isEmpty)
-        log.set(.inForce, ofPermission: "broker-a")
-        let told = log.operations(after: 0, keyValues: true, permissions: true)
-        #expect(told.permissions == [wipe(5, "a")])
-        #expect(log.operations(after: 0, keyValues: true, permissions: false).permissions.isEmpty)
-        #expect(log.join(wipe(5, "b", grants: true)) == .adopted)
-        log.set(.void, ofPermission: "broker-a")
-        #expect(log.operations(after: 0, keyValues: true, permissions: true).permissions.isEmpty)
     }
 }
 

@@ -54,7 +54,8 @@ import Testing
     @Test func stampsEndInTheYear4199() {
         var log = OperationLog()
         let outcomes = [1 << 62, 1 << 62 - 1].map { (stamp: UInt64) in
-            log.join(PermissionOperation(brokerName: "b", grants: true, hlc: stamp, node: "a", registrationHash: 1))
+            log.join(
+                KVOperation(namespace: "n", key: "k", value: "v", hlc: stamp, node: "a"), at: WallTime(milliseconds: 0))
         }
         #expect(outcomes == [.refused, .adopted])
     }

@@ -80,7 +80,7 @@ enum WireBytes {
     }
 
     static func chunk(entries: [UInt8] = [0], images: [UInt8] = [0]) -> [UInt8] {
-        word(1) + word(0) + word(0) + entries + images
+        word(1) + word(0) + word(0) + entries + images + [0]
     }
 
     static func keyValue(

@@ -76,7 +76,7 @@ struct WireLimitTests {
         + pair("image bytes", .item, 64 << 20) { B.item(image: B.image(offset: 0, total: $0, length: 1)) }
         + pair("tombstones", .tombstones, 1_024) { B.list($0, of: B.tombstone()) }
         + pair("age of a tombstone", .tombstones, month + 1) { B.list(1, of: B.tombstone(age: $0)) }
-        + pair("snapshot entries", .snapshotChunk, 1_024) { B.chunk(entries: B.list($0, of: B.entry())) }
+        + pair("handover entries", .handover, 1_024) { B.chunk(entries: B.list($0, of: B.entry())) }
 
     static let recordLimits: [Row] =
         pair("cluster", .item, 1_024) { item(B.record(cluster: B.text($0))) }
@@ -175,8 +175,8 @@ struct WireLimitTests {
         Row("acting master 3", .item, item(B.record(actingMaster: 3)), .value),
         Row("counter flag 2", .item, item(B.record(counter: [2, 0])), .value),
         Row("reason 4", .tombstones, B.list(1, of: B.tombstone(reason: 4)), .value),
-        Row("entry flags 4", .snapshotChunk, B.chunk(entries: B.list(1, of: B.entry(presence: 4))), .value),
-        Row("entry flags 3", .snapshotChunk, B.chunk(entries: B.list(1, of: B.entry(presence: 3))), nil),
+        Row("entry flags 4", .handover, B.chunk(entries: B.list(1, of: B.entry(presence: 4))), .value),
+        Row("entry flags 1", .handover, B.chunk(entries: B.list(1, of: B.entry(presence: 1))), nil),
         Row("value flag 2", .operations, keyValue(B.keyValue(value: [2, 0])), .value),
         Row("write of nobody", .operations, keyValue(B.keyValue(node: B.text(0))), .value),
         Row("grants 2", .operations, permission(B.permission(grants: 2)), .value),
@@ -218,8 +218,8 @@ struct WireLimitTests {
         Row("requested items", .itemRequest, B.itemRequest(items: B.varint(256)), .truncated),
         Row("entries", .item, B.item(entries: B.varint(256)), .truncated),
         Row("tombstones", .tombstones, B.varint(1_024) + B.tombstone(), .truncated),
-        Row("snapshot entries", .snapshotChunk, B.chunk(entries: B.varint(1_024) + B.entry()), .truncated),
-        Row("images", .snapshotChunk, B.chunk(images: B.varint(65_536) + [1]), .truncated),
+        Row("handover entries", .handover, B.chunk(entries: B.varint(1_024) + B.entry()), .truncated),
+        Row("images", .handover, B.chunk(images: B.varint(65_536) + [1]), .truncated),
         Row("image part", .item, B.item(image: [1, 0] + B.varint(65_536) + B.varint(65_536) + [1]), .truncated),
         Row("symbols", .sketch, [0, 0, 0, 0, 6, 0] + B.varint(1_024) + [0, 1], .truncated),
         Row("writes", .operations, B.operations(keyValues: B.varint(1_024)), .truncated),
@@ -244,7 +244,6 @@ struct WireLimitTests {
         let rows = [
             (MemoryLayout<AgeReport>.stride, AgeReport.leastBytes),
             (MemoryLayout<ItemEntry>.stride, 32),  // shorter when not found, at most 256
-            (MemoryLayout<SnapshotEntry>.stride, SnapshotEntry.leastBytes),
             (MemoryLayout<HandoverEntry>.stride, HandoverEntry.leastBytes),
             (MemoryLayout<TombstoneReport>.stride, TombstoneReport.leastBytes),
             (MemoryLayout<KVOperation>.stride, KVOperation.leastBytes),

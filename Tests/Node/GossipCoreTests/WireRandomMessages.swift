@@ -28,8 +28,6 @@ struct RandomMessages {
         case .itemRequest: .itemRequest(itemRequest())
         case .item: .item(item())
         case .tombstones: .tombstones(.init(reports: (0..<number(4)).map { _ in tombstone() }))
-        case .snapshotRequest: .snapshotRequest(.init(nonce: word(), clock: clock(), cursor: word()))
-        case .snapshotChunk: .snapshotChunk(snapshotChunk())
         case .hint: .hint(.init())
         case .busy: .busy(.init(retryMillis: number(WireLimits.retryMillis)))
         case .bye: .bye(.init(reason: text(0...WireLimits.reasonBytes)))
@@ -230,17 +228,6 @@ struct RandomMessages {
             reason: FirstHandRemoval.allCases.filter { $0 != .replaced }.randomElement(using: &generator)!,
             sequence: word(),
             age: span(), timeoutMillis: signed())
-    }
-
-    mutating func snapshotEntry() -> SnapshotEntry {
-        SnapshotEntry(item: word(), record: record(), isOversized: chance())
-    }
-
-    private mutating func snapshotChunk() -> GossipMessage.SnapshotChunk {
-        let bytes = (0..<number(30)).map { _ in UInt8(truncatingIfNeeded: word()) }
-        return .init(
-            echo: word(), clock: clock(), nextCursor: word(), entries: (0..<number(4)).map { _ in snapshotEntry() },
-            images: bytes)
     }
 
     mutating func keyValueOperation() -> KVOperation {

@@ -91,13 +91,6 @@ enum WireSamples {
                     replica: 0x77, reason: .unregistered, sequence: 1, age: .seconds(2), timeoutMillis: 120_000),
                 TombstoneReport(replica: 0x78, reason: .conflict, sequence: 2, age: .zero, timeoutMillis: -1),
             ])),
-        .snapshotRequest(GossipMessage.SnapshotRequest(nonce: 0xF1, clock: Instant(nanoseconds: 10))),
-        .snapshotChunk(
-            GossipMessage.SnapshotChunk(
-                echo: 0xF1, clock: Instant(nanoseconds: 11), nextCursor: 42,
-                entries: [
-                    SnapshotEntry(item: 5, record: full), SnapshotEntry(item: 6, record: bare, isOversized: true),
-                ], images: [1, 2])),
         .hint(GossipMessage.Hint()),
         .busy(GossipMessage.Busy(retryMillis: 1_500)),
         .bye(GossipMessage.Bye(reason: "draining")),

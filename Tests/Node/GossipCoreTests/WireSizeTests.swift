@@ -28,13 +28,12 @@ struct WireSizeTests {
     func exact(seed: UInt64) {
         var random = RandomMessages(seed: seed)
         for _ in 0..<200 {
-            let (item, entry) = (random.entry(), random.snapshotEntry())
+            let (item, entry) = (random.entry(), HandoverEntry(item: seed, record: random.record()))
             #expect(item.encodedSize == size(of: item), "seed \(seed): \(item)")
             #expect(entry.encodedSize == size(of: entry), "seed \(seed): \(entry)")
             #expect(entry.record.summary.isCarriable)
-            let (write, command) = (random.keyValueOperation(), random.permissionOperation())
+            let write = random.keyValueOperation()
             #expect(write.isCarriable && write.encodedSize == size(of: write), "seed \(seed): \(write)")
-            #expect(command.isCarriable && command.encodedSize == size(of: command), "seed \(seed): \(command)")
         }
     }
 
@@ -115,20 +114,20 @@ struct WireSizeTests {
         #expect(frame(try #require(try GossipMessage.decode(bytes))) == bytes)
     }
 
-    @Test("a snapshot is filled in by size", arguments: [0, 1, 10_000, 40_000, 65_000])
-    func snapshot(images: Int) throws {
+    @Test("a handover is filled in by size", arguments: [0, 1, 10_000, 40_000, 65_000])
+    func handover(images: Int) throws {
         var random = RandomMessages(seed: UInt64(images))
-        var (entries, size) = ([SnapshotEntry](), GossipMessage.SnapshotChunk.overhead + images)
-        while entries.count < WireLimits.snapshotEntries {
-            let entry = random.snapshotEntry()
+        var (entries, size) = ([HandoverEntry](), GossipMessage.Handover.overhead + images)
+        while entries.count < WireLimits.handoverEntries {
+            let entry = HandoverEntry(item: 1, record: random.record())
             guard size + entry.encodedSize <= WireLimits.frameBytes else { break }
             size += entry.encodedSize
             entries.append(entry)
         }
-        let chunk = GossipMessage.SnapshotChunk(
+        let chunk = GossipMessage.Handover(
             echo: .max, clock: WireSizeTests.farClock, nextCursor: .max, entries: entries,
             images: Array(repeating: 1, count: images))
-        let bytes = frame(.snapshotChunk(chunk))
+        let bytes = frame(.handover(chunk))
         #expect((size - 3...size).contains(bytes.count), "\(bytes.count) of \(size) bytes")
         #expect(frame(try #require(try GossipMessage.decode(bytes))) == bytes)
     }
@@ -138,15 +137,14 @@ struct WireSizeTests {
         var random = RandomMessages(seed: 3)
         let long = String(repeating: "v", count: WireLimits.valueBytes)
         var writes = [KVOperation(namespace: "n", key: "k", value: long, hlc: .max, node: "ns-1")]
-        var (commands, size) = ([PermissionOperation](), GossipMessage.Operations.overhead + writes[0].encodedSize)
+        var size = GossipMessage.Operations.overhead + writes[0].encodedSize
         while true {
-            let (write, command) = (random.keyValueOperation(), random.permissionOperation())
-            guard size + write.encodedSize + command.encodedSize <= WireLimits.frameBytes else { break }
-            size += write.encodedSize + command.encodedSize
+            let write = random.keyValueOperation()
+            guard size + write.encodedSize <= WireLimits.frameBytes else { break }
+            size += write.encodedSize
             writes.append(write)
-            commands.append(command)
         }
-        let bytes = frame(.operations(.init(nextCursor: .max, keyValues: writes, permissions: commands)))
+        let bytes = frame(.operations(.init(nextCursor: .max, keyValues: writes, permissions: [])))
         #expect((size - 2...size).contains(bytes.count), "\(bytes.count) of \(size) bytes")
         #expect(frame(try #require(try GossipMessage.decode(bytes))) == bytes)
     }
@@ -182,11 +180,6 @@ struct WireSizeTests {
             KVOperation(namespace: "n", key: "k", value: nil, hlc: 0, node: ""),
             KVOperation(namespace: "n", key: "k", value: nil, hlc: 0, node: name),
         ] { #expect(!write.isCarriable) }
-        for (broker, node) in [(name, "n"), ("b", "")] {
-            let command = PermissionOperation(
-                brokerName: broker, grants: true, hlc: 0, node: node, registrationHash: 0)
-            #expect(!command.isCarriable)
-        }
     }
 
     /// SYN, SYN-ACK and ACK of two nodes that agree about 10,000 brokers.
@@ -208,7 +201,7 @@ struct WireSizeTests {
         }
         await #expect(processExitsWith: .failure) {
             let images = Array(repeating: 1 as UInt8, count: WireLimits.frameBytes - 35)
-            _ = frame(.snapshotChunk(.init(echo: 0, clock: .zero, nextCursor: 0, entries: [], images: images)))
+            _ = frame(.handover(.init(echo: 0, clock: .zero, nextCursor: 0, entries: [], images: images)))
         }
     }
 }

@@ -41,17 +41,6 @@ import Testing
         #expect(lines == ["broker-a:0 at 10.0.0.1:10911 removed: its connection closed"])
     }
 
-    @Test func aPermissionBelongsToEveryPartOfADataVersion() {
-        let node = CoreNode(tracking: KeyedHash(low: 1, high: 2))
-        let bases = [(1, 1, 0), (2, 1, 0), (1, 2, 0), (1, 1, 1)].map { (counter: Int64, time: Int64, state: Int64) in
-            node.register(
-                Registration().with { $0.version = DataVersion(counter: counter, timestamp: time, stateVersion: state) }
-            )
-            return node.core.permissionBasis(ofGroup: "broker-a")
-        }
-        #expect(Set(bases).count == 4)
-    }
-
     @Test func aHandoverWaitsOnlyForTheRegistrationThatIsUnderWay() {
         var limits = NameServerLimits()
         limits.inlineBodyBytes = 0

@@ -1,6 +1,7 @@
 import Basics
 import FailureDetector
 import Remoting
+import Serving
 import Testing
 
 @testable import NameServerCore
@@ -81,19 +82,23 @@ import Testing
         #expect(node.group() == [:] && node.eventKinds == [.learned, .learnedDropped])
     }
 
-    @available(*, deprecated)
-    @Test("Readiness: only both together refuse unknown topics") func refusesUnknownTopics() {
+    @Test func onlyAGatedNodeRefusesUnknownTopics() {
         let node = CoreNode()
-        var refuses = node.refusesUnknownTopics
-        #expect(!refuses)
-        for (isReady, gates) in [(true, true), (true, false), (false, true), (false, false)] {
-            node.core.setServing(isReady: isReady, gatesUnknownTopics: gates)
-            refuses = node.refusesUnknownTopics
-            #expect(refuses == (!isReady && gates))
+        #expect(!node.refusesUnknownTopics)
+        for phase in [ServingPhase.serving, .warming] {
+            node.assume(phase)
+            #expect(node.refusesUnknownTopics == (phase == .warming))
         }
     }
 }
 
 extension CoreNode {
     fileprivate var refusesUnknownTopics: Bool { route("unknown").code == 1 }
+
+    /// Puts the node into a phase, as with `gateUnknownTopics: true`.
+    func assume(_ phase: ServingPhase) {
+        var settings = ServingSettings()
+        (settings.gate, settings.trustsGossip) = (.whileNotReady, true)
+        core.serving = ServingState(phase, settings, now: now)
+    }
 }

@@ -259,7 +259,9 @@ private struct ImageRun {
         }
         var output = ByteWriter()
         node.core.encodeImages(of: [token], into: &output)
-        if output.count > node.core.imageSize(of: token) { disagreement += "the image is larger than announced\n" }
+        if output.count > node.core.registry.imageSize(of: token) {
+            disagreement += "the image is larger than announced\n"
+        }
         var topics: [String: ImageTopic] = [:]
         if let decoded = try? RegistrationImages.decode(output.array(), replicas: 1) {
             decoded.forEachTopic(of: 0) { topics[String(decoding: $0, as: UTF8.self)] = $1 }
@@ -284,7 +286,7 @@ private struct ImageRun {
         for change in node.changes {
             switch change {
             case .registered(let token): told[token] = node.core.summary(of: token)?.withoutResidue
-            case .saidGoodbye, .wrote, .closed: break
+            case .saidGoodbye, .wrote: break
             case .removed(let token, let identity, _):
                 if told.removeValue(forKey: token)?.identity != identity { disagreement += "removed \(identity)\n" }
             case .administered:

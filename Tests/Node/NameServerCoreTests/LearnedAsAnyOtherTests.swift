@@ -88,7 +88,7 @@ import Testing
         #expect(node.core.lostBrokers(at: node.wallTime) == (unregisters ? [] : [Hearsay().identity]))
     }
 
-    /// A peer of an earlier release reports no probe target.
+    /// The first source reports no probe target.
     @Test func aRefusalCountsAtATargetFromTheSecondSource() throws {
         let address = Address(host: "10.0.0.1", port: 10_911)
         node.learn()

@@ -75,7 +75,7 @@ import Testing
                 }
             }
             return [source, learner].map { $0.core.served(from: 0)?.summary.registrationHash }
-                + [source.core.keyValueDigest(hash: Hearsay.key), source.core.permissionBasis(ofGroup: "broker-a")]
+                + [source.core.keyValueDigest(hash: Hearsay.key)]
         }
         #expect(hashes[0] == hashes[1] && !hashes[0].contains(nil))
     }

@@ -1,5 +1,6 @@
 import Basics
 import Remoting
+import Serving
 import Testing
 
 @testable import NameServerCore
@@ -303,10 +304,9 @@ import Testing
 
     // MARK: Readiness, status
 
-    @available(*, deprecated)
     @Test("A node that is not ready answers for what it knows and turns other topics away") func gates() {
         let node = CoreNode.tracking()
-        node.core.setServing(isReady: false, gatesUnknownTopics: true)
+        node.assume(.warming)
         #expect(node.route("A").code == 1)
         #expect(node.route("A").remark == "name server not ready")
         #expect(node.core.counters.lookupMisses == 0)
@@ -315,18 +315,17 @@ import Testing
         #expect(node.route("X").code == 1)
         node.register()
         #expect(node.route("B").code == 0)
-        node.core.setServing(isReady: true, gatesUnknownTopics: true)
+        node.assume(.serving)
         #expect(node.route("X").code == 17)
     }
 
-    @available(*, deprecated)
     @Test("A node that is being filled gives no route, for it might lack brokers") func refusesWhileFilling() {
         let node = CoreNode.tracking()
         node.register()
         #expect(node.route("A").code == 0)
-        node.core.isFilling = true
+        node.assume(.copying)
         #expect(node.route("A").remark == "name server not ready" && node.route("X").code == 1)
-        node.core.isFilling = false
+        node.assume(.serving)
         #expect(node.route("A").code == 0 && node.route("X").code == 17)
     }
 

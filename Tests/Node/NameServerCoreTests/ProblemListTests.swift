@@ -1,6 +1,7 @@
 import Basics
 import NameServerCore
 import Remoting
+import Serving
 import Testing
 
 /// The lists from which a node's history records problems.
@@ -17,16 +18,15 @@ import Testing
         #expect(names == ["older", "newer"])
     }
 
-    @available(*, deprecated)
     @Test func anOrderIsNotBrokenWhileBrokersReturnAfterARestart() {
         let node = CoreNode()
         _ = node.call(RequestCode.updateNameServerConfig, body: "orderMessageEnable=true")
         _ = node.call(
             RequestCode.putKVConfig, ["namespace": "ORDER_TOPIC_CONFIG", "key": "A", "value": "broker-a:8;broker-b:8"])
         node.register()
-        node.core.awaitsBrokers = true
+        node.assume(.awaiting)
         #expect(node.core.brokenOrders.isEmpty)
-        node.core.awaitsBrokers = false
+        node.assume(.serving)
         #expect(node.core.brokenOrders.map(\.missing) == [["broker-b"]])
     }
 }

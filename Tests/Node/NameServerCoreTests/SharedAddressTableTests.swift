@@ -73,14 +73,6 @@ import Testing
         #expect(node.route("A").text == withMajority)
     }
 
-    @Test func anOlderPeerGetsAnExcludedMasterOnlyWithItsSlave() {
-        let node = withExcludedMaster(acting: "false", isSupported: false)
-        let first = node.core.served(from: 0)
-        #expect(first?.summary.identity == Registration().identity && first?.isWithheldFromOlderPeers == false)
-        node.exclude(Registration.slave())
-        #expect(node.core.served(from: 0)?.isWithheldFromOlderPeers == true)
-    }
-
     // MARK: An awaited master
 
     /// The slave of broker-a has registered over connection 2, and broker-b over 3.

@@ -1,5 +1,6 @@
 import Basics
 import NameServerCore
+import ProblemCatalogue
 import Remoting
 import Testing
 
@@ -84,7 +85,8 @@ import Testing
 
     @Test func whatTheShellKnowsIsTold() {
         let node = CoreNode()
-        node.core.warnings = [NodeWarning(reason: "storage", text: "the disk is full")]
-        #expect(told(node, "warnings") == #"{"reason":"storage","text":"the disk is full"}"#)
+        let statement = Statement(.storage, "ns-1", [.detail: "the disk is full"])
+        node.core.warnings = [NodeWarning(.storage, statement)]
+        #expect(told(node, "warnings")?.hasPrefix(#"{"reason":"storage","text":"\#(statement.sentence)","#) == true)
     }
 }

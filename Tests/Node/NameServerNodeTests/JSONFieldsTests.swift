@@ -53,7 +53,7 @@ extension HTTPSimulatedTests {
             timeoutMillis:number heldMillis:number provisional:flag evidence:list absence:object
         gossip.brokers.evidence= peer:text ageMillis:number connected:flag
         gossip.brokers.absence= account:text spared:flag nodes:list
-        gossip.brokers.absence.nodes= node:text machineAgeMillis:number processAgeMillis:number
+        gossip.brokers.absence.nodes= node:text processAgeMillis:number
             saysGone:flag
         gossip.totals= protected:number learned:number tombstones:number floors:number divergences:number
         gossip.counters= exchanges:number framesSent:number framesReceived:number bytesSent:number

@@ -63,7 +63,7 @@ import Testing
     @Test func factsBecomeNamedParameters() {
         let table: [(EventFacts, [String: String])] = [
             (.stopped, ["sentence": "stopped"]), (.moreKeys(count: 1), ["sentence": "moreKeys", "count": "1"]),
-            (.unregistered(origin: nil), ["sentence": "unregistered"]),
+            (.unregistered, ["sentence": "unregistered"]),
             (
                 .excluded(silentMillis: 5, isHung: true),
                 ["sentence": "excluded", "silentMillis": "5", "isHung": "true"]

@@ -189,11 +189,6 @@ import Testing
                     outage: .unregisteredTopics)
             ], ["critical lacksTopics store a:0 <- "]
         ),
-        (
-            "a node of 0.8.0 calls a failed port unprobed after a restart",
-            [node(1, [with(fine) { $0.unprobed = true }], outage: .unreachableTopics)],
-            ["critical undecided  <- topicOutage"]
-        ),
         ("a lost store", [node(1, [fine], outage: .unregisteredTopics)], ["critical lacksTopics store a:0 <- "]),
         (
             "a shutdown that one node has missed",

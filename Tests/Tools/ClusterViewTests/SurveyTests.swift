@@ -45,7 +45,7 @@ import Testing
                 "brokers":[{"cluster":"DefaultCluster","name":"broker-a","id":0,"address":"127.0.0.2:34911","ageMillis":7,\
                 "registrationAgeMillis":8,"timeoutMillis":120000,"topics":9,"dataVersion":{},"connected":true}],\
                 "events":[{"sequence":1,"wallMillis":4000,"kind":"expired","broker":"b","id":2,"text":"b:2 expired"}],\
-                "lastEventSequence":1}
+                "obstacles":[],"lastEventSequence":1}
                 """)
         stage.servers[0].answer(RequestCode.getGossipStatus, with: #"{"mode":"observe","state":"ready"}"#)
         let node = try read(stage)[0]
@@ -67,7 +67,7 @@ import Testing
                     with: """
                         {"node":"\(name)","software":"hearsay 9","uptimeMillis":5,"wallMillis":9000,\
                         "totals":{"brokers":0,"groups":0,"topics":0,"clusters":0},"counters":{"requests":1,"registrations":2,\
-                        "heartbeats":3,"lookups":4,"lookupMisses":5},"brokers":[],"events":[],"lastEventSequence":0}
+                        "heartbeats":3,"lookups":4,"lookupMisses":5},"brokers":[],"events":[],"obstacles":[],"lastEventSequence":0}
                         """)
             }
             let nodes = stage.servers.map { ($0.address.description, $0.address) }

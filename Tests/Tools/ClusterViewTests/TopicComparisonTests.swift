@@ -57,7 +57,7 @@ private func queues(_ brokers: KeyValuePairs<String, (Int32, Int32, Int32)>) -> 
             ours(1, both, events: [told("Added", "a", ago: 9_000), told("Added", "aa", ago: 1)]),
             ours(2, both, events: [told("Wiped", "a", ago: 7_000), told("Wiped", "b", ago: 3)]),
         ]
-        nodes[1].status?.wiped = ["a"]
+        nodes[1].status?.obstacles = [GroupObstacle("a", .wiped)]
         let found = rows(nodes, ["T": [queues(["a": (8, 8, 6)]), queues(["a": (8, 8, 4)])]])
         #expect(found.map(\.row) == ["permission a ns-1|ns-2 7000"])
     }

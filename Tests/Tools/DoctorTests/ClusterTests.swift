@@ -16,12 +16,13 @@ import Testing
             return Site.route(on: [(name, try site.open(port))])
         }
         change(&routes[1])
+        let obstacles = (problems?.isEmpty ?? true ? "" : ",") + #""obstacles":[]"#
         let status = """
             {"node":"n","software":"hearsay","uptimeMillis":900000,"wallMillis":1,"events":[],"lastEventSequence":0,
             "totals":{"brokers":1,"groups":1,"topics":1,"clusters":1},
             "counters":{"requests":0,"registrations":0,"heartbeats":0,"lookups":0,"lookupMisses":0},
             "brokers":[{"cluster":"C","name":"a","id":0,"address":"10.0.0.1:9876","ageMillis":0,"registrationAgeMillis":0,
-            "timeoutMillis":120000,"topics":1}],\(problems ?? "")}
+            "timeoutMillis":120000,"topics":1}],\(problems ?? "")\(problems?.contains(#""obstacles""#) == true ? "" : obstacles)}
             """
         let server = Port(.nameServer, routes: ["Orders": routes[0], "Refunds": routes[1]])
         server.rewrite = { request, answer in

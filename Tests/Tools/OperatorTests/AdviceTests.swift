@@ -21,7 +21,7 @@ import Testing
     /// All other situations get no such advice.
     private static let advised = ["drained", "half-drained", "half-wiped", "half-written-key"]
 
-    @Test(.slow, arguments: Situation.all.filter { $0.faults != nil && $0.servers.isEmpty })
+    @Test(.slow, arguments: Situation.all.filter { $0.servers.isEmpty })
     func adviceEndsTheProblemAndTakesNoQueue(in situation: Situation) throws {
         let all = Set(try problems(of: situation.play()).flatMap(commands))
         #expect(all.isEmpty != Self.advised.contains(situation.name), "\(all)")

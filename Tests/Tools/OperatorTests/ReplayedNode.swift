@@ -37,7 +37,7 @@ struct RecordedAnswers {
     /// Reads the file. With `HEARSAY_RECORD=1`, it first records that again.
     init(of situation: Situation) throws {
         let path = Repository.path("Tests/Tools/OperatorTests/Records/\(situation.name).answers")
-        guard ProcessInfo.processInfo.environment["HEARSAY_RECORD"] != nil, situation.faults != nil else {
+        guard ProcessInfo.processInfo.environment["HEARSAY_RECORD"] != nil else {
             text = try String(contentsOfFile: path, encoding: .utf8)
             return
         }

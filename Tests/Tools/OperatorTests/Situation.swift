@@ -12,15 +12,14 @@ struct Situation: Sendable, CustomTestStringConvertible {
     var seconds = 60
     /// The nodes that a replay replaces with another kind of server, by index.
     var servers: [Int: ReplayedNode.Kind] = [:]
-    /// Nil for the answers of an earlier release, which cannot be recorded again.
-    var faults: [Fault]?
+    var faults: [Fault]
 
     var testDescription: String { name }
 
     /// Runs the cluster up to the situation.
     func play() -> Day {
         let day = Day(mode, polling: ["only-broker-2"], traits: traits)
-        for fault in faults ?? [] { day.now(fault) }
+        for fault in faults { day.now(fault) }
         day.pass(seconds: seconds)
         return day
     }
@@ -62,8 +61,6 @@ struct Situation: Sendable, CustomTestStringConvertible {
         Situation(name: "half-drained", mode: .off, faults: [drain(at: 0b011)]),
         Situation(name: "half-wiped", faults: [halfWipe]),
         Situation(name: "half-wiped-at-apache", mode: .off, servers: [0: .apache5], faults: [halfWipe]),
-        Situation(name: "cut-link-at-earlier-release"),
-        Situation(name: "half-wiped-at-earlier-release"),
         Situation(name: "half-written-key", faults: [.command(.putKeyValue("shop/colour", "red"), nodes: 0b011)]),
     ]
 }

@@ -113,22 +113,6 @@ import Testing
         #expect(permission(at: 0, in: run) == nil)
     }
 
-    @Test func aReplicatedWipeEndsWhenALearnedBrokerLeaves() {
-        let run = cluster(.replicate, traits: [.replicatePermissions])
-        run.run(until: 100)
-        let start = run.lastHeard(0) + 31
-        run.at(100, .command(.wipeWritePermission(broker: "broker-1"), nodes: 0b111))
-        run.at(start, .kill(.node(0), restartAfter: 0))
-        run.run(until: start + 10)
-        #expect(permission(at: 0, in: run) == 4)
-        run.at(start + 11, .stop(broker: 0, restartAfter: 5 * Self.second))
-        // Permissions are settled while the nodes differ.
-        run.at(start + 40, .partition(.broker(1), .node(2), for: 20 * Self.second))
-        run.at(start + 41, .topics(broker: 1, creates: true))
-        run.run(until: start + 100)
-        #expect((0..<3).map { permission(at: $0, in: run) } == [6, 6, 6])
-    }
-
     @Test(arguments: [GossipMode.protect, .replicate]) func aBrokerThatAllNodesHaveLearnedIsProbed(mode: GossipMode) {
         let run = cluster(mode)
         run.run(until: 100)

@@ -81,8 +81,6 @@ struct PlantedBugRun: Decodable, Sendable {
         case "oneWitness", "learnedOnOneWord", "provisionalForEver":
             cluster.adjustNode = { options, _ in options.gossip?.settings.witnesses = 2 }
         case "usualTimeoutShown": (cluster.nomads, cluster.hasOwnTimeouts) = (1, true)
-        case "permissionsUnapplied":
-            cluster.adjustNode = { options, _ in options.gossip?.settings.replicatesPermissions = true }
         case "lastArrivalWins", "deletionsUndone":
             cluster.adjustNode = { options, _ in options.gossip?.settings.replicatesKeyValues = true }
         case "anyKeyFits": cluster.traits = [.strangers]

@@ -72,11 +72,10 @@ import Testing
         #expect(warnings > 0 || visit == .silence)
     }
 
-    /// Sketches need several rungs then, and the oldest protocol has no handover.
-    @Test(.slow, arguments: [false, true])
-    func aCrowdIsComparedAndHandedOver(hasOlderNode: Bool) {
+    /// Sketches need several rungs then.
+    @Test(.slow) func aCrowdIsComparedAndHandedOver() {
         var cluster = world(1, .replicate)
-        cluster.traits = hasOlderNode ? [.olderNode] : []
+        cluster.traits = []
         var options = SimulationOptions(cluster: cluster)
         options.script = { run in
             for case .nomad(0, .become(let guise)) in FaultSchedule.drawn(cluster, duration: .seconds(20)).map(\.fault)

@@ -83,7 +83,9 @@ extension Scenario {
                 log.report(document?.line ?? 1, "\(change.key): \(error.message)")
             }
         }
-        let result = ScenarioReader(document, log).read(topicLimit: topicLimit)
+        let retired = document?.removeRetiredSettings() ?? []
+        var result = ScenarioReader(document, log).read(topicLimit: topicLimit)
+        result.scenario.warnings += retired.map { "\($0.setting.name) has no effect: \($0.setting.reason)" }
         try log.check()
         return result
     }
@@ -142,7 +144,7 @@ private enum ConsumerKey: String, SectionKey {
 }
 
 private enum GossipKey: String, SectionKey {
-    case period, closeGrace, witnesses, outageShare, replicate, applyUnregister, gateUnknownTopics
+    case period, closeGrace, witnesses, outageShare, replicate, gateUnknownTopics
     case unreachableAfter
     static let section = "gossip"
 }
@@ -375,7 +377,7 @@ private struct ScenarioReader {
                 value = reader.duration(key, in: .seconds(5) ... .seconds(3_600), default: .seconds(34)).text
             case .witnesses: value = String(reader.integer(key, in: 1...Scenario.Limits.nodes - 1, default: 1))
             case .outageShare: value = String(reader.integer(key, in: 0...100, default: 50))
-            case .applyUnregister, .gateUnknownTopics: value = String(reader.boolean(key, default: false))
+            case .gateUnknownTopics: value = String(reader.boolean(key, default: false))
             case .replicate:
                 let words: [GossipConfiguration.Operation] = reader.choices(key, limit: 2)
                 value = "[\(words.map(\.rawValue).joined(separator: ", "))]"

@@ -91,8 +91,8 @@ struct NodeAccount {
             let difference = Difference(kind: told.kind, peer: told.peer, broker: told.broker, id: told.id)
             differences.insert(difference)
             guard !reported.contains(difference) else { continue }
-            fresh.append(told.safeText)
-            events.append(.divergence(node: node, kind: told.kind.rawValue, text: told.safeText))
+            fresh.append(told.text)
+            events.append(.divergence(node: node, kind: told.kind.rawValue, text: told.text))
         }
         reported = differences
         // The node says how often it warned, not of what: most probably of what is new.

@@ -81,16 +81,6 @@ final class FirstHandSet {
     /// All replicas in the order of their tokens.
     var all: some Sequence<Replica> { replicas.lazy.compactMap { $0 } }
 
-    /// The first replica whose token is at least `number`; how a snapshot walks the set.
-    func replica(from number: Int) -> Replica? {
-        var number = number
-        while number < replicas.count {
-            if let replica = replicas[number] { return replica }
-            number += 1
-        }
-        return nil
-    }
-
     /// Takes in a registration: a new replica, or another state of a known one.
     func set(_ token: ReplicaToken, _ summary: RegistrationSummary, replicaHash: UInt64) {
         let old = self[token]

@@ -12,15 +12,9 @@ public protocol FirstHandTables: ~Copyable {
     func summary(of replica: ReplicaToken) -> RegistrationSummary?
     /// Those that have been silent for `Silence.unusual` or longer, in any order; cheap when they are few, however many others there are.
     func lateReplicas(at now: Instant) -> [ReplicaToken]
-    /// At least the bytes of the replica's image, cheaply told.
-    func imageSize(of replica: ReplicaToken) -> Int
     /// Appends the registration images of the replicas, in this order, as one run of bytes that only the tables of
     /// another node read (format: NameServerCore, `ImageCoding`).
     func encodeImages(of replicas: [ReplicaToken], into output: inout ByteWriter)
-    /// What a change of the group's write permission belongs to: a hash of the registration that its topics come from,
-    /// DataVersion included, since a broker that registers anew has its permissions back. Nil when no replica of the group has an
-    /// entry.
-    func permissionBasis(ofGroup name: String) -> UInt64?
     /// A digest of all key-values, under this hash.
     func keyValueDigest(hash: KeyedHash) -> UInt64
     /// A digest of what administrators changed in topics and permissions, under this hash.

@@ -1,5 +1,5 @@
-// What was written by request and may be replicated: one register for each key, one operation for each broker's
-// write permission, and a journal in which peers read on from where they were.
+// What was written by request and may be replicated: one register for each key, and a journal in which peers read on from where
+// they were.
 
 import Basics
 
@@ -18,12 +18,6 @@ struct OperationLog {
         }
     }
 
-    /// What the journal speaks of.
-    enum Subject: Hashable, Sendable {
-        case keyValue(Key)
-        case permission(broker: String)
-    }
-
     /// What became of an operation.
     enum Outcome: Equatable {
         /// Nothing new.
@@ -38,25 +32,8 @@ struct OperationLog {
         case refused
     }
 
-    /// Whether a permission operation is in force here.
-    enum Standing: Equatable {
-        /// The broker's registration here is not the one it was meant for; it may become so.
-        case pending
-        /// It was pending while this node lacked that registration, so this node may not have seen the broker restart.
-        case unconfirmed
-        case inForce
-        /// It was in force, and the broker has registered anew.
-        case void
-    }
-
     private struct KeyValueEntry {
         var register: KeyValueRegister
-        var sequence: UInt64
-    }
-
-    struct PermissionEntry {
-        var operation: PermissionOperation
-        var standing: Standing
         var sequence: UInt64
     }
 
@@ -64,7 +41,6 @@ struct OperationLog {
     static let tombstoneLife: Duration = .seconds(7 * 86_400)
 
     private var keyValues: [Key: KeyValueEntry] = [:]
-    private(set) var permissions: [String: PermissionEntry] = [:]
     /// Keys with two values from before replication.
     private(set) var contested: Set<Key> = []
     private(set) var tombstones: Set<Key> = []
@@ -74,7 +50,7 @@ struct OperationLog {
     /// Keys whose last write at this node has lost its stamp, with the first stamp that is surely later.
     private(set) var lost: [Key: UInt64] = [:]
     private(set) var bytes = 0
-    private var journal: [(sequence: UInt64, subject: Subject)] = []
+    private var journal: [(sequence: UInt64, key: Key)] = []
     private var lastSequence: UInt64 = 0
 
     var count: Int { keyValues.count }
@@ -128,7 +104,7 @@ struct OperationLog {
         }
         bytes += growth
         lost[key] = nil
-        keyValues[key] = KeyValueEntry(register: register, sequence: enter(.keyValue(key)))
+        keyValues[key] = KeyValueEntry(register: register, sequence: enter(key))
         if register.isContested { contested.insert(key) } else { contested.remove(key) }
         if register.isDeletion { tombstones.insert(key) } else { tombstones.remove(key) }
         if tombstones.count > GossipLimits.tombstonesOfKeys { forgetOldest() }
@@ -176,108 +152,36 @@ struct OperationLog {
     /// The key's last write at this node has lost its stamp.
     mutating func restore(lost key: Key, before bound: UInt64) { lost[key] = bound }
 
-    // MARK: Permissions
-
-    /// Joins an operation of a peer; whether it is in force is found out next.
-    mutating func join(_ operation: PermissionOperation) -> Outcome {
-        guard operation.hlc < HybridClock.highest, operation.hlc > 0 else { return .refused }
-        if let known = permissions[operation.brokerName]?.operation {
-            guard known.isBefore(operation) else { return .known }
-        } else if permissions.count >= GossipLimits.operationBrokers {
-            return .refused
-        }
-        put(operation, .pending)
-        return .adopted
-    }
-
-    /// The write permission of a broker was changed at this node.
-    mutating func record(_ operation: PermissionOperation) {
-        if permissions[operation.brokerName] == nil, permissions.count >= GossipLimits.operationBrokers { return }
-        put(operation, .inForce)
-    }
-
-    /// After a change of keys: gives the permissions in force their new bases. The others lose theirs, and pending ones are
-    /// forgotten, so that they are taken from a peer again.
-    mutating func rebasePermissions(_ bases: [String: UInt64]) {
-        permissions = permissions.filter { $0.value.standing == .inForce || $0.value.standing == .void }
-        for (broker, basis) in bases { permissions[broker]?.operation.registrationHash = basis }
-    }
-
-    private mutating func put(_ operation: PermissionOperation, _ standing: Standing) {
-        permissions[operation.brokerName] = PermissionEntry(
-            operation: operation, standing: standing, sequence: enter(.permission(broker: operation.brokerName)))
-    }
-
-    mutating func forgetPermission(of broker: String) { permissions[broker] = nil }
-
-    mutating func set(_ standing: Standing, ofPermission broker: String) {
-        guard let old = permissions[broker], old.standing != standing else { return }
-        put(old.operation, standing)
-    }
-
     // MARK: The journal
 
-    private mutating func enter(_ subject: Subject) -> UInt64 {
+    private mutating func enter(_ key: Key) -> UInt64 {
         lastSequence += 1
-        journal.append((lastSequence, subject))
-        if journal.count > 2 * (keyValues.count + permissions.count) + 64 {
-            journal = journal.filter { $0.sequence == lastSequence || isCurrent($0.sequence, $0.subject) }
+        journal.append((lastSequence, key))
+        if journal.count > 2 * keyValues.count + 64 {
+            journal = journal.filter { $0.sequence == lastSequence || keyValues[$0.key]?.sequence == $0.sequence }
         }
         return lastSequence
     }
 
-    private func isCurrent(_ sequence: UInt64, _ subject: Subject) -> Bool {
-        switch subject {
-        case .keyValue(let key): keyValues[key]?.sequence == sequence
-        case .permission(let broker): permissions[broker]?.sequence == sequence
-        }
-    }
-
     /// What has changed after a cursor, as much as one frame holds; without operations when nothing has.
-    ///
-    /// Only permissions that are in force here are told: of the others this node does not know whether they still hold.
-    func operations(after cursor: UInt64, keyValues tellsKeyValues: Bool, permissions tellsPermissions: Bool)
-        -> GossipMessage.Operations
-    {
+    func operations(after cursor: UInt64) -> GossipMessage.Operations {
         var answer = GossipMessage.Operations(nextCursor: cursor, keyValues: [], permissions: [])
         var room = WireLimits.frameBytes - GossipMessage.Operations.overhead
         let start = journal.partitioningIndex { $0.sequence > cursor }
-        for (sequence, subject) in journal[start...] where isCurrent(sequence, subject) {
-            switch subject {
-            case .keyValue(let key):
-                guard tellsKeyValues, let register = keyValues[key]?.register else { continue }
-                let operations = register.operations(key)
-                guard operations.allSatisfy(\.isCarriable) else { continue }
-                let size = operations.reduce(0) { $0 + $1.encodedSize }
-                // Two values of a contested key may together exceed a frame: then they stay where they are.
-                guard size <= WireLimits.frameBytes - GossipMessage.Operations.overhead else { continue }
-                guard size <= room, answer.keyValues.count + operations.count <= WireLimits.operations else {
-                    return answer
-                }
-                room -= size
-                answer.keyValues += operations
-            case .permission(let broker):
-                guard tellsPermissions, let entry = permissions[broker], entry.standing == .inForce,
-                    entry.operation.isCarriable
-                else { continue }
-                guard entry.operation.encodedSize <= room, answer.permissions.count < WireLimits.operations else {
-                    return answer
-                }
-                room -= entry.operation.encodedSize
-                answer.permissions.append(entry.operation)
+        for (sequence, key) in journal[start...] {
+            guard let entry = keyValues[key], entry.sequence == sequence else { continue }
+            let operations = entry.register.operations(key)
+            guard operations.allSatisfy(\.isCarriable) else { continue }
+            let size = operations.reduce(0) { $0 + $1.encodedSize }
+            // Two values of a contested key may together exceed a frame: then they stay where they are.
+            guard size <= WireLimits.frameBytes - GossipMessage.Operations.overhead else { continue }
+            guard size <= room, answer.keyValues.count + operations.count <= WireLimits.operations else {
+                return answer
             }
+            room -= size
+            answer.keyValues += operations
             answer.nextCursor = sequence
         }
         return answer
-    }
-}
-
-extension PermissionOperation {
-    /// By stamp, then by node; the rest only so that two forged ones are ordered at all.
-    fileprivate func isBefore(_ other: PermissionOperation) -> Bool {
-        if hlc != other.hlc { return hlc < other.hlc }
-        if !node.utf8.elementsEqual(other.node.utf8) { return node.utf8.lexicographicallyPrecedes(other.node.utf8) }
-        if grants != other.grants { return grants }
-        return registrationHash < other.registrationHash
     }
 }

@@ -54,8 +54,8 @@ final class Consultations: GossipPart {
         doubts.removeFirst(reports.count)
         questions.subtract(asked)
         sendAt = doubts.isEmpty && questions.isEmpty ? .distantFuture : now
-        for peer in peers where peer.link != nil && peer.reportsAnswers {
-            if !reports.isEmpty, peer.reportsDoubts { context.send(.doubts(.init(reports: reports)), to: peer) }
+        for peer in peers where peer.link != nil {
+            if !reports.isEmpty { context.send(.doubts(.init(reports: reports)), to: peer) }
             if asked.isEmpty { continue }
             let (link, round) = (links[peer], context.newRound(asking: asked, now: now))
             if link.rounds.count >= GossipLimits.signsRounds { link.rounds.removeFirst() }

@@ -270,7 +270,7 @@ final class Reconciler: GossipPart {
         for item in request.items {
             var entry = ItemEntry(item: item, record: record(ofItem: item, tables, now: now))
             let hearing = own.replica(item: item).flatMap { tables.hearing(of: $0.token) }
-            entry.record?.probeTarget = peer.carriable(hearing?.probeTarget)
+            entry.record?.probeTarget = hearing?.probeTarget?.ifCarriable
             guard entry.encodedSize <= room else { break }
             room -= entry.encodedSize
             entries.append(entry)

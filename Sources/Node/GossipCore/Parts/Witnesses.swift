@@ -7,26 +7,10 @@ import Basics
 
 /// Owns the peers' evidence and the known departures, and derives leases from them.
 final class Witnesses: GossipPart {
-    /// An unregistration at a peer that may remove a first-hand entry here.
-    private struct PendingUnregistration {
-        var replica: UInt64
-        /// It did not happen before this, unless the peer's clock has paused.
-        var earliest: Instant
-        var receivedAt: Instant
-        /// The uncertainty of the clocks' difference when the report arrived.
-        var uncertainty: Duration
-    }
-
     private final class LinkState: PeerState {
         /// The sequence number of the last unregistration that was sent.
         var lastSent: UInt64 = 0
-        /// When this node began the last exchange that the peer has answered.
-        var answeredSince: Instant?
-        var pending: [PendingUnregistration] = []
     }
-
-    /// Unregistrations are reported at once, so an older report was delayed, and is not applied.
-    private static let freshUnregistration: Duration = .seconds(1)
 
     let context: GossipContext
     private(set) var evidence = EvidenceTable()
@@ -139,14 +123,6 @@ final class Witnesses: GossipPart {
         if learned[replica] != nil { learned.refresh(replica, reports(at: now)) }
     }
 
-    /// A peer of protocol 1 or 2 reports no answers to probes, so its heartbeats must keep a learned broker from being excluded.
-    func passHeartbeat(ofLearned replica: UInt64, from peer: Peer) {
-        guard !peer.reportsAnswers, let known = learned[replica],
-            let heartbeat = evidence[replica, from: peer.number]?.life
-        else { return }
-        context.outbox.append(.learnedEvidence(known.identity, .sign(heartbeat.earliest, portAnswer: nil)))
-    }
-
     /// Has the leases of first-hand entries reviewed in the next turn, when the tables are at hand.
     func requestReview() { needsReview = true }
 
@@ -227,7 +203,6 @@ final class Witnesses: GossipPart {
     ) {
         for report in tombstones.reports {
             let entry = own.replica(hash: report.replica)
-            if entry != nil { queue(report, from: peer, now: now) }
             // The peer may not have known the broker, and so not its timeout.
             let known = entry?.timeout ?? learned[report.replica]?.timeout ?? .zero
             let timeout = min(
@@ -237,43 +212,6 @@ final class Witnesses: GossipPart {
             }
             reviewLease(ofLearned: report.replica, now: now)
             if let entry, let hearing = tables.hearing(of: entry.token) { reviewLease(of: entry, hearing, now: now) }
-        }
-    }
-
-    // With `applyUnregister`, an unregistration at a peer removes a first-hand entry if it certainly followed the last heartbeat here.
-    // This is the one exception to rule R4, and it is optional because UNREGISTER_BROKER is not authenticated.
-    //
-    // The report answers no request, so no round trip bounds its delay. But a link keeps its order, so the report was sent after
-    // this node began the last exchange that the peer has answered. The peer's clock measured its age, so it waits until the next
-    // exchange shows that this clock has not paused.
-
-    private func queue(_ report: TombstoneReport, from peer: Peer, now: Instant) {
-        let link = links[peer]
-        guard settings.mode == .replicate, settings.appliesUnregister, report.reason == .unregistered,
-            report.age <= Self.freshUnregistration, link.pending.count < WireLimits.tombstones,
-            let since = link.answeredSince, let uncertainty = clocks[peer].uncertainty,
-            let bound = AgeBound(age: report.age, roundTrip: now - since, receivedAt: now)
-        else { return }
-        link.pending.append(
-            .init(replica: report.replica, earliest: bound.earliest, receivedAt: now, uncertainty: uncertainty))
-        peer.isUrgent = true
-    }
-
-    /// Applies the pending unregistrations that arrived before this completed exchange began.
-    func applyUnregistrations(after response: Response, _ tables: borrowing some Tables) {
-        let (peer, link, sentAt) = (response.peer, links[response.peer], response.round.sentAt)
-        link.answeredSince = max(link.answeredSince ?? .zero, sentAt)
-        guard !link.pending.isEmpty, clocks[peer].measuredAt == sentAt else { return }
-        let due = link.pending.filter { $0.receivedAt <= sentAt }
-        link.pending.removeAll { $0.receivedAt <= sentAt }
-        guard peer.isWitness, clocks[peer].pausedAt == nil else { return }
-        // The two measurements and the drift can hide a pause of this length.
-        let hidden = peer.roundTrip + ClockRate.readingSlack * 2 + .milliseconds(20)
-        for pending in due where response.receivedAt - pending.receivedAt <= settings.unregistrationProofLimit {
-            guard let entry = own.replica(hash: pending.replica), let hearing = tables.hearing(of: entry.token),
-                hearing.lastHeard + pending.uncertainty + hidden < pending.earliest
-            else { continue }
-            context.outbox.append(.unregister(entry.token, peer: peer.name))
         }
     }
 }

@@ -28,7 +28,6 @@ final class Peer {
     private(set) var incarnation: UInt64?
     /// When its incarnation began, as it reports.
     private(set) var startedAt = Instant.zero
-    private var protocols = GossipFrame.version...GossipFrame.version
     var isListed: Bool
     /// Whether it was found by DNS, and has left DNS and disconnected since.
     var isForgotten = false
@@ -61,22 +60,8 @@ final class Peer {
     /// Whether its reports count: it is connected and ready.
     var isWitness: Bool { link != nil && digest?.state == .ready }
 
-    var handsOver: Bool { protocols.contains(GossipFrame.handoverVersion) }
-    /// Whether it reports answers to probes.
-    var reportsAnswers: Bool { protocols.contains(GossipFrame.signsVersion) }
-    var reportsDoubts: Bool { protocols.contains(GossipFrame.doubtsVersion) }
-    /// Whether it understands probe targets and `KeyValuesRequest`.
-    var readsTargets: Bool { protocols.contains(GossipFrame.targetsVersion) }
-    var readsWipes: Bool { protocols.contains(GossipFrame.wipesVersion) }
-    var readsSilence: Bool { protocols.contains(GossipFrame.silenceVersion) }
-
-    /// The probe target, if it can be sent to this peer.
-    func carriable(_ target: ProbeEndpoint?) -> ProbeEndpoint? {
-        readsTargets && target?.isCarriable == true ? target : nil
-    }
-
     func connect(_ link: LinkID, _ hello: GossipMessage.Hello, arrivedAt: Instant) {
-        (self.link, incarnation, protocols) = (link, hello.incarnation, hello.protocols)
+        (self.link, incarnation) = (link, hello.incarnation)
         (startedAt, problem, isForgotten) = (arrivedAt + (.zero - hello.uptime), nil, false)
     }
 
@@ -85,7 +70,7 @@ final class Peer {
 
 /// How many answer bytes a peer may still cause: a bucket that fills with time, so that nobody can make a node work for it only.
 struct ReplyBudget {
-    /// Bytes a second: repair and snapshots, far above what a healthy cluster needs.
+    /// Bytes a second: repair and handovers, far above what a healthy cluster needs.
     static let bytesPerSecond: Int64 = 64 << 20
     static let capacity: Int64 = 16 << 20
 

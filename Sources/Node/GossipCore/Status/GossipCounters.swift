@@ -39,13 +39,6 @@ public struct GossipCounters: Hashable, Sendable {
     /// The key-values that the node has copied at its start.
     package var copiedKeyValues = 0
 
-    @available(*, deprecated, message: "use NameServer.detector.counters.exclusions")
-    public var putAside = 0
-    @available(*, deprecated, message: "use NameServer.detector.counters.returns")
-    public var broughtBack = 0
-    @available(*, deprecated, message: "use NameServer.detector.counters.returnsWithoutHeartbeat")
-    public var falseRemovals = 0
-
     /// Each counter with its name, in the order of a node's status.
     public var named: [(name: String, value: Int)] {
         [

@@ -33,15 +33,6 @@ public struct GossipFigures: Hashable, Sendable {
     public var stalled: Duration
     /// In the order of the configuration.
     public var peers: [Peer]
-
-    @available(*, deprecated, message: "use NameServer.detector.excludedCount")
-    public var aside = 0
-    @available(*, deprecated, message: "use NameServer.detector.figures.keptByPeers")
-    public var protected = 0
-    @available(*, deprecated, message: "use NameServer.detector.figures.keptInOutage")
-    public var spared = 0
-    @available(*, deprecated, message: "use NameServer.detector.counters.removalDelays")
-    public var removalDelays = GossipFigures.noDelays
 }
 
 extension Gossip {
@@ -53,12 +44,11 @@ extension Gossip {
     }
 
     public func figures(now: Instant) -> GossipFigures {
-        let all = GossipFigures(
+        return GossipFigures(
             state: state, localHealth: context.localHealth.score, late: own.late.count, learned: learned.count,
             tombstones: witnesses.departures.tombstones.count, floors: witnesses.departures.floors.count,
             uncountedDivergences: divergences.table.uncounted, stalled: clocks.ledger.total,
             peers: peers.filter { context.isMember($0) }.map { figures(of: $0, now: now) })
-        return context.detectorView?.completed(all) ?? all
     }
 
     private func figures(of peer: Peer, now: Instant) -> GossipFigures.Peer {

@@ -54,8 +54,6 @@ public struct GossipStatus: Hashable, Sendable {
         public var evidence: [Testimony]
         /// By peer's name: the time since its last heartbeat or answer there, if the peers were asked lately.
         public var signs: [String: Duration] = [:]
-        @available(*, deprecated, message: "use signs, and NameServer.detector.report(_:)")
-        public var absence: Absence?
     }
 
     /// What one peer said of a replica.
@@ -134,7 +132,6 @@ extension Gossip {
                     remaining: known.usableUntil - now, isProvisional: known.isProvisional,
                     evidence: testimonies(of: hash, now: now), signs: signs(of: hash, now: now)))
         }
-        if let view = context.detectorView { replicas = replicas.map { view.completed($0, now: now) } }
         return replicas.sorted {
             ($0.identity.cluster, $0.identity.name, $0.identity.id, $0.identity.address)
                 < ($1.identity.cluster, $1.identity.name, $1.identity.id, $1.identity.address)

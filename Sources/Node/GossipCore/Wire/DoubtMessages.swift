@@ -18,7 +18,7 @@ public struct DoubtReport: Hashable, Sendable {
 
 extension GossipMessage {
     /// Doubts that the sender has now. They carry no age: the receiver dates them when they arrive and then asks the broker, so
-    /// that only an answer that is surely newer clears them. Protocol version 4.
+    /// that only an answer that is surely newer clears them.
     ///
     /// | bytes | meaning |
     /// |---|---|

@@ -5,30 +5,29 @@ import Basics
 /// | bytes | meaning |
 /// |---|---|
 /// | 4 | bytes of the whole frame, these included, big-endian: 8 to 65,536 |
-/// | 1 | protocol version that brought the kind: 1, 2 for a handover, 3 for answers to probes, 4 for doubts; 5 for key-values, and if a record has a probe target; 6 or 7 if a handover has a field of that version |
+/// | 1 | version: 2 for a handover, 3 for answers to probes, 4 for doubts; 5 for key-values, and if a record has a probe target; 6 or 7 if a handover has the fields below; otherwise 1 |
 /// | 1 | kind (`GossipMessage.Kind`) |
 /// | 1 | flags, 0 |
 /// | 1 | reserved, 0 |
 /// | rest | payload, as its kind says |
 ///
-/// In a frame of a higher version only the length means anything: it is skipped. What a later version brought is sent only to
-/// peers whose handshake names that version; all else, the handshake too, is in version 1 for ever.
+/// A frame of a version above 1 whose kind is unknown in that version is skipped. The handshake always has version 1.
 public enum GossipFrame {
-    /// The version that every node speaks.
+    /// The version byte of every frame that has none of the contents below.
     public static let version: UInt8 = 1
-    /// The version that brought handovers.
+    /// Handovers.
     static let handoverVersion: UInt8 = 2
-    /// The version that brought questions about quiet replicas.
+    /// Questions about answers to probes.
     static let signsVersion: UInt8 = 3
-    /// The version that brought doubts.
+    /// Doubts.
     static let doubtsVersion: UInt8 = 4
-    /// The version that brought probe targets in item answers and handovers, and the copy of key-values.
+    /// Probe targets in item answers and handovers, and the copy of key-values.
     static let targetsVersion: UInt8 = 5
-    /// The version that marks wiped brokers in handovers.
+    /// Wiped brokers in handovers.
     static let wipesVersion: UInt8 = 6
-    /// The version that hands over silent brokers, and names the ordered topics of each broker.
+    /// Silent brokers and ordered topics in handovers.
     static let silenceVersion: UInt8 = 7
-    /// The newest one that this code speaks.
+    /// The version of the protocol. A peer whose handshake does not name it is refused.
     public static let newestVersion: UInt8 = silenceVersion
     /// Bytes before the payload.
     public static let headerBytes = 8

@@ -26,10 +26,6 @@ public enum GossipMessage: Hashable, Sendable {
     case item(Item)
     /// Replicas that said goodbye; may come unasked.
     case tombstones(Tombstones)
-    /// Asks for part of everything heard first-hand.
-    case snapshotRequest(SnapshotRequest)
-    /// Part of everything heard first-hand.
-    case snapshotChunk(SnapshotChunk)
     /// Something changed: ask me.
     case hint(Hint)
     /// Not now.
@@ -55,7 +51,7 @@ public enum GossipMessage: Hashable, Sendable {
     /// A part of all key-values.
     case keyValues(KeyValues)
 
-    /// The byte that names a message in its header; none is ever used again for another.
+    /// The byte that names a message in its header; none is ever used again for another. 13 and 14 are reserved.
     public enum Kind: UInt8, Hashable, Sendable, CaseIterable {
         /// `GossipMessage.hello`.
         case hello = 1
@@ -81,10 +77,6 @@ public enum GossipMessage: Hashable, Sendable {
         case item = 11
         /// `GossipMessage.tombstones`.
         case tombstones = 12
-        /// `GossipMessage.snapshotRequest`.
-        case snapshotRequest = 13
-        /// `GossipMessage.snapshotChunk`.
-        case snapshotChunk = 14
         /// `GossipMessage.hint`.
         case hint = 15
         /// `GossipMessage.busy`.
@@ -110,7 +102,7 @@ public enum GossipMessage: Hashable, Sendable {
         /// `GossipMessage.keyValues`.
         case keyValues = 26
 
-        /// The version of the protocol that brought it, and that its frames name.
+        /// The lowest version byte of its frames.
         var version: UInt8 {
             switch self {
             case .handoverRequest, .handover: GossipFrame.handoverVersion
@@ -137,8 +129,6 @@ public enum GossipMessage: Hashable, Sendable {
         case .itemRequest: .itemRequest
         case .item: .item
         case .tombstones: .tombstones
-        case .snapshotRequest: .snapshotRequest
-        case .snapshotChunk: .snapshotChunk
         case .hint: .hint
         case .busy: .busy
         case .bye: .bye
@@ -229,8 +219,6 @@ extension GossipMessage {
         case .itemRequest(let payload): payload.encode(into: &output)
         case .item(let payload): payload.encode(into: &output)
         case .tombstones(let payload): payload.encode(into: &output)
-        case .snapshotRequest(let payload): payload.encode(into: &output)
-        case .snapshotChunk(let payload): payload.encode(into: &output)
         case .hint(let payload): payload.encode(into: &output)
         case .busy(let payload): payload.encode(into: &output)
         case .bye(let payload): payload.encode(into: &output)
@@ -260,8 +248,6 @@ extension GossipMessage {
         case .itemRequest: self = .itemRequest(try ItemRequest(decoding: &reader))
         case .item: self = .item(try Item(decoding: &reader))
         case .tombstones: self = .tombstones(try Tombstones(decoding: &reader))
-        case .snapshotRequest: self = .snapshotRequest(try SnapshotRequest(decoding: &reader))
-        case .snapshotChunk: self = .snapshotChunk(try SnapshotChunk(decoding: &reader))
         case .hint: self = .hint(try Hint(decoding: &reader))
         case .busy: self = .busy(try Busy(decoding: &reader))
         case .bye: self = .bye(try Bye(decoding: &reader))

@@ -36,7 +36,7 @@ public struct HandoverEntry: Hashable, Sendable {
         return 9 + record.encodedSize + optional + ordered
     }
 
-    /// The lowest protocol version that can carry it.
+    /// The lowest version byte of a frame that carries it.
     var version: UInt8 {
         if record.silence != nil || record.orderedTopics != nil { return GossipFrame.silenceVersion }
         if record.isWiped { return GossipFrame.wipesVersion }
@@ -47,7 +47,7 @@ public struct HandoverEntry: Hashable, Sendable {
 }
 
 extension GossipMessage {
-    /// Asks a ready node for all that it serves, part by part. Protocol version 2.
+    /// Asks a ready node for all that it serves, part by part.
     ///
     /// | bytes | meaning |
     /// |---|---|
@@ -74,7 +74,7 @@ extension GossipMessage {
         }
     }
 
-    /// Part of all that the sender serves: what it heard first-hand, then what it learned, marked as such. Protocol version 2.
+    /// Part of all that the sender serves: what it heard first-hand, then what it learned, marked as such.
     ///
     /// | bytes | meaning |
     /// |---|---|
@@ -94,7 +94,7 @@ extension GossipMessage {
         public var clock: Instant
         /// What to ask for when all of this part is there; 0 at the end.
         public var nextCursor: UInt64
-        /// At most `WireLimits.snapshotEntries`.
+        /// At most `WireLimits.handoverEntries`.
         public var entries: [HandoverEntry]
         /// The entries' images; empty with `part`.
         public var images: [UInt8]
@@ -172,7 +172,7 @@ extension GossipMessage.Handover: WireCodable {
         output.append(bigEndian: echo)
         output.append(clock: clock)
         output.append(bigEndian: nextCursor)
-        output.append(list: entries, atMost: WireLimits.snapshotEntries, "entries")
+        output.append(list: entries, atMost: WireLimits.handoverEntries, "entries")
         output.append(count: images.count, atMost: WireLimits.frameBytes, "images")
         output.append(images)
         output.append(flag: part != nil)
@@ -183,7 +183,7 @@ extension GossipMessage.Handover: WireCodable {
         echo = try reader.readWord("echo")
         clock = try reader.readClock("clock")
         nextCursor = try reader.readWord("next cursor")
-        entries = try reader.readList(atMost: WireLimits.snapshotEntries, of: HandoverEntry.leastBytes, "entries")
+        entries = try reader.readList(atMost: WireLimits.handoverEntries, of: HandoverEntry.leastBytes, "entries")
         images = [UInt8](try reader.readRun(atMost: WireLimits.frameBytes, "images"))
         part = try reader.readFlag("image part") ? try ImageChunk(decoding: &reader) : nil
         guard isConsistent else { throw GossipFormatError(.contradiction, "image part") }

@@ -67,7 +67,7 @@ extension GossipMessage {
         public var clock: Instant
         /// Since the process started; whole milliseconds.
         public var uptime: Duration
-        /// Protocol versions spoken, from 1 on.
+        /// The frame versions that the node reads. A peer may demand both 1 and `GossipFrame.newestVersion` among them.
         public var protocols: ClosedRange<UInt8>
         /// What the node may do.
         public var mode: GossipMode

@@ -24,7 +24,7 @@ extension KVOperation {
     static let leastBytes = 13
 }
 
-/// The granting or wiping of a broker's write permission; the highest (`hlc`, `node`) wins.
+/// The granting or wiping of a broker's write permission. A peer may send it; this node sends none, and applies none.
 ///
 /// | bytes | meaning |
 /// |---|---|
@@ -42,8 +42,7 @@ public struct PermissionOperation: Hashable, Sendable {
     public var hlc: UInt64
     /// The node that took the command; 1 to 64 bytes.
     public var node: String
-    /// What the group had registered at that node then (`FirstHandTables.permissionBasis`): for another registration the
-    /// command was not meant.
+    /// A hash of what the group had registered at that node then.
     public var registrationHash: UInt64
 
     /// Puts the parts together.
@@ -54,14 +53,6 @@ public struct PermissionOperation: Hashable, Sendable {
         self.node = node
         self.registrationHash = registrationHash
     }
-
-    /// Whether it may travel: its texts are within `WireLimits`. Encoding one that may not traps.
-    public var isCarriable: Bool {
-        brokerName.utf8.count <= WireLimits.nameBytes && (1...WireLimits.nodeBytes).contains(node.utf8.count)
-    }
-
-    /// Bytes on the wire, exactly.
-    public var encodedSize: Int { WireSize.text(brokerName) + 17 + WireSize.text(node) }
 
     static let leastBytes = 20
 }

@@ -25,14 +25,14 @@ public struct ReplicaRecord: Hashable, Sendable {
     public var summary: RegistrationSummary
     /// When it was heard.
     public var hearing: ReportedHearing
-    /// Whether the image lacks write bits because of an operator's wipe. Only a handover of protocol version 6 carries it.
+    /// Whether the image lacks write bits because of an operator's wipe. Only a handover carries it.
     var isWiped = false
-    /// Where the witness probes it. Only item answers and handovers of protocol version 5 carry it.
+    /// Where the witness probes it. Only item answers and handovers carry it.
     package var probeTarget: ProbeEndpoint? {
         get { extras.probeTarget }
         set { extras.probeTarget = newValue }
     }
-    /// For how long it has been asked in vain. Only a handover of protocol version 7 carries this and `orderedTopics`.
+    /// For how long it has been asked in vain. Only a handover carries this and `orderedTopics`.
     package var silence: Duration? {
         get { extras.silence }
         set { extras.silence = newValue }
@@ -87,6 +87,8 @@ extension ProbeEndpoint: WireCodable {
     var isCarriable: Bool {
         address.port > 0 && !address.host.utf8.contains(UInt8(ascii: "%")) && IPAddress(host: address.host) != nil
     }
+
+    var ifCarriable: ProbeEndpoint? { isCarriable ? self : nil }
 
     var encodedSize: Int { WireSize.text(address.host) + WireSize.varint(UInt64(address.port)) + 1 }
 

@@ -4,8 +4,6 @@ import Basics
 
 extension GossipMessage {
     /// The sender's operation log has grown, so the receiver should read it. One byte set, which is not used.
-    ///
-    /// Releases up to 0.6.0 send none, and begin an exchange when they receive one.
     public struct Hint: Hashable, Sendable {
         /// Which set changed.
         public var set: ComparedSet

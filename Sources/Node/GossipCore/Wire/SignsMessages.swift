@@ -10,7 +10,7 @@ import Basics
 /// | varint | only with an unanswered question: milliseconds, rounded down |
 ///
 /// A node sends the age of the last heartbeat or answer as both ages, and the age of the last answer at the listen port as the
-/// silence. Only nodes of protocol version 3 distinguish the two ages and send unanswered questions.
+/// silence. The receiver ignores the second age and the unanswered question.
 public struct ReportedSigns: Hashable, Sendable {
     /// Since anything last came from its machine, at most; acknowledgements of its kernel count.
     public var machineAge: Duration
@@ -54,7 +54,7 @@ public struct SignsReport: Hashable, Sendable {
 }
 
 extension GossipMessage {
-    /// Asks what a node notices of replicas that are quiet at the sender. Protocol version 3.
+    /// Asks what a node notices of replicas that are quiet at the sender.
     ///
     /// | bytes | meaning |
     /// |---|---|
@@ -73,7 +73,7 @@ extension GossipMessage {
         }
     }
 
-    /// What the sender notices of the replicas asked about, first-hand only. Protocol version 3.
+    /// What the sender notices of the replicas asked about, first-hand only.
     ///
     /// | bytes | meaning |
     /// |---|---|

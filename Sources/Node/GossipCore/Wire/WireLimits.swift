@@ -29,8 +29,8 @@ public enum WireLimits {
     public static let requestedItems = 256
     /// Tombstones in one frame: 32 bytes each at the most.
     public static let tombstones = 1_024
-    /// Entries of one snapshot frame; with 60 bytes or more each it is the frame that ends first.
-    public static let snapshotEntries = 1_024
+    /// Entries of one handover frame; with 60 bytes or more each it is the frame that ends first.
+    public static let handoverEntries = 1_024
     /// Operations of each sort in one frame.
     public static let operations = 1_024
     /// Bytes of one replica's registration image: as much as a registration's body may inflate to.

@@ -108,7 +108,6 @@ extension NameServer {
     public mutating func change(_ new: NameServerLimits) {
         registry.limits.topics = new.topics
         registry.limits.brokers = new.brokers
-        registry.limits.routeCacheBytes = new.routeCacheBytes
         (registry.limits.clientLookups, callers.limits) = (new.clientLookups, .init(new))
     }
 

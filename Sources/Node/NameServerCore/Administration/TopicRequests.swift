@@ -43,26 +43,9 @@ extension NameServer {
         var count = 0
         if let name = header.string("brokerName") {
             registrations.completeSteps(of: name, &registry, &directives)
-            if let basis = permissionBasis(ofGroup: name) {
-                directives.append(.firstHand(.wrote(.writePermission(broker: name, grants: grants, basis: basis))))
-            }
-            count = registry.setWritePermission(of: name, grants: grants, from: nil, arrival, &directives)
+            count = registry.setWritePermission(of: name, grants: grants, arrival, &directives)
             if count > 0 || grants && remembers(group: name) { topicScan.noteOrder(for: name, isWipe: !grants) }
         }
         output.answer(arrival, fields: .one(grants ? "addTopicCount" : "wipeTopicCount", "\(count)"))
-    }
-
-    /// Wipes or grants a group's write permission, as done at another node. Nothing happens when the group is neither
-    /// first-hand nor learned.
-    ///
-    /// - Parameter origin: the node that took the request, for the event.
-    public mutating func applyWritePermission(
-        broker: String, grants: Bool, origin: String, now: Instant, wallTime: WallTime,
-        directives: inout [Directive]
-    ) {
-        registrations.completeSteps(of: broker, &registry, &directives)
-        let count = registry.setWritePermission(
-            of: broker, grants: grants, from: origin, Arrival(now: now, wallTime: wallTime), &directives)
-        if count > 0 { topicScan.noteOrder(for: broker, isWipe: !grants) }
     }
 }

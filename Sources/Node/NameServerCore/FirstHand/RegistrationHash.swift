@@ -50,10 +50,6 @@ public struct ImageTopic: Hashable, Sendable {
 
 /// What a replica registered of a static topic's logical queues.
 struct ImageMapping: Hashable, Sendable {
-    /// What an image with mappings counts for at least, which is more than a handover packs with other images. Releases before
-    /// gossip protocol 4 cannot read such an image, and would lose the others with it.
-    static let leastImageBytes = 64 << 10
-
     /// A `TopicQueueMappingInfo`.
     var json: [UInt8]
 

@@ -22,10 +22,6 @@ extension NameServer {
     /// Iterates over the topics only if something else has changed the group since the replica registered.
     public func summary(of replica: ReplicaToken) -> RegistrationSummary? { registry.summary(of: replica) }
 
-    /// An upper bound of the bytes that `encodeImages` writes for this replica. The sum is a bound for several replicas.
-    /// 0 when it has no first-hand entry.
-    public func imageSize(of replica: ReplicaToken) -> Int { registry.imageSize(of: replica) }
-
     /// Appends the registration images of the replicas, in this order, as one run (ImageCoding.swift). One without a
     /// first-hand entry has an empty image.
     public func encodeImages(of replicas: [ReplicaToken], into output: inout ByteWriter) {
@@ -154,11 +150,6 @@ extension NameServer {
 
     /// The number of learned replicas.
     public var learnedCount: Int { registry.learnedCount }
-
-    /// Identifies the registration to which a change of the group's write permission applies: a hash of the registration that
-    /// supplies its topics, with the DataVersion. It is equal on nodes that have the same registration. Nil without such a
-    /// registration, and without tracking.
-    public func permissionBasis(ofGroup name: String) -> UInt64? { registry.permissionBasis(ofGroup: name) }
 
     /// Applies the writes of other nodes. A write that changes no value logs no event. A value that would exceed
     /// `limits.keyValueBytes` is skipped, with an event.

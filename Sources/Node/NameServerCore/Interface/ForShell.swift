@@ -30,12 +30,6 @@ extension NameServer {
     /// Why a broker is suspect or unreachable, in words.
     public func silence(of id: BrokerID, _ now: Instant) -> String { registry.silence(of: id, now) }
 
-    /// Removes the first-hand entry of a replica that unregistered at another node after its last heartbeat here
-    /// (`applyUnregister`, gossip.md 2.9). Does nothing if there is no such entry.
-    public mutating func unregister(
-        _ replica: ReplicaToken, saidTo node: String, now: Instant, wallTime: WallTime, directives: inout [Directive]
-    ) { registry.unregister(replica, saidTo: node, now: now, wallTime: wallTime, directives: &directives) }
-
     /// Removes expired replicas (protocol.md 4.2) and outdated records, and updates the contested places.
     public mutating func scan(now: Instant, wallTime: WallTime, directives: inout [Directive]) {
         registry.scan(now: now, wallTime: wallTime, directives: &directives)

@@ -124,8 +124,7 @@ extension NameServer {
             clusters: registry.tables.groups.clusterCount, learned: learnedCount, held: liveness.leased,
             longestHold: liveness.oldestLease.map { now - $0 } ?? .zero, closing: liveness.inDoubt,
             aside: detector.excludedCount, contested: registry.contested.count,
-            pendingRegistrations: registrations.count, routeCacheBytes: 0,
-            routeCacheLimit: limits.routeCacheBytes, keyValueBytes: keyValues.byteCount,
+            pendingRegistrations: registrations.count, keyValueBytes: keyValues.byteCount,
             lastEvent: registry.events.lastSequence)
     }
 

@@ -55,8 +55,7 @@ extension BrokerRegistry {
     func imageSize(of replica: ReplicaToken) -> Int {
         guard let live = tables.live.inUse(replica), firstHand != nil else { return 0 }
         guard let image = tables.live[live].topics.image else { return RegistrationImage.countBytes }
-        return image.encodedBytes
-            + (image.mappings.isEmpty ? RegistrationImage.countBytes : ImageMapping.leastImageBytes)
+        return image.encodedBytes + RegistrationImage.countBytes
     }
 
     /// Appends the registration images of the replicas, in this order, as one run (ImageCoding.swift).

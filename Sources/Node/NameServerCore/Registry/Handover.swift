@@ -65,14 +65,8 @@ extension BrokerRegistry {
         let broker = served.summary.identity
         guard let id = brokerID(of: broker) else { return served }
         served.silentSince = detector.silentSince(id)
-        guard mayBeDead(id) else { return served }
-        // An older peer gets such a master, because a route with only the slave would take the master's address from running clients.
-        let hasLivingSlave = includedReplicas(of: broker.name).contains { $0.broker.map { !mayBeDead($0) } == true }
-        served.isWithheldFromOlderPeers = broker.id != 0 || !hasLivingSlave
         return detector.isGone(id) ? nil : served
     }
-
-    private func mayBeDead(_ id: BrokerID) -> Bool { detector.report(id).map { $0.state != .alive } ?? false }
 
     /// Appends the images of the replicas with these numbers, in this order, as one run (ImageCoding.swift).
     func encodeServedImages(of numbers: [UInt64], into output: inout ByteWriter) {

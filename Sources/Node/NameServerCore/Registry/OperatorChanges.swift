@@ -83,29 +83,4 @@ extension BrokerRegistry {
             "topic \(text) added to \(changed) broker groups by request", arrival,
             &directives)
     }
-
-    func permissionBasis(ofGroup name: String) -> UInt64? {
-        guard let hash = imageHash else { return nil }
-        let registration: (hash: UInt64, version: RegistrationVersion)
-        let group = name.withBytes {
-            ShownGroup(firstHand: tables.group(named: $0), learned: learnedTable.group(named: $0))
-        }
-        if !isMasterLearned(group), let live = group.firstHand.flatMap({ tables.topicSource(of: $0) }) {
-            let version = tables.live[live].applied.dataVersion
-            registration = (
-                firstHand?.registrationHash(of: live, tables) ?? 0,
-                RegistrationVersion(version)
-            )
-        } else if let learned = contributor(to: group) {
-            registration = (learnedTable[learned].learnedHash, learnedTable[learned].replica.summary.version)
-        } else {
-            return nil
-        }
-        var bytes = ByteWriter(capacity: 32)
-        bytes.append(bigEndian: registration.hash)
-        bytes.append(bigEndian: registration.version.stateVersion)
-        bytes.append(bigEndian: registration.version.timestamp)
-        bytes.append(bigEndian: registration.version.counter ?? .min)
-        return hash.hash(bytes.bytes)
-    }
 }

@@ -43,10 +43,8 @@ extension RouteTables {
 
 extension BrokerRegistry {
     /// Records an order, and applies it to the group's first-hand, learned and lapsed brokers. Returns the number of topics.
-    ///
-    /// - Parameter origin: the node from which the order was replicated; nil for a request.
     mutating func setWritePermission(
-        of name: String, grants: Bool, from origin: String?, _ arrival: Arrival, _ directives: inout [Directive]
+        of name: String, grants: Bool, _ arrival: Arrival, _ directives: inout [Directive]
     ) -> Int {
         forgetEndedOrders()
         let change: PermissionOrder.Change = grants ? .grant : .wipe
@@ -68,13 +66,12 @@ extension BrokerRegistry {
             firstHand?.markAdministered(id)
             if firstHand != nil { directives.append(.firstHand(.administered)) }
         }
-        let cause = origin.map { "replicated from \($0)" } ?? "by request"
         events.note(
             grants ? .writePermissionAdded : .writePermissionWiped, nil,
             grants
-                ? .permissionAdded(group: name, topics: count, origin: origin)
-                : .permissionWiped(group: name, topics: count, origin: origin),
-            "write permission \(grants ? "added" : "wiped") on \(count) topics of \(name) \(cause)", arrival,
+                ? .permissionAdded(group: name, topics: count)
+                : .permissionWiped(group: name, topics: count),
+            "write permission \(grants ? "added" : "wiped") on \(count) topics of \(name) by request", arrival,
             &directives)
         return count
     }
@@ -128,7 +125,7 @@ extension BrokerRegistry {
     }
 
     /// A learned master that registers here under the same DataVersion keeps the permissions that an operator has set, as it would
-    /// if this node had not restarted. A peer of an earlier release hands over only the permissions, so they also show the order.
+    /// if this node had not restarted. The handed-over permissions also show the order.
     mutating func inheritPermissions(of id: LearnedID, by step: RegistrationUnderWay) {
         let (group, identity) = (step.registration.names.group, learnedTable[id].identity)
         var order = tables.orders[identity.name] ?? PermissionOrder(grants: true)

@@ -41,7 +41,7 @@ enum StatusReport {
         json.member(
             "warnings",
             unlessEmpty: node.warnings.map {
-                NodeStatus.Warning(reason: $0.reason, text: $0.text, parameters: $0.statement?.parameters)
+                NodeStatus.Warning(reason: $0.reason, text: $0.text, parameters: $0.statement.parameters)
             })
         let groups = node.registry.masterless().map {
             NodeStatus.Masterless(

@@ -25,10 +25,6 @@ public struct TableFigures: Hashable, Sendable {
     public var contested: Int
     /// Registrations that are being decoded on another thread.
     public var pendingRegistrations: Int
-    /// Always 0: whole routes are no longer cached.
-    public var routeCacheBytes: Int
-    /// `NameServerLimits.routeCacheBytes`.
-    public var routeCacheLimit: Int
     /// Bytes of the key-value configuration.
     public var keyValueBytes: Int
     /// The last event's number.

@@ -10,11 +10,8 @@ public struct NodeWarning: Hashable, Sendable {
     public var reason: String
     /// The message for operators.
     public var text: String
-    /// The problem with its parameters; nil if a library user has made the warning.
-    package var statement: Statement?
-
-    /// Creates a warning.
-    public init(reason: String, text: String) { (self.reason, self.text) = (reason, text) }
+    /// The problem with its parameters.
+    package var statement: Statement
 
     package init(_ reason: WarningReason, _ statement: Statement) {
         (self.reason, text, self.statement) = (reason.rawValue, statement.sentence, statement)

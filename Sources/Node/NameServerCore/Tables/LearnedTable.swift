@@ -243,7 +243,7 @@ struct LearnedTable: ~Copyable {
             if let topic = topicNames.lookup(name) { mappings[topic] = mapping }
             imageBytes += mapping.encodedBytes
         }
-        if !mappings.isEmpty { imageBytes += ImageMapping.leastImageBytes }
+        if !mappings.isEmpty { imageBytes += RegistrationImage.countBytes }
         entries[id.index]?.places = places
         entries[id.index]?.mappings = mappings
         entries[id.index]?.imageBytes = imageBytes

@@ -38,9 +38,9 @@ public struct TableEvent: Hashable, Sendable {
         case autoDrained
         /// They offer it again.
         case autoUndrained
-        /// 205, or replicated.
+        /// 205.
         case writePermissionWiped
-        /// 327, or replicated.
+        /// 327.
         case writePermissionAdded
         /// 216.
         case topicDeleted

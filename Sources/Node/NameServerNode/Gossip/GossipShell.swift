@@ -51,7 +51,7 @@ final class GossipShell {
     private lazy var timer = platform.makeTimer { [weak self] in self?.wake() }
     private(set) lazy var discovery = options.discovery.map { PeerDiscovery($0, for: self) }
     /// As the failure detector last got it.
-    private var doubtingPeers = 0
+    private var connectedPeers = 0
     /// Frames that were not sent because the peer did not read.
     private(set) var droppedSends = 0
 
@@ -65,7 +65,6 @@ final class GossipShell {
         listed = Dictionary(zip(options.settings.peers, 0...)) { first, _ in first }
         var random = SeededGenerator(seed: options.seed)
         core = Gossip(options.settings, incarnation: random.next(), seed: random.next(), now: platform.now)
-        core.followNode()
     }
 
     /// Where the node listens for peers, with the port the system chose.
@@ -187,13 +186,12 @@ final class GossipShell {
 
     /// The tables dropped something learned, though gossip did not ask for it.
     func learnedDropped(_ replica: ReplicaIdentity, _ drop: LearnedDrop) {
-        hand { core, tables, now in
+        hand { core, _, now in
             switch drop {
             case .unregistered: core.saidGoodbye(replica, now: now)
             case .dead: core.learnedDied(replica, now: now)
             default: core.refusedToLearn(replica, now: now)
             }
-            if drop != .heardFirstHand, drop != .outranked { core.learnedLeft(replica, tables: tables) }
         }
     }
 
@@ -253,9 +251,9 @@ final class GossipShell {
 
     /// Does what the core has decided, in order. The node carries out what follows from that in the tables.
     func carryOut() {
-        if isScheduleDue, core.doubtingPeers != doubtingPeers {
-            doubtingPeers = core.doubtingPeers
-            node.detect(.connectedPeers(doubtingPeers))
+        if isScheduleDue, core.connectedPeers != connectedPeers {
+            connectedPeers = core.connectedPeers
+            node.detect(.connectedPeers(connectedPeers))
         }
         if isScheduleDue {
             let nodes = max(node.serving.listed.nodes.count + 1, discovery?.nodeCount ?? 0)
@@ -284,29 +282,18 @@ final class GossipShell {
                 if let host = connection.remote?.host { discovery.connected(from: host) }
             }
         case .forgotDeletions(let stamp): node.keyValues?.keep(forgotten: stamp)
-        case .ask, .bringBack, .giveUp, .hold, .putAside, .release: break  // Deprecated, and never sent.
         case .evidence(let replica, let evidence): node.detect(.broker(.firstHand(replica), .peer(evidence)))
         case .learnedEvidence(let replica, let evidence):
             if let id = node.core.brokerID(of: replica) { node.detect(.broker(id, .peer(evidence))) }
-        case .unregister(let replica, let peer):
-            node.core.unregister(
-                replica, saidTo: peer, now: now, wallTime: wallTime, directives: &node.directives)
         case .learn(let replicas, let images): learn(replicas, images: images, now, wallTime)
         case .extend(let identity, let until, let isProvisional):
             node.core.extendLearned(identity, usableUntil: until, isProvisional: isProvisional)
         case .forget(let identity, let cause):
             node.core.forgetLearned(
                 identity, cause: cause, now: now, wallTime: wallTime, directives: &node.directives)
-            core.learnedLeft(identity, tables: node.core)
         case .applyKeyValues(let operations):
             node.core.applyKeyValues(
                 operations, now: now, wallTime: wallTime, directives: &node.directives)
-        case .applyPermissions(let operations):
-            for operation in operations {
-                node.core.applyWritePermission(
-                    broker: operation.brokerName, grants: operation.grants, origin: operation.node, now: now,
-                    wallTime: wallTime, directives: &node.directives)
-            }
         }
     }
 

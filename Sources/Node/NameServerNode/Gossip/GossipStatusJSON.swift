@@ -21,7 +21,7 @@ extension GossipShell {
         json.member("label", settings.label)
         json.member("incarnation", hexadecimal(core.incarnation))
         if let keyring = options.keyring { json.member("keys", keyring.all.map(\.id)) }
-        json.member("protocol", GossipFrame.version)
+        json.member("protocol", GossipFrame.newestVersion)
         json.member("uptimeMillis", status.uptime.wholeMilliseconds)
         json.member("warmUpLeftMillis", node.core.serving.startTimeLeft(now: now)?.wholeMilliseconds)
         json.member("localHealth", status.localHealth)
@@ -143,7 +143,6 @@ extension GossipShell {
                 json, sign in
                 json.object { json in
                     json.member("node", sign.0)
-                    json.member("machineAgeMillis", sign.1.wholeMilliseconds)
                     json.member("processAgeMillis", sign.1.wholeMilliseconds)
                     json.member("saysGone", sign.1 >= node.core.detector.timeouts.unreachable)
                 }

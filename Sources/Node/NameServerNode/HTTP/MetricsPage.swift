@@ -163,12 +163,6 @@ extension HTTPShell {
         text.single(
             "hearsay_pending_registrations", .gauge, figures.pendingRegistrations,
             "Large registrations that are being decoded.")
-        text.single(
-            "rocketmq_namesrv_route_cache_bytes", .gauge, figures.routeCacheBytes,
-            "Deprecated, and always 0: whole routes are no longer cached.")
-        text.single(
-            "hearsay_route_cache_limit_bytes", .gauge, figures.routeCacheLimit,
-            "Deprecated: the value of limits.routeCacheBytes.")
         text.single("hearsay_key_value_bytes", .gauge, figures.keyValueBytes, "Bytes of the key-value configuration.")
         text.single(
             "hearsay_storage_failing", .gauge,

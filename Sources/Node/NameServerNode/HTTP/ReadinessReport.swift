@@ -59,7 +59,6 @@ struct ReadinessReport {
             statement.values[.seconds] = obstacle.rest.inSeconds
         }
         var warning = NodeWarning(problem == .noBrokers ? .noBrokers : .notReady, statement)
-        // Commands of earlier releases put "NODE is not ready: " before the text.
         warning.text = obstacle.text
         return warning
     }

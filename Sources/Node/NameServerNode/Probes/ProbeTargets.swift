@@ -45,7 +45,7 @@ final class ProbeTargets {
         lookUpNext()
     }
 
-    /// A broker is learned. A peer of an earlier release reports no target.
+    /// A broker is learned. Its witness may report no target.
     func learned(_ broker: BrokerID, advertised: String, witnessed: ProbeTarget?) {
         node.detect(.broker(broker, .target(choose(for: broker, advertised: advertised, source: witnessed))))
         lookUpNext()

@@ -7,7 +7,7 @@ import Serving
 ///
 /// | file | content |
 /// |---|---|
-/// | kvConfig.json.brokers | `{"brokers":["a","b","c"]}`. An earlier release reads it too, and rejects any other key. |
+/// | kvConfig.json.brokers | `{"brokers":["a","b","c"]}`. Its reader rejects any other key. |
 /// | kvConfig.json.waits | `{"withoutMaster":["b"],"waitedMillis":{"c":12000}}`. It is first written when it has an entry. |
 ///
 /// Without the first file, a start is a first start. The second one only shortens waits, so it may be missing or outdated.

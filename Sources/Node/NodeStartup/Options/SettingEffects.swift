@@ -39,7 +39,6 @@ extension NodeSource {
         }
         switch key {
         case "brokers", "timings.routePoll": return "only Hearsay's stand-in brokers and clients use such settings"
-        case "limits.routeCacheBytes": return "whole routes are no longer cached"
         case "timings.scan": return isStock ? nil : "a broker is removed when its timeout ends, not at the next scan"
         case "nameserver.waitSecondsForService": return unless("needWaitForService")
         case "nameserver.shutdownWaitTimeSeconds": return unless("enableShutdownGracefully")
@@ -47,8 +46,7 @@ extension NodeSource {
         case "nodes.gossip", "timings.heartbeat": return mode == .off ? "gossip is off" : nil
         case _ where section == "gossip" && mode == .off: return "gossip is off"
         case "gossip.closeGrace", "gossip.witnesses": return mode == .observe ? "the gossip mode is observe" : nil
-        case "gossip.replicate", "gossip.applyUnregister":
-            return mode == .replicate ? nil : "the gossip mode is not replicate"
+        case "gossip.replicate": return mode == .replicate ? nil : "the gossip mode is not replicate"
         case "gossip.portOffset":
             let isUsed = cluster.nodes.contains {
                 $0.gossip == NodeConfiguration.defaultGossip(besides: $0.listen, offset: cluster.gossip.portOffset)

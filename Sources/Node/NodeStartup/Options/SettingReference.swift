@@ -93,7 +93,6 @@ package struct SettingReference {
         "limits.unsentBytes": .init("Unsent responses per client. 1MiB to 1GiB, not less than `frameBytes`"),
         "limits.topics": .init("Topics in the tables. 1 to 10000000"),
         "limits.brokers": .init("Masters and slaves in the tables. 1 to 1000000"),
-        "limits.routeCacheBytes": .init("Without effect: whole routes are no longer cached. 0B to 4GiB"),
         "limits.clientLookups": .init(
             "Remembered pairs of connection and topic, for `clients` and `drain --wait`. 64 to 16000000"),
         "gossip.mode": .init(
@@ -131,12 +130,7 @@ package struct SettingReference {
             "`host:port`: every address of this DNS name is also a peer. It is resolved every 30 s. "
                 + "A disconnected peer whose address has left it is forgotten"),
         "gossip.replicate": .init(
-            "What mode `replicate` copies besides registrations: `kv` (key-values), `perm` (write permissions)"),
-        "gossip.applyUnregister": .init(
-            """
-            In mode `replicate`, remove a broker that unregistered at another node. Anyone may unregister a broker, \
-            so this also spreads a malicious request
-            """),
+            "What mode `replicate` copies besides registrations: `kv` (key-values)"),
         "gossip.witnesses": .init(
             """
             How many peers must have received a heartbeat to keep a broker. More than 1 protects against one faulty \

@@ -22,7 +22,7 @@ extension AdminCommand.KeyValues {
                 """)
         @Option(
             parsing: .list,
-            help: "Only these namespaces. Needed for Apache's NameServers and release 0.1.0, which cannot list them.")
+            help: "Only these namespaces. Needed for Apache's NameServers, which cannot list them.")
         var namespace: String?
         @OptionGroup var admin: AdminOptions
 

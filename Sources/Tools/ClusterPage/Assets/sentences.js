@@ -25,7 +25,7 @@ const problemOf = (line) => {
   return headline === line.headline ? undefined : headline;
 };
 
-/// The `headline` of a line of `/page/events`, and its `logLine` if that adds something. An event of an older node has no
+/// The `headline` of a line of `/page/events`, and its `logLine` if that adds something. A stored event may have no
 /// parameters, and one of a newer node may have no template: both stay English.
 export const event = (line) => {
   const english = { headline: line.headline, lang: "en" };

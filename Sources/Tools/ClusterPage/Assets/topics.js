@@ -21,7 +21,7 @@ const markChosen = () => {
   }
 };
 
-/// Why a topic has no route, or queues that are not writable, as zero or one paragraph. Older nodes report obstacles only in English.
+/// Why a topic has no route, or queues that are not writable, as zero or one paragraph. An obstacle without a template stays English.
 const causeParts = (cause) => {
   if (!hasText(`topicCause.${cause?.state}`) || (cause.state === "writable" && !cause.obstacleCount)) return [];
   const obstacles = cause.obstacles.map(({ kind, broker, text }) =>
@@ -101,7 +101,7 @@ const answerParts = ({ queues, cause, code, error }) => {
 const routeParts = (answers) => {
   const groups = new Map();
   for (const { node, ...answer } of answers) {
-    // Nodes record one removal at slightly different times, and older nodes explain less.
+    // Nodes record one removal at slightly different times.
     const key = JSON.stringify({ ...answer, cause: answer.queues ? answer.cause?.obstacles.map(({ broker, kind }) => [broker, kind]).join() || undefined : [answer.cause?.state, answer.cause?.broker] });
     if (!groups.has(key)) groups.set(key, { answer, nodes: [] });
     groups.get(key).nodes.push(node);

@@ -21,7 +21,7 @@ export const take = ({ verdict: { level, cause, causeCount }, nodes, brokers }, 
   show("good", "✓", t(nodes.length === 1 ? "verdict.single" : "verdict.agree", values));
 };
 
-/// Shows how many of the topics that clients ask for work. Nodes of earlier releases do not report that.
+/// Shows how many of the topics that clients ask for work.
 export const showTopics = ([count, healthy] = []) => {
   find("in-use").hidden = count === undefined;
   mark(find("in-use-text"), "class", healthy < count && "bad");

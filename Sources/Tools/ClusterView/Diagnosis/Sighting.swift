@@ -20,7 +20,7 @@ struct Sighting: Sendable {
     var node: String
     var kind: Kind
     var cluster: String?
-    /// Nil if an event of an earlier release does not give it.
+    /// Nil if its event does not give it.
     var address: String?
     /// Since its last heartbeat. For `dropped` and `unregistered`, since the removal.
     var age: Int64 = 0
@@ -106,12 +106,7 @@ extension NodeReading {
 
     private func entries(of status: NodeStatus, _ events: [ReplicaKey: [NodeEvent]]) -> [ReplicaKey: [Sighting]] {
         let failed = obstacles.filter { [.excluded, .masterFailed, .autoDrained].contains($0.obstacle) }
-        var unanswering = Dictionary(failed.map { ($0.broker, $0.obstacle) }) { first, _ in first }
-        // After a restart, 0.8.0 calls a failed port unprobed. If a drain hides the obstacle, only the outage shows the failure.
-        for outage in status.topics?.outages ?? [] where outage.problem.problem == .unreachableTopics {
-            let isUnprobed = status.brokers.contains { $0.name == outage.broker && $0.id == 0 && $0.unprobed == true }
-            if isUnprobed, unanswering[outage.broker] == nil { unanswering[outage.broker] = .masterFailed }
-        }
+        let unanswering = Dictionary(failed.map { ($0.broker, $0.obstacle) }) { first, _ in first }
         var all: [ReplicaKey: [Sighting]] = [:]
         for entry in status.brokers {
             let key = ReplicaKey(name: entry.name, id: entry.id)

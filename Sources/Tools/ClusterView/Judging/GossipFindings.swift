@@ -34,7 +34,7 @@ extension ClusterComparison {
             }
             return ClusterDifference(
                 kind: key.kind, subject: key.subject, broker: finding.divergence.broker, here: here, there: there,
-                sinceMillis: finding.since, text: finding.divergence.safeText, advice: advice,
+                sinceMillis: finding.since, text: finding.divergence.text, advice: advice,
                 isReportedByNodes: true, cause: isMissed ? .noHeartbeats : nil, statement: finding.divergence.statement)
         }
     }

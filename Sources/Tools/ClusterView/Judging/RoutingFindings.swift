@@ -88,14 +88,8 @@ extension ClusterJudgement {
 
     private func brokenOrder(of topic: String, lacking groups: [String], blaming blamed: BrokenPart?) -> ClusterFinding
     {
-        var finding = ClusterFinding(
+        ClusterFinding(
             Statement(.orderedTopic, topic, [.brokers: groups.listed]), noun: "topic", members: groups, blaming: blamed)
-        // Nodes of earlier releases do not report this as an outage.
-        let earlier = readings.compactMap(\.status).filter { $0.topics?.deleted == nil }
-        if earlier.contains(where: { $0.topics?.inUse.contains(TopicReport.key(topic.utf8)) != false }) {
-            finding.level = .critical
-        }
-        return finding
     }
 
     private static func missingTopics(_ statuses: [NodeStatus]) -> [ClusterFinding] {

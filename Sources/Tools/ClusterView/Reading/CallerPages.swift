@@ -6,7 +6,7 @@ extension ClusterClient {
     /// Enough for the largest limits of a node. It ends the reading of a server that never sends a last page.
     private static let pageLimit = 20_000
 
-    /// Reads a node's callers page by page, so that it serves lookups in between. Nodes of earlier releases send a single page.
+    /// Reads a node's callers page by page, so that it serves lookups in between.
     ///
     /// - Parameters:
     ///   - withUnasked: whether the topics that nobody has asked for are needed.

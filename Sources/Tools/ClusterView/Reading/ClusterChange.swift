@@ -8,8 +8,7 @@ import Remoting
 package enum ClusterChange: String, Sendable {
     case drains
     case keyValues = "kv"
-    case permissions = "perm"
-    /// Gossip never copies it: a setting, or the deletion of a topic.
+    /// Gossip never copies it: a setting, a write permission, or the deletion of a topic.
     case local
 
     /// The narrowest kind that covers all of these requests; nil if they only read.
@@ -24,7 +23,6 @@ package enum ClusterChange: String, Sendable {
         case RequestCode.getKVConfig, RequestCode.getKVListByNamespace, RequestCode.getNameServerConfig: nil
         case RequestCode.putKVConfig, RequestCode.deleteKVConfig:
             request["namespace"] == DrainMark.namespace ? .drains : .keyValues
-        case RequestCode.wipeWritePermOfBroker, RequestCode.addWritePermOfBroker: .permissions
         default: .local
         }
     }

@@ -6,13 +6,11 @@ extension Introduction {
     /// Whether it lists exactly these addresses.
     package func lists(_ addresses: [Address]) -> Bool { Set(nodeList ?? []) == Set(addresses.map(\.description)) }
 
-    var names: [String] { nodeNames ?? [node] + (peers ?? []).map(\.name) }
-
     func isSame(as other: Introduction?) -> Bool { node == other?.node && incarnation == other?.incarnation }
 
     func peer(_ name: String) -> GossipReport.Peer? { peers?.first { $0.name == name } }
 
-    func address(of name: String) -> String? { zip(nodeNames ?? [], nodeList ?? []).first { $0.0 == name }?.1 }
+    func address(of name: String) -> String? { zip(nodeNames, nodeList ?? []).first { $0.0 == name }?.1 }
 }
 
 /// Decides which nodes a command uses, and which it leaves out, from what the nodes say about themselves. It has no IO.
@@ -66,7 +64,7 @@ package struct Membership {
         func isIPv6(_ node: Node) -> Bool { node.address.host.contains(":") }
         let usesIPv6 = !found.contains { !isIPv6($0) && $0.failure == nil }
         let (answered, listed) = (
-            found.compactMap(\.introduction?.node), found.flatMap { $0.introduction?.names ?? [] }
+            found.compactMap(\.introduction?.node), found.flatMap { $0.introduction?.nodeNames ?? [] }
         )
         let hasAll = !listed.isEmpty && listed.allSatisfy(answered.contains)
         var kept: [Node] = []
@@ -83,11 +81,11 @@ package struct Membership {
     package var leftOut: [LeftOut] {
         var covered = Set(nodes.map { $0.introduction?.node ?? $0.name })
         var result: [LeftOut] = []
-        for reporter in reporters where reporter.nodeNames != nil || reporter.names.count > nodes.count {
+        for reporter in reporters {
             // A node that lists no nodes does not know the name that others have for it.
             let unidentified = Set(
-                nodes.filter { !reporter.names.contains($0.introduction?.node ?? "") }.map(\.address.description))
-            for name in reporter.names where covered.insert(name).inserted {
+                nodes.filter { !reporter.nodeNames.contains($0.introduction?.node ?? "") }.map(\.address.description))
+            for name in reporter.nodeNames where covered.insert(name).inserted {
                 let address = reporter.address(of: name)
                 if let address, unidentified.contains(address) { continue }
                 let mode = reporters.compactMap { $0.peer(name) }.first { $0.connected == true }?.mode

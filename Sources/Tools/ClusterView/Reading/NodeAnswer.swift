@@ -51,7 +51,7 @@ public struct NodeAnswer<Content: Decodable & Sendable>: Sendable {
         switch result {
         case .failure(let error): (problem, isAnswered) = ("it does not answer: \(error)", false)
         case .success(let answer) where answer.code == ResponseCode.requestCodeNotSupported:
-            problem = "it is Apache's NameServer or an older Hearsay, which cannot do this"
+            problem = "it is Apache's NameServer, which cannot do this"
         case .success(let answer) where answer.code != ResponseCode.success:
             problem = "code \(answer.code): \(answer.remark ?? "no reason given")"
         case .success:

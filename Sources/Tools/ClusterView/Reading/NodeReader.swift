@@ -172,7 +172,7 @@ extension NodeReading {
             status = result.document(NodeStatus.self)
             (software, isApache) = (status?.software ?? software, answer.code == ResponseCode.requestCodeNotSupported)
             if isDenied { (error, failure) = ("it refuses its status: \(refusal)", .nodeDenies) }
-            if status == nil, result.body != nil { notes.append("its status cannot be read") }
+            if status == nil, result.body != nil { notes.append("its status cannot be read; upgrade this node") }
         case RequestCode.getGossipStatus: gossip = result.document(GossipReport.self)
         case RequestCode.getAllKVConfig:
             keyValues = result.body.flatMap { try? KVConfigFile(decoding: $0) }?.configTable

@@ -151,18 +151,8 @@ public struct NodeReading: Sendable {
         return max(0, status.wallMillis - event.wallMillis)
     }
 
-    /// The groups that take no sends, as far as the node gives a reason. Earlier releases give only some reasons, and report a
-    /// master that is cut from them as drained automatically.
-    package var obstacles: [GroupObstacle] {
-        guard let status, status.obstacles == nil else { return status?.obstacles ?? [] }
-        let silent = (status.autoDrained ?? []).filter {
-            ![.protected, .learned].contains(gossip?.broker($0, id: 0)?.source)
-        }
-        let lists: [(SendObstacle, [String]?)] = [
-            (.wiped, status.wiped), (.drained, status.drained?.map(\.name)), (.autoDrained, silent),
-        ]
-        return lists.flatMap { obstacle, groups in (groups ?? []).map { GroupObstacle($0, obstacle) } }
-    }
+    /// The groups that take no sends.
+    package var obstacles: [GroupObstacle] { status?.obstacles ?? [] }
 
     func obstacle(of group: String) -> SendObstacle? { obstacles.first { $0.broker == group }?.obstacle }
 

@@ -17,11 +17,11 @@ public struct ClusterHistory: Sendable, Encodable {
         public var id: Int64?
         /// One line for people.
         public var text: String
-        /// The kind of problem or of divergence that began or ended; nil for other events, and from older nodes.
+        /// The kind of problem or of divergence that began or ended; nil for other events, and in stored events that lack it.
         package var cause: EventCause?
-        /// The peer, view or topic that it is about; otherwise nil, and from older nodes.
+        /// The peer, view or topic that it is about; otherwise nil, and in stored events that lack it.
         public var subject: String?
-        /// The names and numbers in `text`; nil from older nodes.
+        /// The names and numbers in `text`; nil in stored events that lack it.
         package var parameters: [String: String]?
     }
 

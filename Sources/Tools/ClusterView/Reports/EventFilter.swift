@@ -53,7 +53,7 @@ struct EventFilter: Sendable {
                     continue
                 }
                 if event.kind == .healed, recorded.cause == nil, let cause = event.cause, cause != .content {
-                    // Released nodes also record this while the partition lasts. It is true only from the affected node,
+                    // Stored histories also have this while the partition lasts. It is true only from the affected node,
                     // and only if that node has not just removed the broker.
                     if cause != .lateHere || isNear(Self.removals) { continue }
                 }
@@ -130,7 +130,7 @@ extension ClusterHistory.Event {
     /// `broker-a:0`, `broker-a`, or the subject of an event that is not about a broker.
     var member: String? { broker.map { name in id.map { "\(name):\($0)" } ?? name } ?? subject }
 
-    /// The event with `cause` and `subject`. Released nodes do not record them, so they are read from those nodes' fixed texts.
+    /// The event with `cause` and `subject`. Stored events may lack them; then they are read from the fixed texts.
     var withCause: ClusterHistory.Event {
         guard cause == nil, let label = member, kind == .diverged || kind == .healed else { return self }
         func part(after start: String, before end: String) -> String? {

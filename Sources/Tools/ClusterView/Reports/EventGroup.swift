@@ -44,7 +44,7 @@ public struct EventGroup: Hashable, Sendable, Encodable {
     public var headline: String
     /// The list behind the line: everything that it is about, sorted. Empty if the line is about the nodes themselves.
     public var members: [String]
-    /// The names and numbers in `headline`; nil if it is about several members, and from older nodes.
+    /// The names and numbers in `headline`; nil if it is about several members, and for stored events that lack them.
     package var parameters: [String: String]?
 }
 

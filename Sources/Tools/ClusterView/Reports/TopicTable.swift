@@ -167,7 +167,6 @@ package struct TopicTable: Encodable, Sendable {
 
     private var batch: Range<Int> { done..<min(topics.count, done + Self.batchSize) }
 
-    /// Each explanation precedes its lookup, so that a node of an earlier release does not count the connection as a client.
     package var nextRequests: [RemotingCommand] {
         topics[batch].flatMap { row in
             let lookup = RemotingCommand(inspectingRouteOf: row.name)

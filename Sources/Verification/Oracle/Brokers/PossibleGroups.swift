@@ -84,17 +84,6 @@ struct PossibleGroups {
         all = Array(different.prefix(PossibleGroups.limit))
     }
 
-    /// `applyUnregister`: who said goodbye to another node since it was heard here may have gone.
-    mutating func mayHaveLeft(by hearsay: Hearsay, at now: Instant) {
-        guard let places = hearsay.goodbyes[name]?.keys.sorted() else { return }
-        for place in places {
-            let hasLeft = { [name] (group: BrokerGroup) in
-                group.live[place].map { hearsay.hasLeft(place, of: name, within: now - $0.heardAt) } ?? false
-            }
-            if all.contains(where: hasLeft) { mayChange { if hasLeft($0) { $0.remove(place) } } }
-        }
-    }
-
     // MARK: Time
 
     /// Brings the states up to the moment: who is silent for too long has gone, or may have.

@@ -92,7 +92,6 @@ public final class Cluster {
             stranger = Stranger(on: makeHost("stranger", "10.8.0.1", &random), seed: random.next())
         }
         if options.traits.contains(.tampering) { tamperer = Tamperer(self) }
-        if options.traits.contains(.olderNode) { world.translateGossip = options.asSpoken }
     }
 
     private func makeHost(_ name: String, _ ip: String, _ random: inout SeededGenerator) -> Host {

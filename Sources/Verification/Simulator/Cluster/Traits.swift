@@ -15,7 +15,7 @@ public enum Trait: String, CaseIterable, Sendable {
     case supportActingMaster, orderMessageEnable, returnOrderTopicConfigToBroker, enableAllTopicList, enableTopicList
     case deleteTopicWithBrokerRegistration, notifyMinBrokerIdChanged, needWaitForService
     // Ours.
-    case replicateKeyValues, replicatePermissions, twoWitnesses, applyUnregister, gateUnknownTopics
+    case replicateKeyValues, twoWitnesses, gateUnknownTopics
     /// A limit so low that registrations of fifty topics count as large.
     case tightLimits
     /// Nodes list no peers, and find them under one name.
@@ -28,8 +28,6 @@ public enum Trait: String, CaseIterable, Sendable {
     case drills
     /// A nomad brings hundreds of brokers along for a while.
     case crowds
-    /// One node speaks an older protocol of gossip with the others.
-    case olderNode
     /// See `Visit`, `Mistake` and `Tampering`.
     case strangers, mistakes, tampering
     /// Nodes store what requests change of their settings, or know that they cannot.
@@ -82,7 +80,7 @@ public enum Trait: String, CaseIterable, Sendable {
 
     /// Only one world in six has any of these, and then each with even chances.
     private static let odd: Set<Trait> = [
-        .drills, .crowds, .olderNode, .strangers, .mistakes, .tampering, .storedSettings, .refusals, .accounts,
+        .drills, .crowds, .strangers, .mistakes, .tampering, .storedSettings, .refusals, .accounts,
     ]
 
     /// Whether it is one of those.
@@ -98,7 +96,7 @@ public enum Trait: String, CaseIterable, Sendable {
     /// Those that change a setting of the nodes.
     fileprivate static let settings = Set(
         properties.map(\.trait) + [
-            .replicateKeyValues, .replicatePermissions, .twoWitnesses, .applyUnregister, .gateUnknownTopics,
+            .replicateKeyValues, .twoWitnesses, .gateUnknownTopics,
             .tightLimits, .discovery, .storedSettings, .refusals, .noProbes, .views, .drainAfter,
         ])
 
@@ -113,6 +111,13 @@ public enum Trait: String, CaseIterable, Sendable {
         default: 2
         }
     }
+
+    /// Draws whether a world has it. Tests name seeds for the worlds that they give, so each trait keeps its place in the sequence
+    /// of draws, and three places are unused.
+    fileprivate func draw(oneIn rarity: Int, _ random: inout SeededGenerator) -> Bool {
+        if [.twoWitnesses, .gateUnknownTopics, .strangers].contains(self) { _ = random.next() }
+        return random.below(rarity) == 0
+    }
 }
 
 extension ClusterOptions {
@@ -120,12 +125,12 @@ extension ClusterOptions {
     public mutating func drawWorld() {
         var random = SeededGenerator(seed: seed ^ 0x57_4F52_4C44)
         let last = Trait.routing + Trait.surroundings
-        traits = Set(Trait.allCases.filter { !$0.isOdd && !last.contains($0) && random.below($0.rarity) == 0 })
+        traits = Set(Trait.allCases.filter { !$0.isOdd && !last.contains($0) && $0.draw(oneIn: $0.rarity, &random) })
         // Each piece of a table would delete the others.
         if traits.contains(.deleteTopicWithBrokerRegistration) { traits.remove(.split) }
         brokers = 3 + random.below(random.below(30) == 0 ? 58 : 4)
         nomads = 1 + random.below(4)
-        if random.below(6) == 0 { traits.formUnion(Trait.allCases.filter { $0.isOdd && random.below(2) == 0 }) }
+        if random.below(6) == 0 { traits.formUnion(Trait.allCases.filter { $0.isOdd && $0.draw(oneIn: 2, &random) }) }
         traits.formUnion(last.filter { random.below($0.rarity) == 0 })
         if traits.contains(.noProbes) { traits.remove(.drainAfter) }
         // Nodes with `refusals` allow two clusters, and the nomads use both.
@@ -176,9 +181,7 @@ extension ClusterOptions {
         }
         if traits.contains(.twoWitnesses) { setup.gossip.witnesses = 2 }
         setup.gossip.gateUnknownTopics = traits.contains(.gateUnknownTopics)
-        setup.gossip.applyUnregister = traits.contains(.applyUnregister)
         if traits.contains(.replicateKeyValues) { setup.gossip.replicate.insert(.kv) }
-        if traits.contains(.replicatePermissions) { setup.gossip.replicate.insert(.perm) }
     }
 
     /// Applies the traits that no setting can express.

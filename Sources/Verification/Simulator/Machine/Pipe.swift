@@ -29,7 +29,6 @@ final class Pipe: EventTarget {
     private let world: World
     private var segments: [Segment] = []
     private var head = 0
-    private var hasSent = false
     /// Bytes sent and not yet read by the other end's process.
     private var bytesInside = 0
     private var lastArrival: Int64 = 0
@@ -90,10 +89,6 @@ final class Pipe: EventTarget {
     }
 
     func send(_ bytes: UnsafeRawBufferPointer) {
-        if carriesGossip, !hasSent, let translate = world.translateGossip {
-            hasSent = true
-            return translate(bytes, from.platform.host, to.platform.host).withUnsafeBytes { send($0) }
-        }
         bytesInside += bytes.count
         if carriesGossip, world.onGossipFrame != nil { show(bytes) }
         let conditions = link.conditions

@@ -153,7 +153,7 @@ final class Tamperer: Invariant {
     }
 
     private func deeds(on key: String) -> [Operator.Deed] {
-        cluster.administrator.deeds.filter { $0.command.subject == .key("\(Tampering.namespace)/\(key)") }
+        cluster.administrator.deeds.filter { $0.command.subject == "\(Tampering.namespace)/\(key)" }
     }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {

@@ -17,7 +17,7 @@ extension FaultScenario {
         FaultScenario(
             number: 19, name: "half-done-commands",
             title: "WIPE_WRITE_PERM reaches 2 of 3 nodes; a key-value write reaches 1 of 3",
-            limits: "does not cover replicate: [kv, perm], or a node that returns after 8 days",
+            limits: "does not cover replicate: [kv], or a node that returns after 8 days",
             script: halfDoneCommands),
         FaultScenario(
             number: 20, name: "new-master",

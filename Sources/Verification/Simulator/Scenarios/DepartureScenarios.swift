@@ -15,7 +15,7 @@ extension FaultScenario {
             script: isolatedNode),
         FaultScenario(
             number: 10, name: "lost-goodbye", title: "UNREGISTER_BROKER reaches one node only",
-            limits: "without applyUnregister: the other two nodes keep their entries until these expire",
+            limits: "the other two nodes keep their entries until these expire",
             script: lostGoodbye),
         FaultScenario(
             number: 11, name: "racing-goodbye",

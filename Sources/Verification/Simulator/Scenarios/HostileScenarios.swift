@@ -234,7 +234,7 @@ extension FaultScenario {
         run.add(stage.finish(detectedFrom: 100))
     }
 
-    /// A peer that speaks versions 1 and 2 and puts a frame of version 2 after each of version 1.
+    /// A peer that speaks one more version, and puts a frame of that version after each of its own.
     private static func laterVersion(_ run: ScenarioRun) {
         guard run.gossips else { return }
         var later: ScriptedPeer!
@@ -243,9 +243,9 @@ extension FaultScenario {
             prepare: { cluster in
                 cluster.nodes[3].adjust = { $0.gossip = nil }
                 var words = hello("ns-4", in: run)
-                words.protocols = 1...2
+                words.protocols = 1...GossipFrame.newestVersion + 1
                 later = ScriptedPeer(on: cluster.nodes[3].host, hello: words, seed: 6)
-                later.afterEach = [0, 0, 0, 12, 2, 200, 7, 9, 1, 2, 3, 4]
+                later.afterEach = [0, 0, 0, 12, GossipFrame.newestVersion + 1, 200, 7, 9, 1, 2, 3, 4]
                 later.listen()
             })
         stage.run(until: 160)

@@ -28,8 +28,6 @@ public final class World {
     public var onMirrorDifference: ((Host, String) -> Void)?
     /// Hears every gossip frame as it is sent, with its sender and its receiver.
     var onGossipFrame: ((Host, Host, UnsafeRawBufferPointer) -> Void)?
-    /// Changes the first bytes that go over a connection of gossip.
-    var translateGossip: ((UnsafeRawBufferPointer, _ from: Host, _ to: Host) -> [UInt8])?
     /// Gossip that was delivered since this was last emptied, by the hosts' numbers; noted only while somebody hears frames.
     var gossipArrivals: [(from: Int, to: Int)] = []
     /// The IP address that bytes were last delivered from.

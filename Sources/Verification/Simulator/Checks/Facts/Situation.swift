@@ -122,16 +122,15 @@ struct Situation {
     /// Whether the operator has written a drain mark for the group. Invariant 24 checks that its deletion arrives.
     var wasDrained: Bool {
         let key = "\(DrainMark.namespace)/\(broker.replica.name)"
-        return cluster.administrator.deeds.contains { $0.command.subject == .key(key) }
+        return cluster.administrator.deeds.contains { $0.command.subject == key }
     }
 
-    /// A registration ends a command if the broker has left all nodes since, or its connection to this one has closed. Where
-    /// permissions are replicated, only a close by a restart counts.
+    /// A registration ends a command if the broker has left all nodes since, or its connection to this one has closed.
     private func hasEnded(_ command: Int64) -> Bool {
         if let left = cluster.truth.leftAt[broker.index], command < left, left < wire.registeredAt ?? 0 { return true }
         guard let (at, after) = wire.reconnection else { return false }
         return max(command, after) < broker.startedAt && broker.startedAt < at
-            || command < after && node.startedWith?.gossip?.settings.replicatesPermissions != true
+            || command < after
     }
 
     /// Whether a command at any node can have given the group these queues, and the broker has not ended it.

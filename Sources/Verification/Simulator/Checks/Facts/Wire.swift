@@ -193,7 +193,7 @@ final class Wire {
                     onRefusalReport?(cluster.allBrokers[broker], cluster.nodes[node])
                 }
             }
-            guard kind == .item || kind == .handover || kind == .snapshotChunk else { continue }
+            guard kind == .item || kind == .handover else { continue }
             for record in (try? GossipMessage.decode(frame))?.copies ?? [] {
                 guard let broker = cluster.allBrokers.firstIndex(where: { $0.roles.contains(record.summary.identity) })
                 else { continue }
@@ -217,7 +217,6 @@ extension GossipMessage {
         switch self {
         case .item(let answer) where answer.image != nil: answer.entries.compactMap(\.record)
         case .handover(let answer): answer.entries.map(\.record)
-        case .snapshotChunk(let chunk): chunk.entries.map(\.record)
         default: []
         }
     }

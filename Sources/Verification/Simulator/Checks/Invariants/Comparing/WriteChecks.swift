@@ -13,18 +13,8 @@ final class WritesArrive: GossipCheck, Invariant {
     private var judged = 0
     /// Stamps come from wall clocks: once one has been far off, a later write may have an earlier stamp.
     private var areClocksRight = true
-    /// By deed.
-    private var circumstances: [Circumstances] = []
-
-    /// How things stood when a command was given.
-    private struct Circumstances {
-        /// What a permission was given to, at each node.
-        var bases: [UInt64?]
-        /// How often the nodes' sets had changed.
-        var setChanges: Int
-        /// How many deeds all nodes knew of: over those it wins whatever the clocks show.
-        var known: Int
-    }
+    /// By deed: how many deeds all nodes knew of when it was done. Over those it wins whatever the clocks show.
+    private var known: [Int] = []
 
     private static let patience: Int64 = 10_000_000_000
     /// How far a wall clock may be off.
@@ -45,34 +35,18 @@ final class WritesArrive: GossipCheck, Invariant {
         let isCalm =
             watch.calm.duration > Self.patience
             && watch.cluster.nodes.allSatisfy { watch.time - $0.startedAt > Self.patience }
-        circumstances.append(
-            Circumstances(
-                bases: bases(of: command), setChanges: watch.setChanges, known: isCalm && isAgreed(command) ? judged : 0
-            ))
+        known.append(isCalm && isAgreed(command) ? judged : 0)
     }
 
-    /// Whether all nodes must have the key's latest stamp. With an earlier release or an edited file they need not.
+    /// Whether all nodes must have the key's latest stamp. With an edited file they need not.
     private func isAgreed(_ command: OperatorCommand) -> Bool {
-        guard case .key(let key)? = command.subject else { return false }
-        if watch.cluster.options.olderNode == nil, watch.cluster.tamperer?.lastAt == nil { return true }
+        guard let key = command.subject else { return false }
+        if watch.cluster.tamperer?.lastAt == nil { return true }
         let place = OperatorCommand.place(of: key)
         let stamps = watch.cluster.nodes.map {
             $0.node?.inspectGossip { $0.inspectedStamps["\(place.namespace)/\(place.key)"] }
         }
         return Set(stamps).count == 1
-    }
-
-    private func bases(of command: OperatorCommand) -> [UInt64?] {
-        guard case .permission(let broker)? = command.subject else { return [] }
-        let master = watch.cluster.brokers.first { $0.replica.name == broker }
-        return watch.cluster.nodes.map { node in
-            node.node?.inspectTables { tables in
-                // The first registration after a closed connection replaces all permissions (gossip.md, 2.9).
-                let token = master.flatMap { tables.token(of: $0.replica) }
-                let isClosed = token.flatMap { tables.hearing(of: $0) }?.isConnected == false
-                return isClosed ? nil : tables.permissionBasis(ofGroup: broker)
-            }
-        }
     }
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
@@ -93,7 +67,7 @@ final class WritesArrive: GossipCheck, Invariant {
         let deed = deeds[number]
         guard deed.isAcknowledged, let subject = deed.command.subject else { return nil }
         // A value that has lost its stamp gives way only to a write that is later by the clocks.
-        if case .key = subject, let tampered = watch.cluster.tamperer?.lastAt,
+        if let tampered = watch.cluster.tamperer?.lastAt,
             !areClocksRight || deed.time - tampered <= 3 * Self.skew
         {
             return nil
@@ -104,16 +78,16 @@ final class WritesArrive: GossipCheck, Invariant {
             }
             // What was never answered may come into force at any time.
             guard other.isAcknowledged else { return false }
-            if place < circumstances[number].known { return true }
+            if place < known[number] { return true }
             return areClocksRight && deed.time - other.time > 3 * Self.skew
         }
-        guard isLatest, let node = watch.cluster.nodes.first(where: { lacks($0, deed, circumstances[number]) }) else {
+        guard isLatest, let node = watch.cluster.nodes.first(where: { lacks($0, deed) }) else {
             return nil
         }
         return "\(node.host.name) lacks \(deed.command) of \(seconds(deed.time))"
     }
 
-    private func lacks(_ node: SimulatedNode, _ deed: Operator.Deed, _ then: Circumstances) -> Bool {
+    private func lacks(_ node: SimulatedNode, _ deed: Operator.Deed) -> Bool {
         guard let settings = node.node?.inspectGossip({ $0.settings }) else { return false }
         func isCopied(_ key: String) -> Bool {
             settings.replicatesKeyValues || OperatorCommand.place(of: key).namespace == DrainMark.namespace
@@ -121,24 +95,6 @@ final class WritesArrive: GossipCheck, Invariant {
         switch deed.command {
         case .putKeyValue(let key, let value): return isCopied(key) && node.value(of: key) != value
         case .deleteKeyValue(let key): return isCopied(key) && node.value(of: key) != nil
-        case .wipeWritePermission(let broker), .addWritePermission(let broker):
-            // A registration after a closed connection brings its own permissions.
-            let views = watch.cluster.truth.views[node.index]
-            if watch.cluster.allBrokers.contains(where: {
-                $0.replica.name == broker && views[$0.index].addedByShadowAt > deed.time
-            }) {
-                return false
-            }
-            // It belongs to one registration, and travels between nodes that have heard the same.
-            guard settings.replicatesPermissions, watch.calm.duration > watch.time - deed.time,
-                then.setChanges == watch.setChanges, then.bases[0] != nil,
-                Set(then.bases + bases(of: deed.command)).count == 1, Set(watch.looks.map { $0?.root }).count == 1,
-                // There a change deletes all other topics, and they come back as they were registered.
-                !watch.cluster.options.traits.contains(.deleteTopicWithBrokerRegistration),
-                let topic = watch.cluster.brokers.first(where: { $0.replica.name == broker })?.ownTopic,
-                let permission = node.node?.inspectTables({ $0.inspectPermission(topic, at: broker) })
-            else { return false }
-            return (permission & PermissionBits.write != 0) != (deed.command == .addWritePermission(broker: broker))
         default: return false
         }
     }
@@ -152,19 +108,16 @@ extension SimulatedNode {
 }
 
 extension OperatorCommand {
-    enum Subject: Equatable { case key(String), permission(broker: String) }
-
-    /// What it writes, of that which may be replicated.
-    var subject: Subject? {
+    /// The key that it writes.
+    var subject: String? {
         switch self {
-        case .putKeyValue(let key, _), .deleteKeyValue(let key): .key(key)
-        case .wipeWritePermission(let broker), .addWritePermission(let broker): .permission(broker: broker)
+        case .putKeyValue(let key, _), .deleteKeyValue(let key): key
         default: nil
         }
     }
 }
 
-/// 24: gossip writes no key-value and no permission, unless the node starts without any or `replicate:` says so; then the latest write wins everywhere.
+/// 24: gossip writes no key-value, unless the node starts without any or `replicate:` says so; then the latest write wins everywhere.
 final class WritesUntouched: GossipCheck, Invariant {
     let number = 24
     let name = "writes untouched"
@@ -181,7 +134,7 @@ final class WritesUntouched: GossipCheck, Invariant {
         // Node and shadow have a disk each, and a write is in force when it is there.
         if let last = cluster.administrator.deeds.last, watch.time - last.time < 100_000_000 { return nil }
         for node in cluster.nodes where node.host.pause == nil {
-            guard let server = node.node, let shadow = node.shadow, !replicates(node).keyValues else { continue }
+            guard let server = node.node, let shadow = node.shadow, !replicates(node) else { continue }
             let digests = [server, shadow].map { $0.inspectTables { $0.keyValueDigest(hash: SimulatedNode.hash) } }
             if digests[0] == digests[1] { continue }
             var (own, stock) = (node.keyValues, shadow.inspectTables { $0.keyValueTable.filter { !$0.value.isEmpty } })
@@ -209,11 +162,8 @@ final class WritesUntouched: GossipCheck, Invariant {
         watch.cluster.options.mode >= .protect && watch.cluster.options.traits.contains(.drains)
     }
 
-    private func replicates(_ node: SimulatedNode) -> (keyValues: Bool, permissions: Bool) {
-        node.node?.inspectGossip {
-            $0.settings.mode == .replicate
-                ? ($0.settings.replicatesKeyValues, $0.settings.replicatesPermissions) : (false, false)
-        } ?? (false, false)
+    private func replicates(_ node: SimulatedNode) -> Bool {
+        node.node?.inspectGossip { $0.settings.mode == .replicate && $0.settings.replicatesKeyValues } == true
     }
 
     /// Joining is taking the later write, whatever comes in which order: within a life a key's stamp only rises.
@@ -221,8 +171,7 @@ final class WritesUntouched: GossipCheck, Invariant {
         guard let look = watch.looks[node.index] else { return nil }
         let (life, operations, byKey) = stamps[node.index]
         if life == look.life, operations == look.counters.operations { return nil }
-        let flags = replicates(node)
-        if !flags.keyValues, !flags.permissions, !copiesMarks, look.counters.operations > 0 {
+        if !replicates(node), !copiesMarks, look.counters.operations > 0 {
             return "\(node.host.name) has taken over a write that it was not to"
         }
         let now = node.node?.inspectGossip { $0.inspectedStamps } ?? [:]
@@ -233,7 +182,7 @@ final class WritesUntouched: GossipCheck, Invariant {
     }
 
     func checkAfterHealing(_ cluster: Cluster) -> String? {
-        let all = cluster.nodes.filter { replicates($0).keyValues }.compactMap { node in
+        let all = cluster.nodes.filter { replicates($0) }.compactMap { node in
             node.node.map { (node.host.name, $0.inspectTables { $0.keyValueDigest(hash: SimulatedNode.hash) }) }
         }
         guard let first = all.first, let other = all.first(where: { $0.1 != first.1 }) else { return nil }

@@ -40,10 +40,6 @@ final class FrameChecks: GossipChecks, Invariant {
                 return images(image.bytes, of: answer.entries.compactMap(\.record), frame)
             }
             return nil
-        case .snapshotChunk(let chunk):
-            if isWarming(frame.from, look) { return fail(11, "warming is silent", "a snapshot while warming up") }
-            for entry in chunk.entries { if let text = told(entry.record, frame) { return text } }
-            return images(chunk.images, of: chunk.entries.filter { !$0.isOversized }.map(\.record), frame)
         case .handover(let answer):
             if isWarming(frame.from, look) { return fail(11, "warming is silent", "a handover while warming up") }
             for entry in answer.entries {

@@ -30,7 +30,7 @@ final class GapsAreBridged: GossipCheck, Invariant {
                 }
                 let isDropped = changes.contains { $0.node == node.index && $0.broker == broker.index }
                 guard isDropped || settings.mode == .replicate || 2 * witnesses >= cluster.nodes.count else { continue }
-                if isJudgedWithLessEvidence(broker, at: node) || isUnprobedAfterClose(broker, at: node) { continue }
+                if isUnprobedAfterClose(broker, at: node) { continue }
                 // The goodbye of its former life may come late, and is obeyed.
                 if watch.goodbyes[node.index][broker.index].map({ watch.time - $0 <= Self.twoHeartbeats }) == true {
                     continue
@@ -55,28 +55,6 @@ final class GapsAreBridged: GossipCheck, Invariant {
             let closedAt = wire.closedEarlyAt[broker.index]
         else { return false }
         return watch.time - closedAt <= broker.registrationPeriod.wholeNanoseconds + Self.learning
-    }
-
-    /// An earlier release reports less. Without its answers to probes, the node excludes a broker whose heartbeats are more than 34 s
-    /// apart, which invariant 29 judges. Without its doubts, it removes a broker that cannot be probed after a close, as Apache's rule
-    /// does, until the peers receive the next heartbeat.
-    private func isJudgedWithLessEvidence(_ broker: SimulatedBroker, at node: SimulatedNode) -> Bool {
-        guard let older = watch.cluster.options.olderNode else { return false }
-        if older.version < 3, node.excludedAddresses[broker.replica.name]?.contains(broker.replica.address) == true,
-            !broker.sendsLightHeartbeats, broker.registrationPeriod > .seconds(34)
-        {
-            return true
-        }
-        // A close at one node raises a doubt at all of them.
-        let views = watch.cluster.truth.views.map { $0[broker.index] }
-        let isUnheard = older.version < 3 && !watch.cluster.world.isSound(node.host, broker.host)
-        return (!broker.listens || node.startedWith?.probes.isEnabled == false || isUnheard)
-            && !views[node.index].isServedByShadow
-            && views.contains {
-                $0.isServedByShadow
-                    ? watch.time - $0.addedByShadowAt <= Self.learning
-                    : watch.time - ($0.lastServedByShadow ?? 0) <= Self.twoHeartbeats
-            }
     }
 
     private func hearsWell(_ node: SimulatedNode, _ broker: SimulatedBroker) -> Bool {

@@ -44,7 +44,7 @@ final class StatesInTime: GossipCheck, Invariant {
         let (cluster, peers) = (watch.cluster, watch.peers[node.index].filter(\.isLinked))
         if node.phase == .awaiting, hasNoUseOfHandover(node) { return false }
         return cluster.options.mode >= .protect && watch.time - node.startedAt > 2_000_000_000
-            && peers.contains(where: \.isWitness) && cluster.options.olderNode?.version != 1
+            && peers.contains(where: \.isWitness)
             && peers.allSatisfy { peer in
                 guard let other = watch.index(of: peer.name), let last = peer.lastExchange else { return false }
                 return node.host.now - last < .seconds(3) && cluster.world.isSound(node.host, cluster.nodes[other].host)
@@ -89,11 +89,7 @@ final class WarmUpChecks: GossipChecks, Invariant {
 
     func check(_ cluster: Cluster, node: SimulatedNode?) -> String? {
         for frame in watch.frames {
-            switch frame.message {
-            case .snapshotChunk(let chunk) where chunk.nextCursor == 0: break
-            case .handover(let answer) where answer.isLast: break
-            default: continue
-            }
+            guard case .handover(let answer) = frame.message, answer.isLast else { continue }
             filled[frame.to] = (cluster.nodes[frame.to].starts, true)
         }
         guard let node else { return cluster.nodes.lazy.compactMap { self.provisional(cluster, $0) }.first }
@@ -180,9 +176,7 @@ final class WarmUpChecks: GossipChecks, Invariant {
 
     /// A broker that has lost power or hangs was handed over too, if its connections to all peers are open and its timeout is far.
     private func lackingSilent(_ cluster: Cluster, _ node: SimulatedNode) -> String? {
-        guard watch.time - node.startedAt < 3_000_000_000, watch.aged.allSatisfy({ $0 == 0 }),
-            cluster.options.olderNode == nil
-        else { return nil }
+        guard watch.time - node.startedAt < 3_000_000_000, watch.aged.allSatisfy({ $0 == 0 }) else { return nil }
         for broker in cluster.brokers where !broker.host.isOn || broker.host.pause != nil {
             let isListed = cluster.peers[node.index].allSatisfy { peer in
                 let (view, wire) = (
@@ -202,7 +196,7 @@ final class WarmUpChecks: GossipChecks, Invariant {
     /// A handed-over slave comes with its master, even a suspect one, if that runs and its timeout is far at all peers.
     private func slaveWithoutMaster(_ cluster: Cluster, _ node: SimulatedNode) -> String? {
         guard watch.time - node.startedAt < 3_000_000_000, watch.aged.allSatisfy({ $0 == 0 }),
-            cluster.options.olderNode == nil, let server = node.node
+            let server = node.node
         else { return nil }
         let learned = server.inspectTables { $0.learned.map(\.summary.identity.name) }
         for master in cluster.brokers where master.brokerID == 0 && master.isUp && learned.contains(master.replica.name)

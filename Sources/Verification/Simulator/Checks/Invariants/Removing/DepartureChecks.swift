@@ -146,8 +146,7 @@ final class DepartureChecks: GossipChecks, Invariant {
     }
 }
 
-/// 8, of what must be done: a goodbye that one node hears while all compare is known to all within 5 s, and ends the broker's entries
-/// where `applyUnregister` says so.
+/// 8, of what must be done: a goodbye that one node hears while all compare is known to all within 5 s.
 final class GoodbyesArrive: GossipCheck, Invariant {
     let number = 8
     let name = "unregistration lasts"
@@ -166,19 +165,11 @@ final class GoodbyesArrive: GossipCheck, Invariant {
             // A heartbeat that was on its way counts as a return.
             for node in cluster.nodes
             where cluster.truth.views[node.index][broker.index].heardAt ?? 0 < down - 2_000_000_000 {
-                if let text = ignores(node, broker) { return "\(node.host.name) \(text) \(broker.replica.label)" }
+                if node.node?.inspectGossip({ $0.inspectTombstone(of: watch.hashes[broker.index]) == nil }) == true {
+                    return "\(node.host.name) does not know the unregistration of \(broker.replica.label)"
+                }
             }
         }
         return nil
-    }
-
-    private func ignores(_ node: SimulatedNode, _ broker: SimulatedBroker) -> String? {
-        let (hash, isHeard) = (watch.hashes[broker.index], watch.hearing(of: broker.index, at: node) != nil)
-        let areClocksSteady = watch.aged.allSatisfy { $0 == 0 }
-        return node.node?.inspectGossip { gossip -> String? in
-            if gossip.inspectTombstone(of: hash) == nil { return "does not know the unregistration of" }
-            let applies = gossip.settings.mode == .replicate && gossip.settings.appliesUnregister && areClocksSteady
-            return applies && isHeard ? "does not apply the unregistration of" : nil
-        } ?? nil
     }
 }

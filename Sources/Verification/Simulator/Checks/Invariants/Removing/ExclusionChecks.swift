@@ -62,7 +62,7 @@ final class NotExcludedEarly: GossipCheck, Invariant {
         let reportedAt = cluster.nodes.compactMap { cluster.truth.wire[$0, broker].refusalReportedAt }.max()
         let age = min(recent, reportedAt.map { .nanoseconds(watch.time - $0) } ?? recent)
         let answers =
-            watch.calm.duration > Self.relay && cluster.options.olderNode == nil && broker.host.isOn
+            watch.calm.duration > Self.relay && broker.host.isOn
             && broker.host.pause == nil
             && cluster.nodes.contains { node in
                 // A node whose clock was stopped takes an old answer for a recent one.
@@ -116,7 +116,6 @@ final class DeadBrokersLeave: GossipCheck, Invariant {
         return stopped
     }
 
-    /// An older peer gets a suspect master with its slave.
     private func checkCopies(from node: SimulatedNode, _ cluster: Cluster) -> String? {
         // Without probes no broker is suspect. Its port still responds to the node's notifications.
         guard node.startedWith?.probes.isEnabled == true else { return nil }
@@ -128,9 +127,7 @@ final class DeadBrokersLeave: GossipCheck, Invariant {
                     cluster.truth.wire[node, broker].answeredAt ?? .min > stopped - Self.probing,
                     broker.deniesProbes
                         ? record.silence == nil
-                        : record.silence?.wholeNanoseconds ?? 0 < watch.time - stopped - Self.slack,
-                    cluster.options.olderNode == nil || copy.id != 0
-                        || !cluster.brokers.contains(where: { $0 !== broker && $0.replica.name == copy.name })
+                        : record.silence?.wholeNanoseconds ?? 0 < watch.time - stopped - Self.slack
                 else { continue }
                 return
                     "\(node.host.name) copies \(copy.label) to a peer without its silence of \(seconds(watch.time - stopped))"
@@ -158,8 +155,7 @@ final class DeadBrokersLeave: GossipCheck, Invariant {
         let answeredAt = wire.answeredAt.flatMap { $0 < stopped + Self.probing ? $0 : nil }
         let known = max(answeredAt ?? .min, wire.copiedAt ?? .min)
         let allProbed =
-            cluster.options.olderNode == nil
-            && cluster.nodes.allSatisfy {
+            cluster.nodes.allSatisfy {
                 cluster.world.soundSince($0.host, broker.host) ?? .max < stopped - Self.suspect
             }
         let mustKnow =

@@ -180,8 +180,6 @@ final class AnswerChecks: Invariant {
         server.onNotice = { [host = node.host] in notices.add($1, to: $0, at: host.now) }
         model.patience = { [unowned self, unowned node] in patience(for: $0, at: node) }
         if cluster.options.mode >= .protect { model.rules = HearsayRules(hearsay) }
-        model.rules?.copiesPermissions = gossip?.replicatesPermissions == true
-        model.rules?.appliesUnregister = gossip?.appliesUnregister == true
         lives[node.index] = Life(number: node.starts, oracle: NodeOracle(model), questioner: questioner)
     }
 
