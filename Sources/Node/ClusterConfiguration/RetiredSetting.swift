@@ -16,7 +16,7 @@ package struct RetiredSetting: Sendable {
     ]
 
     /// For messages.
-    package var name: String { word.map { "\($0) in \(key)" } ?? key }
+    package var name: String { word.map { "\(key).\($0)" } ?? key }
 }
 
 extension YAMLNode {

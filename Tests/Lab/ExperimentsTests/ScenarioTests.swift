@@ -103,7 +103,7 @@ import Testing
         #expect(
             scenario.gossipSettings.map { "\($0.key): \($0.value)" }
                 == ["closeGrace: 0ms", "replicate: [kv]", "gateUnknownTopics: true"])
-        #expect(scenario.warnings.contains { $0.hasPrefix("perm in gossip.replicate has no effect") })
+        #expect(scenario.warnings.contains { $0.hasPrefix("gossip.replicate.perm has no effect") })
         #expect(scenario.nodeProperties == [Scenario.Setting(key: "waitSecondsForService", value: "20")])
         #expect(scenario.arms == [.protect, .off])
     }

@@ -31,7 +31,7 @@ import Testing
         #expect(try settings("gossip: {mode: replicate}", overrides).cluster.gossip.replicate == [.kv])
         #expect(
             unused(overrides.account) == [
-                "limits.routeCacheBytes", "HEARSAY_GOSSIP_APPLY_UNREGISTER", "perm in gossip.replicate",
+                "limits.routeCacheBytes", "HEARSAY_GOSSIP_APPLY_UNREGISTER", "gossip.replicate.perm",
             ])
     }
 }

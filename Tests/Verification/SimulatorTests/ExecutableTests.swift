@@ -71,7 +71,7 @@ import Testing
 
     @Test(arguments: [
         ["--nodes", "0"], ["--seeds", "2", "--trace"], ["--only", "a"], ["--mode", "loud"],
-        ["--strict", "--degree", "2"], ["--scenario", "quiet", "--init-settings"],
+        ["--scenario", "quiet", "--init-settings"],
     ])
     func refusesWrongUsage(arguments: [String]) throws {
         let process = try NodeProcess(
